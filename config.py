@@ -9,6 +9,7 @@ import os
 import secrets
 from collections.abc import Mapping
 from dataclasses import dataclass
+from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -29,6 +30,9 @@ class Settings:
 
     home: Path
     """HOME: the data folder (default ``var/``): database, files, keys."""
+    shared: str
+    """SHARED: a folder that all machines of the district mount, for what they need in common: keys, what is withheld,
+    files that wait for a confirmation (default HOME)."""
     database_url: str
     """DATABASE_URL: ``sqlite:///…`` or ``postgresql+psycopg://…`` (default a SQLite file in HOME)."""
     secret_key: str
@@ -39,7 +43,16 @@ class Settings:
     clock: str
     """CLOCK: a demo clock, see kernel.clock; refused in production."""
     storage_url: str
-    """STORAGE_URL: folder for photos and documents (default ``HOME/files``)."""
+    """STORAGE_URL: where photos and documents lie: a folder (default ``HOME/files``), or ``s3://BUCKET/PREFIX`` in
+    S3-compatible storage; that needs the next three."""
+    storage_endpoint: str
+    """STORAGE_ENDPOINT: where that storage is reached: ``https://HOST:PORT``."""
+    storage_key: str
+    """STORAGE_KEY: the access key there. No other is ever looked for."""
+    storage_secret: str
+    """STORAGE_SECRET: what belongs to it."""
+    storage_region: str
+    """STORAGE_REGION: what the storage calls its region (default ``us-east-1``)."""
     demo: bool
     """DEMO: ``1`` fills an empty database with the fictional community; refused in production."""
     demo_password: str
@@ -82,6 +95,8 @@ class Settings:
     """WECOM_URL: where WeCom is reached (default ``https://qyapi.weixin.qq.com``)."""
     port: int
     """PORT (without prefix too): where `serve` listens on 127.0.0.1 (default 8000)."""
+    listen: str
+    """LISTEN: an address of this machine where `serve` listens too, for nginx on another one."""
     workers: int
     """WORKERS: how many web processes `serve` starts (default 2)."""
     signer: bool
@@ -111,9 +126,14 @@ class Settings:
         return {place: key for place, _, key in (one.partition("=") for one in self.wecom_robots.split())}
 
     @property
+    def common(self) -> Path:
+        """What all machines of the district share; of a single one its data folder."""
+        return Path(self.shared).resolve() if self.shared else self.home
+
+    @property
     def keys(self) -> Path:
         """The folder of private keys: outside the database and its back-ups."""
-        return self.home / "keys"
+        return self.common / "keys"
 
 
 def from_environment(env: Mapping[str, str] | None = None) -> Settings:
@@ -123,11 +143,16 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
     home = Path(read.text("HOME", "var")).resolve()
     settings = Settings(
         home=home,
+        shared=read.text("SHARED", ""),
         database_url=read.text("DATABASE_URL", f"sqlite:///{home / 'micro-projects.sqlite3'}"),
         secret_key=read.text("SECRET_KEY", ""),
         base_url=read.address("BASE_URL", f"http://127.0.0.1:{read.port()}"),
         clock=read.text("CLOCK", ""),
         storage_url=read.text("STORAGE_URL", str(home / "files")),
+        storage_endpoint=read.text("STORAGE_ENDPOINT", "").rstrip("/"),
+        storage_key=read.text("STORAGE_KEY", ""),
+        storage_secret=read.text("STORAGE_SECRET", ""),
+        storage_region=read.text("STORAGE_REGION", "us-east-1"),
         demo=read.flag("DEMO"),
         demo_password=read.text("DEMO_PASSWORD", "micro-projects-demo"),
         locale=read.text("LOCALE", "zh"),
@@ -149,6 +174,7 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
         wecom_robots=read.text("WECOM_ROBOTS", ""),
         wecom_url=read.text("WECOM_URL", "https://qyapi.weixin.qq.com").rstrip("/"),
         port=read.port(),
+        listen=read.text("LISTEN", ""),
         workers=read.number("WORKERS", 2),
         signer=read.flag("SIGNER", "1"),
     )
@@ -193,8 +219,13 @@ def _check(s: Settings) -> None:
         ),
         ("openid" in s.oidc_scope.split(), "OIDC_SCOPE", f"is {s.oidc_scope!r}; it must hold openid"),
         (_clock_ok(s.clock), "CLOCK", f"is {s.clock!r}; give +40d, or 2026-03-02T09:00+08:00"),
-        ("://" not in s.storage_url, "STORAGE_URL", "only a folder is supported so far"),
+        *_storage_rules(s),
         (s.workers >= 1, "WORKERS", "must be at least 1"),
+        (
+            not s.listen or _is_address(s.listen),
+            "LISTEN",
+            f"is {s.listen!r}; give an address such as 10.0.0.5",
+        ),
         (not (s.production and s.demo), "DEMO", "must not be set in production"),
         (not (s.production and s.clock), "CLOCK", "must not be set in production"),
         (
@@ -229,9 +260,41 @@ def _address_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
     )
 
 
+def _storage_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
+    url, server = urlsplit(s.storage_url), urlsplit(s.storage_endpoint)
+    bucket = "://" in s.storage_url
+    return (
+        (
+            not bucket or (url.scheme == "s3" and url.netloc),
+            "STORAGE_URL",
+            f"is {s.storage_url!r}; give a folder, or s3://BUCKET/PREFIX",
+        ),
+        (
+            not bucket or (s.storage_endpoint and s.storage_key and s.storage_secret),
+            "STORAGE_URL",
+            f"is {s.storage_url!r}, which needs MICRO_PROJECTS_STORAGE_ENDPOINT, MICRO_PROJECTS_STORAGE_KEY and "
+            "MICRO_PROJECTS_STORAGE_SECRET too",
+        ),
+        (
+            not s.storage_endpoint
+            or (server.scheme in ("http", "https") and server.hostname and not server.path),
+            "STORAGE_ENDPOINT",
+            f"is {s.storage_endpoint!r}; give an address such as https://10.0.0.7:9000",
+        ),
+    )
+
+
 def _may_be_asked(address: str, production: bool) -> bool:
     parts = urlsplit(address)
     return bool(parts.hostname) and parts.scheme in (("https",) if production else ("http", "https"))
+
+
+def _is_address(typed: str) -> bool:
+    try:
+        ip_address(typed)
+    except ValueError:
+        return False
+    return True
 
 
 def _clock_ok(setting: str) -> bool:

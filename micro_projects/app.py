@@ -21,7 +21,7 @@ from micro_projects.kernel.clock import Clock, SystemClock
 from micro_projects.kernel.steady import Steady
 from micro_projects.layout import top
 from micro_projects.settings import Settings, from_environment
-from micro_projects.web import access, language, numbers, once, preview, refusals, security, show
+from micro_projects.web import access, language, numbers, once, preview, refusals, security, show, templating
 from micro_projects.web.acting import leapt, me_or_none
 from micro_projects.web.routing import LazyRule
 
@@ -73,6 +73,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     app.before_request(_limit_text)  # before anything reads the form
     CSRFProtect(app)
     language.init(app)
+    templating.init(app)
     show.init(app)
     security.init(app, settings.base_url)
     refusals.init(app)

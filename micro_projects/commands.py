@@ -85,10 +85,11 @@ def cli() -> None:
 @cli.command()
 def init() -> None:
     """Make the database, or migrate it to the newest schema."""
+    from micro_projects import starting
     from micro_projects.founding.queries import is_founded
 
     with application():
-        _migrate()
+        starting.migrate()
         founded = is_founded()
     click.echo("database ready")
     if not founded:
@@ -106,11 +107,14 @@ def demo() -> None:
 @cli.command()
 def serve() -> None:
     """Serve on 127.0.0.1: web workers and the clockwork, started and stopped together."""
+    from micro_projects import starting
+
     with application() as app:
         if app.extensions["settings"].demo:
             _fill_demo(app)
         else:
-            _migrate()
+            starting.migrate()
+        starting.check_storage(app)
         _invite(app)
     from micro_projects.serving import serve as run
 
@@ -225,14 +229,34 @@ def backup(path: Path) -> None:
 @click.argument("path", type=click.Path(path_type=Path, exists=True))
 def restore(path: Path) -> None:
     """Bring back a back-up into an empty database, once its log is found whole."""
+    from micro_projects import starting
     from micro_projects.keeping import restore as run
 
     with application() as app:
-        _check_database()
+        starting.check_database()
+        starting.check_storage(app)
         begun = run(app, path)
     click.echo("restored")
     if begun is not None:
         click.echo(f"the back-up holds less than was signed: the new log {begun.code} says what is missing")
+
+
+@cli.command()
+@click.argument("url", default="")
+def move(url: str) -> None:
+    """Move the running district from SQLite to the empty PostgreSQL database at URL, and prove that all is there.
+
+    Without URL it is asked for: a command line, and a password in it, is read by everybody on the machine.
+    """
+    from micro_projects.extensions import db
+    from micro_projects.to_postgresql import move as run
+
+    with application():
+        proved = run(db.engine, url or click.prompt("postgresql+psycopg://…", hide_input=True))
+    for one in proved:
+        click.echo(f"{one.what:<34} {one.many:>10}  {one.value}")
+    click.echo("equal on both sides, and moved. Nothing is written to the old database any more.")
+    click.echo("next: set MICRO_PROJECTS_DATABASE_URL to the new address and restart the program")
 
 
 def _invite(app: Flask) -> None:
@@ -244,57 +268,17 @@ def _invite(app: Flask) -> None:
             click.echo(opening.invitation(app.extensions["settings"].base_url))
 
 
-def _migrate() -> None:
-    from micro_projects import schema
-    from micro_projects.extensions import db
-
-    _check_database()
-    if not schema.is_newest(db.engine):
-        from micro_projects import migrating  # Alembic takes its time to load, and is seldom needed
-
-        migrating.upgrade(db.engine)
-        _derive()
-
-
-def _check_database() -> None:
-    """Stop before anything is made in a database that cannot hold it."""
-    from micro_projects import schema
-    from micro_projects.extensions import db
-
-    for fault in schema.faults(db.engine):
-        raise WrongSetting(f"MICRO_PROJECTS_DATABASE_URL: {fault}")
-
-
-def _derive() -> None:
-    """What is only derived and a migration cannot compute."""
-    from micro_projects.deliberation.council.live import now as live
-    from micro_projects.execution.firms import actions as firm_actions
-    from micro_projects.execution.funds.statement import closing_actions
-    from micro_projects.execution.settlement import actions as settlement_actions
-    from micro_projects.kernel.actor import CLOCK_ACTOR
-    from micro_projects.proposals.similar import actions as similar_actions
-    from micro_projects.supervision.library import actions as library_actions
-    from micro_projects.web.acting import act
-
-    with act() as now:
-        similar_actions.index_all()
-        live.write_missing(now)
-        firm_actions.mark_missing(now)
-        settlement_actions.draft_missing(now)
-        library_actions.enter_missing(now)
-        closing_actions.close_past_years(CLOCK_ACTOR, now)
-
-
 def _fill_demo(app: Flask) -> None:
+    from micro_projects import starting
     from micro_projects.demo import filling
     from micro_projects.extensions import db
 
     if filling.is_broken_off(app.extensions["settings"].home):
         db.session.remove()
         filling.forget(db.engine)
-    if filling.load(app, _migrate):
+    if filling.load(app, starting.migrate):
         return
-    _migrate()
+    starting.migrate()
     if filling.is_filled():
         filling.go_on(app)
     else:

@@ -19,6 +19,8 @@ from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import Session
 
 from micro_projects import migrating, postgresql_tools, schema
+from micro_projects.community.files import copying, storage
+from micro_projects.community.files.stores import Folder, Store
 from micro_projects.disclosure.checks import log_findings
 from micro_projects.disclosure.log.models import Log
 from micro_projects.disclosure.redactions import keeping as redaction_keeping
@@ -62,9 +64,7 @@ def back_up(app: Flask, folder: Path) -> None:
     else:
         postgresql_tools.dump(engine, unfinished)
     unfinished.replace(kept)
-    stored = Path(app.extensions["settings"].storage_url)
-    if stored.is_dir():
-        _copy_files(stored, folder / "files")
+    _copy_files(storage.store(), Folder(folder / "files"))
 
 
 def restore(app: Flask, folder: Path) -> Log | None:
@@ -82,18 +82,21 @@ def restore(app: Flask, folder: Path) -> Log | None:
     else:
         _restore_postgres(engine, kept)
     if (folder / "files").is_dir():
-        _copy_files(folder / "files", Path(app.extensions["settings"].storage_url))
+        _copy_files(Folder(folder / "files"), storage.store())
     if not schema.is_newest(engine):
         migrating.upgrade(engine)
     begun = _go_on(app)
-    redaction_keeping.carry_out(app.extensions["settings"].home)
+    redaction_keeping.carry_out(app.extensions["settings"].common)
     return begun
 
 
-def _copy_files(source: Path, target: Path) -> None:
+def _copy_files(source: Store, target: Store) -> None:
     """What they hold, not who may write them: from a read-only medium they would come back read-only."""
-    for path in source.rglob("*"):
-        to = target / path.relative_to(source)
+    if not (isinstance(source, Folder) and isinstance(target, Folder)):
+        copying.copy(source, target)
+        return
+    for path in source.root.rglob("*"):
+        to = target.root / path.relative_to(source.root)
         if path.is_dir():
             to.mkdir(parents=True, exist_ok=True)
         else:

@@ -12,14 +12,18 @@ from alembic.autogenerate import api, render_python_code
 from alembic.config import Config
 from alembic.migration import MigrationContext
 from alembic.operations import ops
-from sqlalchemy import inspect
+from sqlalchemy import event, inspect
 from sqlalchemy.engine import Connection, Engine
+from sqlalchemy.exc import OperationalError
 
 from micro_projects import packages
 from micro_projects.extensions import TRIGGERS, Base, MoneyType, Trigger, UtcDateTime
 from micro_projects.layout import top
+from micro_projects.turns import ACTS, turn
 
 FOLDER = top() / "migrations"
+TRIES = 100
+"""Each waits half a second for tables that are in use."""
 
 
 def config(connection: Connection | None = None) -> Config:
@@ -31,10 +35,36 @@ def config(connection: Connection | None = None) -> Config:
 
 
 def upgrade(engine: Engine, to: str = "head") -> None:
-    """Bring a database up to a revision."""
+    """Bring a database up to a revision, while other machines go on serving.
+
+    Acts wait meanwhile. For a table that a page is being made from it waits a moment only, since other pages
+    would wait behind it: then the migration is taken back and tried again.
+    """
+    with turn(engine, ACTS):
+        for left in reversed(range(TRIES)):
+            try:
+                return _upgrade(engine, to)
+            except OperationalError as error:
+                if not (left and isinstance(error.orig, _in_use())):
+                    raise
+
+
+def _upgrade(engine: Engine, to: str) -> None:
     with engine.connect() as connection:
+        if engine.dialect.name != "sqlite":
+            event.listen(connection, "begin", _impatiently)
         command.upgrade(config(connection), to)
         connection.commit()
+
+
+def _impatiently(connection: Connection) -> None:
+    connection.exec_driver_sql("SET LOCAL lock_timeout = '500ms'")
+
+
+def _in_use() -> type[Exception]:
+    from psycopg.errors import LockNotAvailable  # not loaded for SQLite
+
+    return LockNotAvailable
 
 
 def downgrade(engine: Engine, to: str = "base") -> None:

@@ -14,6 +14,8 @@ from typing import Any, NamedTuple
 import psycopg
 import sqlalchemy as sa
 
+from micro_projects.turns import ACTS
+
 LOCK_SECONDS = 30
 """Longest wait for another's act; nginx gives a page up after 60."""
 IDLE_SECONDS = 60
@@ -63,9 +65,6 @@ def begin(write: bool) -> str:
     )
 
 
-_LOCK = 0x3A3A5
-
-
 class Turn(NamedTuple):
     """By what an act is known again: its number, which server gave it, and when."""
 
@@ -78,7 +77,7 @@ def take_turn(connection: sa.Connection, shared: bool) -> None:
     """Wait for the one lock of all acts; the connection knows from now on what it is writing."""
     how = "_shared" if shared else ""
     row = connection.exec_driver_sql(
-        f"SELECT pg_advisory_xact_lock{how}({_LOCK}), pg_current_xact_id()::text,"
+        f"SELECT pg_advisory_xact_lock{how}({ACTS}), pg_current_xact_id()::text,"
         " pg_postmaster_start_time()::text, clock_timestamp()::text"
     ).one()
     driver = connection.connection.driver_connection

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from sqlalchemy import inspect, text
 from sqlalchemy.engine import Engine
 
-from micro_projects import packages
+from micro_projects import packages, sqlite
 from micro_projects.extensions import TRIGGERS, Base
 from micro_projects.layout import top
 
@@ -13,23 +15,34 @@ MIGRATIONS = top() / "migrations" / "versions"
 
 
 def is_newest(engine: Engine) -> bool:
-    """Whether a database stands at the newest migration; its number begins the file's name."""
+    """Whether a database stands at the newest migration that this release knows; its number begins the file's name.
+
+    Or at a later one: while machines are renewed one by one, the others go on, and may start anew.
+    """
     if not inspect(engine).has_table("alembic_version"):
         return False
     with engine.connect() as connection:
         at = connection.execute(text("SELECT version_num FROM alembic_version")).scalar()
-    return at == max(path.name[:4] for path in MIGRATIONS.glob("[0-9]*.py"))
+    return at is not None and at >= max(path.name[:4] for path in MIGRATIONS.glob("[0-9]*.py"))
 
 
 def faults(engine: Engine) -> list[str]:
-    """Why a database cannot be used as the server has it, or its tables not be made; nothing on SQLite."""
+    """Why a database cannot be used as the server has it, or its tables not be made."""
     if engine.dialect.name == "sqlite":
-        return []
+        return list(_moved(engine.url.database))
     from micro_projects import postgresql
 
     making = not is_newest(engine)
     with engine.connect() as connection:
         return list(postgresql.faults(connection, making=making))
+
+
+def _moved(database: str | None) -> Iterator[str]:
+    if sqlite.is_closed(database):
+        yield (
+            "the district was moved from here to PostgreSQL: give the address it was moved to. "
+            f"If nothing was done there yet and it is to stay here, remove {sqlite.moved_mark(database)}"
+        )
 
 
 def create_all(engine: Engine) -> None:

@@ -23,6 +23,7 @@ from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import signer as signing
 from micro_projects.extensions import db
 from micro_projects.settings import Settings
+from micro_projects.turns import CLOCK, turn_if_free
 
 THREADS = 4
 TICK_SECONDS = 5
@@ -47,7 +48,7 @@ def serve(app: Flask) -> int:
         return 2
     configure_mappers()  # once, not in each process at its first request
     with app.app_context():
-        redaction_keeping.carry_out(settings.home)  # a database put back by hand shows nothing of it either
+        redaction_keeping.carry_out(settings.common)  # a database put back by hand shows nothing of it either
         db.session.remove()
         db.engine.dispose()  # no connection crosses a fork
     children = {_fork(lambda: _web(app, settings)), _fork(lambda: _a_little_later(_clockwork, app))}
@@ -132,7 +133,7 @@ class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
 
 def _web(app: Flask, settings: Settings) -> None:
     options: dict[str, Any] = {
-        "bind": f"127.0.0.1:{settings.port}",
+        "bind": [f"{where}:{settings.port}" for where in _addresses(settings)],
         "workers": settings.workers,
         "threads": THREADS,
         "worker_class": "gthread",
@@ -142,6 +143,12 @@ def _web(app: Flask, settings: Settings) -> None:
     if os.access(SHARED_MEMORY, os.W_OK):
         options["worker_tmp_dir"] = str(SHARED_MEMORY)
     _Web(app, options).run()
+
+
+def _addresses(settings: Settings) -> list[str]:
+    """This machine asks itself whether pages are served; whoever stands in front may be another."""
+    told = f"[{settings.listen}]" if ":" in settings.listen else settings.listen
+    return ["127.0.0.1", told] if told not in ("", "127.0.0.1") else ["127.0.0.1"]
 
 
 def _greeting(settings: Settings) -> str:
@@ -164,7 +171,8 @@ def _a_little_later(work: Callable[[Flask], None], app: Flask) -> None:
 def _clockwork(app: Flask) -> None:
     """The clock's own process: a tick at once, then every few seconds, never two together.
 
-    It looks whether pages are served first, so that no gate opens before an outage is known.
+    It looks whether pages are served first, so that no gate opens before an outage is known. Of several machines one at
+    a time does what is due.
     """
     from micro_projects.clockwork import Beat, run, tick
     from micro_projects.community.people.roll import carrying
@@ -175,8 +183,10 @@ def _clockwork(app: Flask) -> None:
 
     def work() -> None:
         watch.look()
-        tick(app)
-        make_due(app)
+        with app.app_context(), turn_if_free(db.engine, CLOCK) as ours:
+            if ours:
+                tick(app)
+                make_due(app)
         mark.touch()
 
     logging.getLogger("apscheduler").setLevel(logging.ERROR)

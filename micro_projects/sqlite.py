@@ -10,6 +10,16 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from micro_projects.kernel import kept_file
+from micro_projects.kernel.refusal import N_, Refusal, require
+
+MOVING = Refusal(
+    "database_moving",
+    N_("数据正在搬到新的数据库，现在不能办理；什么也没有改动。"),
+    N_("页面照常可以看，请过几分钟再试；截止时间临近的，请打社区电话登记。"),
+    503,
+)
+
 PRAGMAS = (
     "journal_mode=WAL",
     "synchronous=FULL",
@@ -36,15 +46,63 @@ def prepare(connection: Any) -> None:
 
 @contextmanager
 def queue(database: str | None) -> Iterator[None]:
-    """Wait in a fair queue for the turn to write: the library's busy handler starves writers."""
+    """Wait in a fair queue for the turn to write: the library's busy handler starves writers.
+
+    Refused at once while the database is being moved, and for good once it has.
+    """
     if database in _IN_MEMORY:
         yield
         return
+    require(not is_closed(database), MOVING)
+    with _turn(database):
+        require(not is_closed(database), MOVING)  # whoever had the turn before may have moved it
+        yield
+
+
+@contextmanager
+def _turn(database: str | None) -> Iterator[None]:
     path = Path(f"{database}.queue")
     open_to_group(path)
     with path.open("a") as turn:
         fcntl.flock(turn, fcntl.LOCK_EX)
         yield
+
+
+def moved_mark(database: str | None) -> Path:
+    """The file that closes a database: held while it is being moved, not empty once it has."""
+    return Path(f"{database}.moved")
+
+
+def is_closed(database: str | None) -> bool:
+    """Whether acts belong elsewhere, or soon will. A move that was broken off closes nothing."""
+    try:
+        with moved_mark(database).open("rb") as mark:
+            if mark.read(1):
+                return True
+            fcntl.flock(mark, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except FileNotFoundError:
+        return False
+    except BlockingIOError:
+        return True
+    return False
+
+
+@contextmanager
+def leaving(database: str) -> Iterator[None]:
+    """Let nobody write while this lasts; nor afterwards, if it ends well."""
+    require(not is_closed(database), MOVING)
+    mark = moved_mark(database)
+    open_to_group(mark)
+    with mark.open("ab") as held:
+        fcntl.flock(held, fcntl.LOCK_EX)
+        try:
+            with _turn(database):
+                yield
+                kept_file.keep(mark, b"moved\n", 0o644)
+                open_to_group(mark)
+        except BaseException:
+            mark.unlink(missing_ok=True)
+            raise
 
 
 def open_to_group(path: Path) -> None:

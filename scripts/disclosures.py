@@ -1,6 +1,6 @@
 """docs/disclosures.md and its pages, made from what packages list (``disclosures.KINDS``) and the rule pack's limits.
 
-python scripts/disclosures.py          writes them; a test keeps them equal
+.venv/bin/python scripts/disclosures.py          writes them; a test keeps them equal
 """
 
 from __future__ import annotations
@@ -22,7 +22,8 @@ WIDTH = 118
 HEAD = """# What is disclosed, kind by kind
 
 Everything goes through one function, `disclose` of `disclosure/log/disclosing.py`, in the transaction of the act it
-tells of. It refuses a kind that no package lists in its `disclosures.KINDS`. Made by `python scripts/disclosures.py`.
+tells of. It refuses a kind that no package lists in its `disclosures.KINDS`. Made by
+`.venv/bin/python scripts/disclosures.py`.
 
 | package | kinds | about |
 |---|---|---|

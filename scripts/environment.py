@@ -28,10 +28,11 @@ def main(which: str) -> None:
     if sys.version_info < (3, 11):  # noqa: UP036 - this is where a machine learns it
         sys.exit(f"Python 3.11 or newer is needed; python3 is {sys.version.split()[0]}.")
     lock = ROOT / "requirements" / f"{which}.txt"
-    key = hashlib.sha256(lock.read_bytes() + f"{sys.version}{ROOT}".encode()).hexdigest()
+    interpreter = _interpreter()
+    key = hashlib.sha256(lock.read_bytes() + f"{interpreter}{sys.version}{ROOT}".encode()).hexdigest()
     stamp = VENV / f".stamp-{which}"
     if not (stamp.exists() and stamp.read_text() == key):
-        _make_venv()
+        _make_venv(interpreter)
         print(f"Installing {lock.relative_to(ROOT)} into .venv …", flush=True)
         pip = [PYTHON, "-m", "pip", "install", "-qq", "--disable-pip-version-check", "--no-input"]
         pip += [
@@ -46,8 +47,7 @@ def main(which: str) -> None:
         _write_wrapper()
 
 
-def _make_venv() -> None:
-    interpreter = _interpreter()
+def _make_venv(interpreter: Path) -> None:
     if PYTHON.exists() and _version(PYTHON, "pip") == _version(interpreter, "venv"):
         return
     print("Making .venv …", flush=True)

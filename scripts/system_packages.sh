@@ -1,17 +1,23 @@
 #!/bin/sh
 # What the tests want from the machine itself: a browser, a Chinese font, PostgreSQL with PgBouncer and a clock, nginx,
-# venv.
+# venv, SeaweedFS as S3-compatible storage.
 # Installs on Debian as root, saying so; elsewhere says what is missing and goes on: those tests are skipped, aloud.
-#   scripts/system_packages.sh browser postgres nginx venv
+#   scripts/system_packages.sh browser postgres nginx venv storage
 set -u
 
 wanted=""
 for part in "$@"; do
     case "$part" in
         browser)
-            command -v chromium >/dev/null 2>&1 || command -v chromium-browser >/dev/null 2>&1 ||
+            command -v chromium-headless-shell >/dev/null 2>&1 ||
+                command -v chromium >/dev/null 2>&1 || command -v chromium-browser >/dev/null 2>&1 ||
                 command -v google-chrome >/dev/null 2>&1 ||
-                [ -x "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" ] || wanted="$wanted chromium"
+                [ -x "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" ] ||
+                if grep -q "^ID=debian" /etc/os-release 2>/dev/null; then
+                    wanted="$wanted chromium-headless-shell" # opens a page at a third of the cost
+                else
+                    wanted="$wanted chromium"
+                fi
             # Without a Chinese font every character is an empty box.
             if [ "$(uname)" = Linux ] && ! { command -v fc-list >/dev/null 2>&1 && fc-list :lang=zh | grep -q .; }; then
                 wanted="$wanted fonts-noto-cjk"
@@ -31,6 +37,18 @@ for part in "$@"; do
                 command -v $python >/dev/null 2>&1 || continue
                 $python -c 'import ensurepip, venv' >/dev/null 2>&1 || { wanted="$wanted python3-venv" && break; }
             done
+            ;;
+        storage)
+            # Not in Debian.
+            if command -v weed >/dev/null 2>&1; then
+                continue
+            elif [ "$(id -u)" = 0 ] && command -v micromamba >/dev/null 2>&1 &&
+                micromamba create -y -q -p /usr/local/lib/seaweedfs -c conda-forge seaweedfs >/dev/null 2>&1 </dev/null; then
+                ln -sf /usr/local/lib/seaweedfs/bin/weed /usr/local/bin/weed
+                echo "Installed SeaweedFS for the tests."
+            else
+                echo "Missing here: SeaweedFS (conda-forge: seaweedfs). Tests that need it will be skipped."
+            fi
             ;;
         *)
             echo "$0: unknown part $part" >&2

@@ -1,7 +1,7 @@
 """Message ids are Chinese; each has its English in micro_projects/translations/en/**.po.
 
-python scripts/translations.py check      what is missing or wrong, one line each; exit 1 when anything is
-python scripts/translations.py missing    the missing entries, ready to paste, per source file
+.venv/bin/python scripts/translations.py check      what is missing or wrong, one line each; exit 1 when anything is
+.venv/bin/python scripts/translations.py missing    the missing entries, ready to paste, each with its file
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 import ast
 import re
 import sys
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -80,14 +80,14 @@ def _sources(root: Path) -> Iterator[tuple[Path, str, dict[str, str]]]:
             yield path, "jinja2.ext:babel_extract", JINJA
 
 
-def in_english(root: Path = ROOT) -> Iterator[tuple[str, Message]]:
+def in_english(root: Path = ROOT) -> Iterator[tuple[Path, Message]]:
     """Every entry of every English file: (file, entry). Commented-out entries too: they are obsolete."""
     for path in sorted((root / "micro_projects" / "translations" / "en").rglob("*.po")):
         with path.open("rb") as po:
             catalogue = read_po(po, locale="en", abort_invalid=True)
         for entry in [*catalogue, *catalogue.obsolete.values()]:
             if entry.id:
-                yield path.name, entry
+                yield path.relative_to(root), entry
 
 
 def faults(root: Path = ROOT) -> list[str]:
@@ -96,7 +96,7 @@ def faults(root: Path = ROOT) -> list[str]:
     english: dict[tuple[str | None, str], list[tuple[str, Message]]] = defaultdict(list)
     wrong = []
     for file, entry in in_english(root):
-        english[entry.context, _ids(entry)[0]].append((file, entry))
+        english[entry.context, _ids(entry)[0]].append((file.name, entry))
     for key, entries in english.items():
         file, entry = entries[0]
         if key not in code:
@@ -174,15 +174,29 @@ def _bare_in_code(root: Path, ids: set[str | None]) -> Iterator[str]:
 
 
 def missing(root: Path = ROOT) -> str:
-    """The missing entries as .po text, grouped by the file that first uses them."""
-    known = {(entry.context, _ids(entry)[0]) for _, entry in in_english(root)}
-    per_file: dict[str, list[Found]] = defaultdict(list)
-    for one in in_code(root).values():
+    """The missing entries as .po text, grouped by the file to paste them into."""
+    known = {(entry.context, _ids(entry)[0]): file for file, entry in in_english(root)}
+    found = in_code(root)
+    beside: dict[Path, Counter[Path]] = defaultdict(Counter)
+    for one in found.values():
+        for place in one.places if one.key in known else ():
+            source = Path(place.rpartition(":")[0])
+            for above in (source, *source.parents):
+                beside[above][known[one.key]] += 1
+    per_file: dict[Path, list[Found]] = defaultdict(list)
+    for one in found.values():
         if one.needs_english and one.key not in known:
-            per_file[one.places[0].rpartition(":")[0]].append(one)
+            per_file[_home(Path(one.places[0].rpartition(":")[0]), beside)].append(one)
     return "\n".join(
-        f"# ---- {file}\n\n" + "\n".join(map(_stanza, entries)) for file, entries in sorted(per_file.items())
+        f"# ---- paste into {file}\n\n" + "\n".join(map(_stanza, entries))
+        for file, entries in sorted(per_file.items())
     )
+
+
+def _home(source: Path, beside: dict[Path, Counter[Path]]) -> Path:
+    """Where most of a source file's messages have their English; of a new file, most of its folder's."""
+    near = next((one for one in (source, *source.parents) if one in beside), None)
+    return beside[near].most_common(1)[0][0] if near else Path("micro_projects/translations/en")
 
 
 def _stanza(one: Found) -> str:

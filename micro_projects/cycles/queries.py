@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, ScalarSelect, Select, exists, select
+from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, exists, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import IsSubject, SubjectRow
@@ -16,6 +16,7 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 
 def cycle(community: str, year: int) -> Cycle:
@@ -25,10 +26,13 @@ def cycle(community: str, year: int) -> Cycle:
 
 def find(community: str, year: int) -> Cycle | None:
     """The cycle of a community's year, if there is one."""
+    return db.session.scalars(*_coded(f"{community}-{year}")).first()
+
+
+@built_once
+def _coded(code: str) -> Select[Cycle]:
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
-    return db.session.scalar(
-        query.where(SubjectRow.kind == "cycle", SubjectRow.code == f"{community}-{year}").limit(1)
-    )
+    return query.where(SubjectRow.kind == "cycle", SubjectRow.code == code).limit(1)
 
 
 def by_id(cycle_id: int) -> Cycle:
@@ -95,18 +99,28 @@ def pack_for(subject: IsSubject) -> Pack:
 
 def without_one(place_ids: Sequence[int]) -> Sequence[Place]:
     """Those communities in which no cycle is planned, moved or open."""
+    return db.session.scalars(*_without_one(place_ids)).all()
+
+
+@built_once
+def _without_one(place_ids: Sequence[int]) -> Executable:
     going = exists().where(
         SubjectRow.id == Cycle.id,
         SubjectRow.place_id == Place.id,
         Cycle.state.in_(("planned", "moved", "open")),
     )
     query = select(Place).where(Place.id.in_(place_ids), Place.level == "community", ~going)
-    return db.session.scalars(query.order_by(Place.code)).all()
+    return query.order_by(Place.code)
 
 
 def in_state(state: str) -> Sequence[Cycle]:
     """Every cycle in a state."""
-    return db.session.scalars(select(Cycle).where(Cycle.state == state).order_by(Cycle.id)).all()
+    return db.session.scalars(*_in_state(state)).all()
+
+
+@built_once
+def _in_state(state: str) -> Executable:
+    return select(Cycle).where(Cycle.state == state).order_by(Cycle.id)
 
 
 def past_proposing(now: datetime, waits: Sequence[ColumnElement[bool]]) -> Sequence[tuple[int, datetime]]:
@@ -126,5 +140,9 @@ def select_past_proposing(now: Moment, waits: Sequence[ColumnElement[bool]]) -> 
 
 def phases(cycle_id: int) -> dict[str, Phase]:
     """A cycle's phases by name."""
-    rows = db.session.scalars(select(Phase).where(Phase.cycle_id == cycle_id).order_by(Phase.starts_at))
-    return {row.name: row for row in rows}
+    return {row.name: row for row in db.session.scalars(*_phases(cycle_id))}
+
+
+@built_once
+def _phases(cycle_id: int) -> Select[Phase]:
+    return select(Phase).where(Phase.cycle_id == cycle_id).order_by(Phase.starts_at)

@@ -44,7 +44,7 @@ def evaluate(stage: Stage, works: Sequence[Work], lessons: Mapping[str, str]) ->
 
 
 def draw(stage: Stage, works: Sequence[Work]) -> None:
-    """One number of the month, entered by two people, draws who is asked about every project."""
+    """One number of the month, entered by two people, draws who is asked about every project; of many, the clock."""
     stage.until(lambda: len(_lots(stage, works)) >= len(works), 60, "the lots are prepared")
     while lots := _lots(stage, works):
         stage.go(max(stage.clock.at, lots[0].number_due_at + timedelta(hours=12)))
@@ -56,10 +56,11 @@ def draw(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def _lots(stage: Stage, works: Sequence[Work]) -> Sequence[Lot]:
+    """Those that wait for their number."""
     with stage.app.app_context():
         mine = [projects.project(work.code).id for work in works]
         query = select(Lot).where(
-            Lot.purpose == "evaluation", Lot.drawn_at.is_(None), Lot.subject_id.in_(mine)
+            Lot.purpose == "evaluation", Lot.second_entered_by.is_(None), Lot.subject_id.in_(mine)
         )
         return db.session.scalars(query.order_by(Lot.id)).all()
 

@@ -54,12 +54,13 @@ def is_filled() -> bool:
 def load(app: Flask, migrate: Callable[[], None]) -> bool:
     """Take the demo as it is kept in the repository into a database without tables; False where it must be played.
 
-    It must on PostgreSQL, and for a clock that was set.
+    It must on PostgreSQL, with files in a bucket, and for a clock that was set.
     """
     settings, engine = app.extensions["settings"], db.engine
     clock: Clock = app.extensions["clock"]
     if (
         engine.dialect.name != "sqlite"
+        or settings.storage_url.startswith("s3://")
         or not isinstance(clock, KeptClock)
         or inspect(engine).get_table_names()
     ):

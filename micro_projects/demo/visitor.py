@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from functools import cached_property
 from html.parser import HTMLParser
 from typing import Any
 from urllib.parse import urljoin, urlsplit
@@ -45,12 +46,33 @@ class Page:
         self.path = urlsplit(url).path
         self.status = status
         self.html = html
-        reader = _Reader(url)
-        reader.feed(html)
-        self.forms = reader.forms
-        self.links = reader.links
-        self.text = " ".join("".join(reader.texts).split())
-        self.heading = " ".join("".join(reader.heading).split())
+
+    @cached_property
+    def _reader(self) -> _Reader:
+        """Most pages are only passed through on the way to the next: who looks at one reads it."""
+        reader = _Reader(self.url)
+        reader.feed(self.html)
+        return reader
+
+    @property
+    def forms(self) -> list[Form]:
+        """Its forms, in order."""
+        return self._reader.forms
+
+    @property
+    def links(self) -> list[str]:
+        """Where its links lead."""
+        return self._reader.links
+
+    @cached_property
+    def text(self) -> str:
+        """The words of its main part."""
+        return " ".join("".join(self._reader.texts).split())
+
+    @cached_property
+    def heading(self) -> str:
+        """Its first heading."""
+        return " ".join("".join(self._reader.heading).split())
 
     def form(self, action: str = "", names: frozenset[str] = frozenset()) -> Form:
         """The first form whose address ends with `action` and which offers all `names`."""
@@ -111,6 +133,8 @@ class Visitor:
 
     def _read(self, page: Page) -> Page:
         """Where a page first shows what would be published: read it, and press its button."""
+        if SEEN not in page.html:
+            return page
         shown = next((form for form in page.forms if SEEN in form.offered), None)
         if shown is None:
             return page
@@ -118,7 +142,7 @@ class Visitor:
             shown.action, data=shown.values, follow_redirects=True, headers={"Referer": page.url}
         )
         done = self._page(answer, f"{self.name} confirms {urlsplit(shown.action).path}")
-        if any(SEEN in form.offered for form in done.forms):
+        if SEEN in done.html and any(SEEN in form.offered for form in done.forms):
             raise Stuck(f"{done.path} shows what would be published again: {done.text[:600]}")
         return done
 

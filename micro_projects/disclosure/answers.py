@@ -13,7 +13,6 @@ from micro_projects.disclosure.log import standing
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions, previewing
 from micro_projects.disclosure.objections import handling as objection_handling
-from micro_projects.disclosure.objections import holds as objection_holds
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
@@ -67,7 +66,6 @@ ANSWERS: dict[tuple[str, str], object] = {
     ("preview_page", "disclosure"): previewing.page,
 }
 LISTENS = (
-    ("proposal_parts", "proposal", objection_holds.part),
     ("cycle_opened", "cycle", post_pack),
     ("cycle_opened", "cycle", standing.cycle_opened),
     ("cycle_ended", "cycle", standing.cycle_ended),

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import zip_longest
 from typing import Any
 
 from sqlalchemy import and_, exists, or_, select
@@ -35,6 +36,8 @@ from micro_projects.web.sentence import fill
 
 GATES, LOG, DISCLOSED = "2 gates", "10 log", "12 disclosed"
 Parts = dict[int, dict[str, ContentPart]]
+AT_ONCE = 1_000
+"""Entries held in memory."""
 
 
 # -- 2 ---------------------------------------------------------------------------------------------------
@@ -85,43 +88,54 @@ def behind(acts: Mapping[str, str]) -> Iterator[Finding]:
 
 
 def log_findings(session: Session | None = None) -> Iterator[Finding]:
-    """The log's leaves, tree and contents fit together. Four statements a log."""
+    """The log's leaves, tree and contents fit together. Some entries at a time: a district's log has a million."""
     session = session or db.session()
     for log in session.scalars(select(Log).order_by(Log.id)).all():
-        entries = session.scalars(
-            select(LogEntry).where(LogEntry.log_id == log.id).order_by(LogEntry.index)
-        ).all()
-        if [e.index for e in entries] != list(range(log.size)):
-            yield Finding(
-                LOG, f"log {log.code}: {len(entries)} entries, but its size is {log.size}, or a gap"
-            )
-        parts = _parts(session, log)
-        for entry in entries:
-            if merkle.leaf_hash(entry.entry) != entry.leaf:
-                yield Finding(LOG, f"log {log.code}: entry {entry.index} is not what its leaf says")
-            yield from _content(log, entry, parts[entry.index])
-        yield from _tree(session, log, [entry.leaf for entry in entries])
+        leaves: list[bytes] = []
+        gap = False
+        for entries in _entries(session, log):
+            gap = gap or [e.index for e in entries] != list(range(len(leaves), len(leaves) + len(entries)))
+            parts = _parts(session, log, entries[0].index, entries[-1].index)
+            for entry in entries:
+                if merkle.leaf_hash(entry.entry) != entry.leaf:
+                    yield Finding(LOG, f"log {log.code}: entry {entry.index} is not what its leaf says")
+                yield from _content(log, entry, parts[entry.index])
+            leaves += [entry.leaf for entry in entries]
+        if gap or len(leaves) != log.size:
+            yield Finding(LOG, f"log {log.code}: {len(leaves)} entries, but its size is {log.size}, or a gap")
+        yield from _tree(session, log, leaves)
+
+
+def _entries(session: Session, log: Log) -> Iterator[Sequence[LogEntry]]:
+    """All of a log's, in order."""
+    query = select(LogEntry).where(LogEntry.log_id == log.id).order_by(LogEntry.index).limit(AT_ONCE)
+    after = -1
+    while entries := session.scalars(query.where(LogEntry.index > after)).all():
+        yield entries
+        after = entries[-1].index
 
 
 def _tree(session: Session, log: Log, leaves: list[bytes]) -> Iterator[Finding]:
     """Every stored node is what the leaves below it make: each root ever given out leads to the newest."""
-    kept = {
-        (level, index): digest
-        for level, index, digest in session.execute(
-            select(LogNode.level, LogNode.index, LogNode.hash).where(LogNode.log_id == log.id)
-        )
-    }
-    made: dict[tuple[int, int], bytes] = {}
-    for index, leaf in enumerate(leaves):
-        for level, at, digest in merkle.appended(index, leaf, lambda level, at: made[level, at]):
-            made[level, at] = digest
-    if kept != made:
+    nodes = select(LogNode.level, LogNode.index, LogNode.hash).where(LogNode.log_id == log.id)
+    kept = session.execute(nodes.order_by(LogNode.level, LogNode.index).execution_options(yield_per=AT_ONCE))
+    if any(stored is None or tuple(stored) != made for stored, made in zip_longest(kept, _nodes(leaves))):
         yield Finding(LOG, f"log {log.code}: the stored tree does not lead to the entries' root")
 
 
-def _parts(session: Session, log: Log) -> Parts:
+def _nodes(leaves: list[bytes]) -> Iterator[tuple[int, int, bytes]]:
+    """Every complete node over the leaves, from below: level, index, hash."""
+    level = 0
+    while leaves:
+        yield from ((level, index, digest) for index, digest in enumerate(leaves))
+        leaves = [merkle.node_hash(*pair) for pair in zip(leaves[::2], leaves[1::2], strict=False)]
+        level += 1
+
+
+def _parts(session: Session, log: Log, first: int, last: int) -> Parts:
     found: Parts = defaultdict(dict)
-    for part in session.scalars(select(ContentPart).where(ContentPart.log_id == log.id)):
+    within = (ContentPart.log_id == log.id, ContentPart.index >= first, ContentPart.index <= last)
+    for part in session.scalars(select(ContentPart).where(*within)):
         found[part.index][part.name] = part
     return found
 

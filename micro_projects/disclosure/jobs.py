@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import NOW, any_of
-from micro_projects.disclosure.log import queries
+from micro_projects.disclosure.log import drawing, queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions, reminder_jobs
 from micro_projects.disclosure.objections import deciding as objection_deciding
@@ -104,6 +104,7 @@ JOBS = (
     Job("objection.lapse", unappealed, lapse, among=Objection.state == "rejected"),
     Job("objection.escalate", overdue, escalate, among=Objection.state.in_(("received", "acknowledged"))),
     Job("notice.gate", gates, open_gate, among=any_of(queries.select_releasable(NOW))),
+    drawing.JOB,
     *reminder_jobs.JOBS,
     *REDACTION_JOBS,
 )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from datetime import datetime
+from functools import partial
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
@@ -34,6 +35,7 @@ from micro_projects.kernel.refusal import found as there
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 from micro_projects.web.acting import act
+from micro_projects.web.acting import now as time_now
 from micro_projects.web.show import ZONE
 
 YEARS = 3
@@ -74,6 +76,13 @@ def found_with_account(plan: Plan, login: str, password_hash: str, now: datetime
     made = found(plan, now)
     first = db.session.get_one(Person, made.administrator)
     return people_actions.make_account(CLOCK_ACTOR, made.district.id, first, login, password_hash, now)
+
+
+def add_rest(rest: Plan, administrator: int) -> None:
+    """What follows the first act of a large founding; broken off, the administrator brings the workbook once more."""
+    if rest.places or rest.offices or rest.members:
+        by = there(people.actor(administrator, time_now()), rules.NO_ADMINISTRATOR)
+        add_in_turns(rest, partial(add, by))
 
 
 def add_in_turns(plan: Plan, write: Callable[[Plan, datetime], None]) -> None:

@@ -23,6 +23,7 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.tables import LARGEST, read_workbook
 from micro_projects.web.acting import act, now
+from micro_projects.web.show import ZONE
 from micro_projects.web.tables import TOLD, told_in
 
 
@@ -82,17 +83,19 @@ def _show(plan: Plan, there: int) -> None:
 
 
 def _found(plan: Plan) -> None:
+    first, rest = plan.begun(now().astimezone(ZONE).date())
     with act() as at:
-        made = actions.found(plan, at)
+        made = actions.found(first, at)
         drawn = codes.draw([made.administrator])
         codes.put_in_force(CLOCK_ACTOR, made.district.id, drawn, at)
         named = {"place": made.district.name, "name": people.names([made.administrator])[made.administrator]}
-    settings = current_app.extensions["settings"]
-    if settings.signer:
-        sign_due(current_app._get_current_object())  # type: ignore[attr-defined]  # the log's first key is made here
     code = base32.grouped(drawn[made.administrator], code_rules.GROUP)
     click.echo(_("%(place)s已经建立。", **named))
     click.echo(_("管理员%(name)s的开通码（只显示这一次）：%(code)s", code=code, **named))
+    actions.add_rest(rest, made.administrator)
+    settings = current_app.extensions["settings"]
+    if settings.signer:
+        sign_due(current_app._get_current_object())  # type: ignore[attr-defined]  # the log's first key is made here
     click.echo(
         _(
             "启动程序（micro-projects serve），打开 %(url)s，输入开通码，自己设密码。",

@@ -96,6 +96,8 @@ class Member:
     until_on: date | None
 
 
+AT_ONCE = 200
+"""So many places, offices and seats are founded in one act; more by a chain of acts, the administrator first."""
 TURN = 6
 """How many places, offices or seats one act adds: everybody else waits for some tens of milliseconds."""
 
@@ -126,6 +128,19 @@ class Plan:
     def of_level(self, level: str) -> list[NewPlace]:
         """The new places of a level."""
         return [place for place in self.places if place.level == level]
+
+    def begun(self, today: date, at_once: int = AT_ONCE) -> tuple[Plan, Plan]:
+        """What is founded in the first act, and what follows: all and nothing, or the administrator and the rest."""
+        none: dict[str, Any] = {"places": (), "offices": (), "members": ()}
+        first = next(iter(self.administrators(today)), None)
+        if first is None or len(self.places) + len(self.offices) + len(self.members) <= at_once:
+            return self, replace(self, **none)
+        top = [one for one in self.places if one.key == self.district]
+        below = [one for one in self.places if one.key != self.district]
+        others = [one for one in self.offices if one is not first]
+        return replace(self, **none | {"places": top, "offices": [first]}), replace(
+            self, places=below, offices=others
+        )
 
     def in_turns(self) -> Iterator[Plan]:
         """The same as a chain of short plans, so that others can act in between: places first, seats last."""

@@ -24,6 +24,7 @@ from micro_projects.tables import read_workbook
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, now
 from micro_projects.web.refusals import lines
+from micro_projects.web.show import ZONE
 from micro_projects.web.tables import Asked, asked, shown, told
 
 _KEPT = "founding"
@@ -111,14 +112,17 @@ def found() -> Any:
         require(form.validate(), people_rules.FORM_INCOMPLETE)
         require(people_rules.strong(form.password.data), people_rules.WEAK_PASSWORD)
         new_hash = people_actions.hash_password(form.password.data)
+        first, rest = plan.begun(now().astimezone(ZONE).date())
         with act() as at:
-            account = actions.found_with_account(plan, form.login.data, new_hash, at)
+            account = actions.found_with_account(first, form.login.data, new_hash, at)
     except Refused as refused:
         extra = [] if form.errors else lines(refused)
         return _preview(plan, 0, form, said, extra), refused.refusal.status
     pending_files.drop(form.token.data)
     opening.close()
-    return enter(account, url_for("front.desk"))
+    inside = enter(account, url_for("front.desk"))
+    actions.add_rest(rest, account.person_id)
+    return inside
 
 
 @bp.get("/people/add")

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
-from typing import Any
+from typing import Any, TypeVar
 
 from flask_babel import gettext as _
 
@@ -14,6 +15,7 @@ from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import pack_table
+from micro_projects.cycles.folding import folded
 from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.cycles.rules import STATES as CYCLE_STATES
 from micro_projects.cycles.station_rules import RESOLVE
@@ -36,6 +38,8 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import STATES as ROUND_STATES
 from micro_projects.web.access import may
 from micro_projects.web.paging import SIZE, after_id, page
+
+T = TypeVar("T")
 
 DONE = 3
 """How many finished projects the home and community pages show."""
@@ -63,10 +67,13 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
     """Every community with where its cycle stands; one's own first."""
     every, owed = places.communities(), proposal_pages.owed("", now)
     years = queries.newest_cycles([p.id for p in every])
-    shown = queries.notices([y.cycle.id for y in years.values()], "", now)
-    sessions, rounds = queries.meetings("", now)
+    newest = {y.cycle.id: y for y in years.values()}
+    shown = queries.notices(list(newest), "", now)
+    sessions, rounds = queries.meetings("", now, list(newest))
+    posted, votes = _by_cycle(shown, lambda s: s.notice.cycle_id), _by_cycle(rounds, lambda r: r.cycle_id)
     mine = {r.place_id for r in who.rolls} | {h.place_id for h in who.holdings} if who else set()
-    lines = [progress(p, years[p.id], shown, rounds, now) for p in every if p.id in years]
+    known = {p.id: p for p in every}
+    lines = [progress(known[y.cycle.place_id], y, posted[key], votes[key], now) for key, y in newest.items()]
     lines.sort(key=lambda line: (line.place.id not in mine, line.cycle.state != "open", line.place.code))
     own = [line for line in lines if line.place.id in mine]
     first = own[0] if own else lines[0] if lines else None
@@ -79,11 +86,19 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
         "lines": [line for line in lines if line is not first][:SHOWN_IN_FULL],
         "others": [line for line in lines if line is not first][SHOWN_IN_FULL:],
         "without": [p for p in every if p.id not in years],
-        "running": _running(shown, {p.id: p for p in every}, now),
+        "running": _running(shown, known, now),
         "done": library.newly_done(first.place.id, DONE) if first else [],
         "overdue": _overdue(owed.approvals, now),
         "not_ratified": owed.not_ratified,
     }
+
+
+def _by_cycle(rows: Sequence[T], cycle_of: Callable[[T], int | None]) -> defaultdict[int | None, list[T]]:
+    """Each cycle looks at its own alone, however many there are."""
+    found: defaultdict[int | None, list[T]] = defaultdict(list)
+    for row in rows:
+        found[cycle_of(row)].append(row)
+    return found
 
 
 def _voted(who: Actor | None, line: Progress | None, now: datetime) -> bool:
@@ -282,7 +297,7 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
             (_("应急预备金"), pack.share(pack.urgent_reserve, Money(pack.pool)), 3),
         ],
         "main_lines": pack_table.lines(pack, MAIN_RULES, last),
-        "parts": pack_table.parts(pack, before=last),
+        "rules": folded(own.cycle, compared),
         "compared": compared,
         "lists": lists.of_cycle(place, own.cycle),
         "before": link("front.cycle", place=place.code, year=year - 1) if year - 1 in years else "",

@@ -51,7 +51,8 @@ def _proposal(code: str, now: datetime) -> PassedOn:
     sheet = proposal_pages.sheet(code)
     one = sheet.proposal
     require(one.state != "draft", proposal_rules.NO_PROPOSAL)
-    said = proposal_showing.first_sentence(sheet, proposal_showing.deadline(sheet), now)
+    until, life = proposal_showing.deadline(sheet), proposal_showing.life(one)
+    said = proposal_showing.first_sentence(sheet, until, now, life)
     if sheet.version:
         said = f"{_in_short(sheet.version.problem)}\n{said}"
     return _made(one.title, sheet.place, said, url_for("proposals.proposal", code=code), one.state_since)

@@ -6,7 +6,18 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, and_, case, func, literal, or_, select, union_all
+from sqlalchemy import (
+    ColumnElement,
+    CompoundSelect,
+    Select,
+    and_,
+    case,
+    func,
+    literal,
+    or_,
+    select,
+    union_all,
+)
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import contains_eager
 
@@ -23,6 +34,7 @@ from micro_projects.extensions import db
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import HOLDING
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once, starts_with
 from micro_projects.voting.rounds.models import Round
 
 GATES = ("C1", "D1", "D2", "D3")
@@ -37,6 +49,11 @@ class Year(NamedTuple):
 
 def newest_cycles(place_ids: Sequence[int]) -> dict[int, Year]:
     """Each community's open cycle, else its newest: one statement. What is planned hides nothing that runs."""
+    return {year.cycle.place_id: year for year in _years(*_newest(place_ids))}
+
+
+@built_once
+def _newest(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
     rank = Cycle.year + case((Cycle.state == "open", 10_000), else_=0)
     newest = (
         select(SubjectRow.place_id, func.max(rank).label("rank"))
@@ -45,13 +62,17 @@ def newest_cycles(place_ids: Sequence[int]) -> dict[int, Year]:
         .group_by(SubjectRow.place_id)
         .subquery()
     )
-    query = _with_phases().join(newest, and_(newest.c.place_id == SubjectRow.place_id, newest.c.rank == rank))
-    return {year.cycle.place_id: year for year in _years(query)}
+    return _with_phases().join(newest, and_(newest.c.place_id == SubjectRow.place_id, newest.c.rank == rank))
 
 
 def cycles_of(place_id: int) -> list[Year]:
     """A community's cycles, newest first: one statement."""
-    return _years(_with_phases().where(SubjectRow.place_id == place_id))
+    return _years(*_all_years(place_id))
+
+
+@built_once
+def _all_years(place_id: int) -> Select[Cycle, Phase]:
+    return _with_phases().where(SubjectRow.place_id == place_id)
 
 
 def _with_phases() -> Select[Cycle, Phase]:
@@ -59,9 +80,9 @@ def _with_phases() -> Select[Cycle, Phase]:
     return query.join(Phase, Phase.cycle_id == Cycle.id).order_by(Cycle.year.desc(), Cycle.id)
 
 
-def _years(query: Select[Cycle, Phase]) -> list[Year]:
+def _years(query: Select[Cycle, Phase], given: dict[str, Any]) -> list[Year]:
     found: dict[int, Year] = {}
-    for cycle, phase in db.session.execute(query):
+    for cycle, phase in db.session.execute(query, given):
         year = found.setdefault(cycle.id, Year(cycle, {}))
         year.phases[phase.name] = (phase.starts_at, phase.ends_at)
     return list(found.values())
@@ -76,54 +97,70 @@ class Shown(NamedTuple):
 
 def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
     """The notices that gate these cycles, and all below `path` that still run: one statement, oldest first."""
-    counted = (
-        select(
-            NoticeSubject.notice_id,
-            func.count().label("subjects"),
-            func.count(NoticeSubject.released_at).label("released"),
-        )
-        .group_by(NoticeSubject.notice_id)
-        .subquery()
-    )
-    objections = (
-        select(func.count())
-        .where(Objection.notice_id == Notice.id, Objection.state.in_(OPEN_STATES))
-        .correlate(Notice)
-        .scalar_subquery()
-    )
-    gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
-    running = and_(Notice.path.startswith(path, autoescape=True), Notice.ends_at > now)
-    query = (
-        select(Notice, counted.c.subjects, counted.c.released, objections)
-        .outerjoin(counted, counted.c.notice_id == Notice.id)
-        .where(or_(gates, running))
-        .order_by(Notice.id)
-    )
     return [
-        Shown(n, Posted(n.kind, n.posted_at, n.ends_at, subjects or 0, released or 0, held))
-        for n, subjects, released, held in db.session.execute(query)
+        Shown(n, Posted(n.kind, n.posted_at, n.ends_at, *counted))
+        for n, *counted in db.session.execute(*_notices(cycle_ids, path, now))
     ]
 
 
-def meetings(path: str, now: datetime) -> tuple[list[CouncilSession], list[Round]]:
-    """Sessions to come or running below a path, soonest first, and every round that is not void: one statement."""
+@built_once
+def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notice, int, int, int]:
+    subjects, released = (
+        _of_notice(what, NoticeSubject.notice_id)
+        for what in (func.count(), func.count(NoticeSubject.released_at))
+    )
+    objections = _of_notice(func.count(), Objection.notice_id).where(Objection.state.in_(OPEN_STATES))
+    counted = (one.correlate(Notice).scalar_subquery() for one in (subjects, released, objections))
+    gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
+    running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
+    return select(Notice, *counted).where(or_(gates, running)).order_by(Notice.id)
+
+
+def _of_notice(what: Any, of: Any) -> Select[int]:
+    """Figured for each notice by itself: a district has thousands, a page shows some."""
+    return select(what).where(of == Notice.id)
+
+
+def meetings(
+    path: str, now: datetime, cycle_ids: Sequence[int] | None = None
+) -> tuple[list[CouncilSession], list[Round]]:
+    """Sessions to come or running below a path, soonest first, and every round that is not void: one statement.
+
+    With `cycle_ids` the rounds of these cycles alone.
+    """
+    asked = _meetings(path) if cycle_ids is None else _meetings_of(path, cycle_ids)
+    rows: Sequence[Any] = db.session.execute(*asked).all()
+    return [row[0] for row in rows if row[0] is not None], [row[1] for row in rows if row[1] is not None]
+
+
+@built_once
+def _meetings(path: str) -> Select[CouncilSession, Round]:
+    return _met(path, and_(Round.state != "void", Round.imported.is_(False)))
+
+
+@built_once
+def _meetings_of(path: str, cycle_ids: Sequence[int]) -> Select[CouncilSession, Round]:
+    return _met(
+        path, and_(Round.state != "void", Round.imported.is_(False), SubjectRow.cycle_id.in_(cycle_ids))
+    )
+
+
+def _met(path: str, counts: ColumnElement[bool]) -> Select[CouncilSession, Round]:
     live = CouncilSession.state.in_(("convened", "checking_in", "open"))
-    query = (
+    return (
         select(CouncilSession, Round)
         .select_from(SubjectRow)
         .outerjoin(CouncilSession, CouncilSession.id == SubjectRow.id)
         .outerjoin(Round, Round.id == SubjectRow.id)
         .where(
-            SubjectRow.path.startswith(path, autoescape=True),
+            starts_with(SubjectRow.path, path),
             SubjectRow.kind.in_(("session", "round")),
-            or_(live, and_(Round.state != "void", Round.imported.is_(False))),
+            or_(live, counts),
         )
         .order_by(CouncilSession.starts_at, SubjectRow.id)
         # A row is one or the other: the subject joined here is its own, never asked of the one that is missing.
         .options(contains_eager(CouncilSession.subject), contains_eager(Round.subject))
     )
-    rows: Sequence[Any] = db.session.execute(query).all()
-    return [row[0] for row in rows if row[0] is not None], [row[1] for row in rows if row[1] is not None]
 
 
 class AtHand(NamedTuple):
@@ -140,6 +177,13 @@ class AtHand(NamedTuple):
 
 def at_hand(cycle_id: int, place_id: int) -> AtHand:
     """All of it: one statement."""
+    found = {row[0]: row[1] for row in db.session.execute(*_at_hand(cycle_id, place_id))}
+    others = [found.pop(f".{what}", 0) for what in ("roll", "projects", "matters")]
+    return AtHand(found, *others)
+
+
+@built_once
+def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     here = SubjectRow.place_id == place_id
     proposals = (
         select(Proposal.state.label("what"), func.count().label("n"))
@@ -154,15 +198,12 @@ def at_hand(cycle_id: int, place_id: int) -> AtHand:
         SubjectRow, SubjectRow.id == Project.id
     )
     matters = select(literal(".matters"), func.count(Matter.id)).join(SubjectRow, SubjectRow.id == Matter.id)
-    query = union_all(
+    return union_all(
         proposals,
         roll,
         projects.where(here, Project.state.not_in(PROJECT.finals)),
         matters.where(here, Matter.state.in_(HOLDING)),
     )
-    found = {row[0]: row[1] for row in db.session.execute(query)}
-    others = [found.pop(f".{what}", 0) for what in ("roll", "projects", "matters")]
-    return AtHand(found, *others)
 
 
 def counts(cycle_id: int, place_id: int) -> tuple[dict[str, int], int]:

@@ -77,14 +77,20 @@ def _check(value: object, where: str, depth: int) -> None:
         raise NotCanonical(f"{where[:80]}…: nested deeper than {DEEPEST}")
     if isinstance(value, list):
         for place, item in enumerate(value):
-            _check(item, f"{where}[{place}]", depth + 1)
+            if not _is_ascii(item):  # most are, and tens of thousands of codes may be listed
+                _check(item, f"{where}[{place}]", depth + 1)
     elif isinstance(value, dict):
         for key, item in value.items():
             if not (isinstance(key, str) and key.isascii()):
                 raise NotCanonical(f"{where}: a key that is not an ASCII string")
-            _check(item, f"{where}.{key}", depth + 1)
+            if not _is_ascii(item):
+                _check(item, f"{where}.{key}", depth + 1)
     else:
         _check_plain(value, where)
+
+
+def _is_ascii(value: object) -> bool:
+    return isinstance(value, str) and value.isascii()
 
 
 def _check_plain(value: object, where: str) -> None:
@@ -100,8 +106,6 @@ def _check_plain(value: object, where: str) -> None:
 def _check_string(value: str, where: str) -> None:
     # Lone surrogates have no UTF-8; NFC is made where people type (kernel.text), so that what was
     # hashed is what was said.
-    if value.isascii():
-        return
     if any("\ud800" <= c <= "\udfff" for c in value):
         raise NotCanonical(f"{where}: half a surrogate pair")
     if not is_normalized("NFC", value):

@@ -21,6 +21,7 @@ def solved_by_reporter() -> Iterator[Finding]:
     theirs = exists().where(
         (other.id == Matter.id) | (other.joined_id == Matter.id), other.reporter_id == MatterTurn.by_id
     )
+    later, theirs = later.correlate(Matter, MatterTurn), theirs.correlate(Matter, MatterTurn)
     confirmed = exists().where(MatterTurn.matter_id == Matter.id, MatterTurn.act == "confirm", theirs, ~later)
     query = select(Matter).where(Matter.state.in_(("solved", "closed")), ~confirmed)
     for matter in db.session.scalars(query):

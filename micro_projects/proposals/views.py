@@ -11,6 +11,7 @@ from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import KINDS
+from micro_projects.disclosure.objections import holds
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import line
@@ -21,10 +22,10 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.points import showing as point_showing
-from micro_projects.proposals.proposal import page_queries, queries, rules, showing
+from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
-from micro_projects.proposals.proposal.life import GROUPS, TONES
+from micro_projects.proposals.proposal.life import FREE, GROUPS, TONES
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
@@ -129,16 +130,17 @@ def proposal(code: str) -> Any:
     until = showing.deadline(sheet)
     doors = showing.doors(sheet, actor, until, at)
     life = showing.life(p)
-    project = next((row for row in life if "now" in row), None)
     point = point_queries.newest(p.id)
+    held = holds.Held((), ()) if p.state in FREE else holds.of_subject(p.id)
+    deferred = deferring.why(p)
     return render_template(
         "proposals/proposal.html",
         sheet=sheet,
         p=p,
         text=sheet.version or sheet.draft,
         until=until,
-        first=project["now"] if project else showing.first_sentence(sheet, until, at),
-        project=project,
+        first=showing.held_sentence(sheet, held) or showing.first_sentence(sheet, until, at, life),
+        told=showing.told(life),
         doors=doors,
         again=late.again(p, sheet.cycle.year, at) if doors.own and showing.unsent(sheet, at) else None,
         life=life,
@@ -146,7 +148,9 @@ def proposal(code: str) -> Any:
         at=at,
         parts=calls.emit("proposal_parts", "proposal", p, actor, at),
         point=point,
-        lacking=_lacking(p) if p.state == "deferred" else [],
+        held=holds.shown(held.objections),
+        deferred=showing.said(deferred) if deferred else "",
+        lacking=_lacking(p) if deferred else [],
         photos=[file for _number, file in photo_queries.of(p.id)] if sheet.has_photos else [],
         map=map_queries.edition(point.map_id) if point else None,
         form=PlainForm(),

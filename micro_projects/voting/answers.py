@@ -31,6 +31,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.web.sentence import AgendaDue, say
+from micro_projects.web.show import last_minute, moment
 
 ADOPT = N_("同意确认%(round)s按公布的规则计出的投票结果。")
 ADOPT_WITH = N_(
@@ -178,14 +179,24 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
         return None
     at, round_ = row
     if round_.state not in rules.COUNTED:
-        title = _("列入居民投票的选票")
-        return {"title": title, "url": url_for("voting.round", code=round_.code)}
+        said = {"title": _("列入居民投票的选票"), "url": url_for("voting.round", code=round_.code)}
+        return said | _to_vote(round_)
     votes = at.tally.votes if at.tally else None
     facts = {"rank": at.allocation.place if at.allocation else 0, "votes": votes}
     title = _("由议事会逐项表决") if votes is None else _("居民投票结果：第%(rank)s位，%(votes)s票", **facts)
     url = url_for("voting.result", code=round_.code) + f"#p-{at.project.code}"
     reason = round_files.explanations([at], round_files.voice(_, [at])).get(at.project.code, "")
     return {"title": title, "url": url, "reason": reason}
+
+
+def _to_vote(round_: Round) -> dict[str, str]:
+    """As `now`, from when or until when residents vote on it; empty when they do not."""
+    if round_.resolve_by == "residents" and round_.state == "frozen":
+        return {"now": _("已列入居民投票，%(opens)s开始投票。", opens=moment(round_.opens_at))}
+    if round_.resolve_by == "residents" and round_.state == "open":
+        closes = last_minute(round_.closes_at)
+        return {"now": _("已列入居民投票，现在可以投，到%(closes)s截止。", closes=closes)}
+    return {}
 
 
 def unfinished(cycle_id: int) -> bool:

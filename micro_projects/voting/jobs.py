@@ -16,7 +16,7 @@ from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import jobs as reconcile_jobs
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as round_files
-from micro_projects.voting.rounds import actions, queries, telling
+from micro_projects.voting.rounds import actions, queries, roots, telling
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
@@ -106,10 +106,10 @@ JOBS = (
     *keeper_jobs.JOBS,
     _job("round.open", ("frozen",), _to_open, actions.open_round),
     telling.JOB,
-    _job("round.close", ("open",), lambda r: r.closes_at, actions.close_round),
+    _job("round.close", ("open",), lambda r: r.closes_at, actions.close_round, ahead=roots.figure),
     _job("round.enter", ("closed",), lambda r: r.state_since, actions.enter),
     *reconcile_jobs.JOBS,
-    _job("round.unseal", ("reconciled",), _to_unseal, count_actions.unseal, ahead=count_actions.opened),
+    _job("round.unseal", ("reconciled",), _to_unseal, count_actions.unseal, ahead=count_actions.ready),
     _job("round.count", ("reconciled",), _to_count, count_actions.count_round, ahead=count_actions.found),
     _job(
         "round.destroy_key",
@@ -117,6 +117,7 @@ JOBS = (
         _to_destroy,
         count_actions.destroy_key,
         queries.with_key,
+        ahead=count_actions.recounted,
     ),
     _job(
         "round.result",

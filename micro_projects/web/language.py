@@ -55,19 +55,25 @@ class Catalogue(Domain):  # type: ignore[misc]  # the library has no types
 
     def get_translations(self) -> Any:
         """The catalogue of the request's language."""
-        return _english() if language() == "en" else _AS_WRITTEN
+        return catalogue()
+
+
+def catalogue() -> NullTranslations:
+    """What says a message in the request's language."""
+    return _english() if language() == "en" else _AS_WRITTEN
 
 
 def language() -> str:
     """``zh`` or ``en``: chosen by the person (cookie), else what their browser asks for, else the setting."""
     if not has_request_context():
         return "zh"
-    if "language" not in g:
+    said: str | None = g.get("language")
+    if said is None:
         usual = current_app.extensions["settings"].locale
         chosen = request.cookies.get(COOKIE, "")
-        g.language = chosen if chosen in LOCALES else request.accept_languages.best_match(LOCALES, usual)
-    chosen_language: str = g.language
-    return chosen_language
+        said = chosen if chosen in LOCALES else request.accept_languages.best_match(LOCALES, usual)
+        g.language = said
+    return said
 
 
 @contextmanager

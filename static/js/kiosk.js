@@ -9,6 +9,7 @@ let touched = Date.now();
 function look() {
   const left = touched + patience - Date.now();
   if (left <= 0) {
+    clearInterval(looking); // a second call would break off the first, again and again where the start comes slowly
     location.replace(start);
     return;
   }
@@ -26,4 +27,4 @@ for (const sign of ["pointerdown", "keydown", "input", "scroll", "touchmove"]) {
 window.addEventListener("pageshow", (event) => {
   if (event.persisted) location.replace(start);
 });
-setInterval(look, 1000);
+const looking = setInterval(look, 1000);

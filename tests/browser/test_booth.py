@@ -94,8 +94,11 @@ def test_an_untouched_tablet_goes_back_and_keeps_nothing(page: Page, story: Stor
     page.mouse.up()
     page.clock.run_for(50_000)
     assert page.get_by_role("heading", level=1).inner_text() == "还没有提交，请核对"
-    page.clock.run_for(12_000)
+    asked: list[str] = []
+    page.on("request", lambda request: asked.append(request.url))
+    page.clock.run_for(20_000)
     page.wait_for_url(f"**{start}")
+    assert sum(url.endswith(start) for url in asked) == 1, "asked each second, a slow start never comes"
     assert "长者饭堂" not in page.inner_text("body")
     assert channels(story) == {}
 

@@ -21,6 +21,7 @@ import pytest
 from micro_projects.disclosure.checking import printed as checking
 from micro_projects.kernel.tlog import cosignature, merkle, note, tiles
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
+from support import axe
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -225,10 +226,10 @@ def test_a_sheet_that_fits_is_green_and_can_be_read(page: Page, world: World) ->
     assert world.key.public.hex() in page.inner_text("[data-step=signed]")
     for step in page.locator("[data-step] summary").all():
         step.click()
-    assert fits(page) == []
+    assert axe.wrong(page) == []
 
     page.emulate_media(color_scheme="dark")
-    assert fits(page) == []
+    assert axe.wrong(page) == []
     page.context.add_cookies([{"name": "lang", "value": "en", "url": page.url.split("/v/")[0]}])
     verdict, _ = checked(page, f"/v/QH/{world.picked}")
     assert verdict == "noPaper"
@@ -239,18 +240,7 @@ def test_a_sheet_that_fits_is_green_and_can_be_read(page: Page, world: World) ->
     assert "Without the QR code" in words
     assert not [letter for letter in words if "\u3400" <= letter <= "\u9fff" or letter in "，。：；"]
     page.emulate_media(color_scheme="light")
-    assert fits(page) == []
-
-
-def fits(page: Page) -> list[str]:
-    from axe_playwright_python.sync_playwright import Axe
-
-    found = [
-        f"{v['id']}: {[n['html'][:100] for n in v['nodes']][:3]}"
-        for v in Axe().run(page).response["violations"]
-    ]
-    wide = page.evaluate("document.documentElement.scrollWidth - innerWidth")
-    return found + ([f"{wide} px too wide"] if wide > 0 else [])
+    assert axe.wrong(page) == []
 
 
 def ways_of_cheating(world: World) -> dict[str, tuple[Answers, set[str]]]:
@@ -380,7 +370,7 @@ def test_a_log_that_was_succeeded_says_by_which_and_still_holds(page: Page, worl
     way = page.locator(".check-succeeded a")
     assert "这本日志（QH）后来由QH-2接着" in way.inner_text()
     assert way.get_attribute("href") == "/log/QH-2"
-    assert fits(page) == []
+    assert axe.wrong(page) == []
     tamper(page, {"/log": lambda _: b"no list"})
     assert checked(page, f"/v/QH/{world.picked}#{world.paper()}")[0] == "same"
     assert page.locator(".check-succeeded").count() == 0
@@ -456,10 +446,10 @@ def test_the_same_file_hosted_elsewhere_asks_the_log(
     page.get_by_role("button", name="开始核对").click()
     verdict, states = done(page)
     assert (verdict, wrong(states)) == ("same", set())
-    assert fits(page) == []
+    assert axe.wrong(page) == []
     page.get_by_role("button", name="English").click()
     page.get_by_text("It is the same, and has not been changed.").wait_for()
-    assert fits(page) == []
+    assert axe.wrong(page) == []
     page.goto("about:blank")
     page.goto(f"{elsewhere}#{live_server}/v/QH/{world.picked}#{world.paper()}")
     assert done(page)[0] == "same"

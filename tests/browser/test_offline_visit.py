@@ -23,6 +23,7 @@ from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.acting import act
+from support import axe
 from support.browser import OLDER
 from support.founded import PASSWORD
 
@@ -246,8 +247,6 @@ def test_whose_seat_is_gone_reads_why(works: Watched, phone: Page, line: Line) -
 
 
 def test_the_phones_pages_are_accessible_and_narrow(works: Watched, phone: Page, line: Line) -> None:
-    from axe_playwright_python.sync_playwright import Axe
-
     phone.set_viewport_size({"width": 320, "height": 700})
     here = f"/supervise/{works.code}"
     for address in (
@@ -257,17 +256,14 @@ def test_the_phones_pages_are_accessible_and_narrow(works: Watched, phone: Page,
         f"/projects{here[10:]}/supervise/guide",
     ):
         phone.goto(address)
-        found = Axe().run(phone)
-        assert not found.violations_count, f"{address}: {found.generate_report()}"
+        assert axe.violations(phone) == [], address
         assert phone.evaluate("document.documentElement.scrollWidth") <= 320, address
     phone.goto(f"{here}/visit")
     fill_in_a_visit(phone)
     phone.get_by_role("button", name="下一步：看看要公开什么").click()
     phone.wait_for_selector("[data-shown] img")
-    found = Axe().run(phone)
-    assert not found.violations_count, found.generate_report()
+    assert axe.violations(phone) == []
     line.cut()
     phone.get_by_role("button", name="发送并公开").click()
     said(phone, "等有网络时自动发出")
-    found = Axe().run(phone)
-    assert not found.violations_count, found.generate_report()
+    assert axe.violations(phone) == []

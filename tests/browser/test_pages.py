@@ -13,6 +13,7 @@ from babel.messages.pofile import read_po
 from flask import template_rendered
 from werkzeug.datastructures import Headers
 
+from support import axe
 from support.code import ROOT
 from support.pages import faults
 
@@ -160,7 +161,7 @@ class Asked:
 
     def new(self, page: Page, template: str) -> bool:
         """Whether the page has anything that axe did not see at this width."""
-        passed = self.passed.setdefault(_width(page), set())
+        passed = self.passed.setdefault(page.evaluate("innerWidth"), set())
         kinds = {template, *page.evaluate(SHAPES)}
         if kinds <= passed:
             return False
@@ -172,29 +173,6 @@ class Asked:
 def asked() -> Asked:
     """Nothing yet."""
     return Asked()
-
-
-def _width(page: Page) -> int:
-    return page.viewport_size["width"] if page.viewport_size else 0
-
-
-def too_wide(page: Page, what: str) -> list[str]:
-    """Whether one must scroll sideways."""
-    wide, width = page.evaluate("document.documentElement.scrollWidth"), _width(page)
-    return [f"{what}: {wide} px wide on a screen of {width}"] if wide > width else []
-
-
-def violations(page: Page, what: str) -> list[str]:
-    """What axe finds on the page as it is shown now."""
-    from axe_playwright_python.sync_playwright import Axe
-
-    found: list[dict[str, Any]] = Axe().run(page).response["violations"]
-    return [f"{what} {_width(page)}: {v['id']} {[n['html'][:120] for n in v['nodes']][:3]}" for v in found]
-
-
-def wrong(page: Page, what: str) -> list[str]:
-    """Both, of a page as it is shown now."""
-    return too_wide(page, what) + violations(page, what)
 
 
 def _page(person: Person, station: str, login: str) -> Page:
@@ -218,9 +196,9 @@ def test_pages_are_accessible_and_fit(
             found.append(f"{what}: {answer.status} instead of {expected}")
         for width in (390, 1280):
             page.set_viewport_size({"width": width, "height": 900})
-            found += too_wide(page, what)
+            found += [f"{what}: {one}" for one in axe.too_wide(page)]
             if asked.new(page, templates.get(urlsplit(page.url).path, "")):
-                found += violations(page, what)
+                found += [f"{what} {width}: {one}" for one in axe.violations(page)]
         said = page.evaluate(READ)
         found += [f"{what} shows a word of the inside: {m[0]}" for m in CODE_WORD.finditer(said)]
         found += [f"{what}: {fault}" for fault in faults(answer.text(), Headers(answer.all_headers()))]
@@ -240,9 +218,9 @@ def test_main_pages_in_every_look(person: Person, look: str) -> None:
             name, value = cookies[look]
             page.context.add_cookies([{"name": name, "value": value, "url": page.url}])
             page.reload()
-        found += too_wide(page, f"{look} {path}")
+        found += [f"{look} {path}: {one}" for one in axe.too_wide(page)]
         if look != "narrow":
-            found += violations(page, f"{look} {path}")
+            found += [f"{look} {path}: {one}" for one in axe.violations(page)]
         if look == "en":
             said = page.inner_text("body").replace("中文", "")
             ours = page.evaluate("document.documentElement.lang") == "en"

@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.voting.paper.models import PaperEntry
 from micro_projects.web.acting import act
-from support import papers
+from support import axe, papers
 from support.voting import Story
 
 if TYPE_CHECKING:
@@ -67,13 +67,6 @@ def said(page: Page, words: str) -> None:
     page.wait_for_selector(f"[data-paper-entry] [role=status]:has-text('{words}')")
 
 
-def accessible(page: Page) -> None:
-    from axe_playwright_python.sync_playwright import Axe
-
-    found = Axe().run(page)
-    assert not found.violations_count, found.generate_report()
-
-
 def test_typing_with_the_keyboard_alone(app: Flask, serials: list[str], page: Page) -> None:
     sign_in(page)
     page.goto("/rounds/FT-LH-2026-R1/paper/entry")
@@ -88,7 +81,7 @@ def test_typing_with_the_keyboard_alone(app: Flask, serials: list[str], page: Pa
     keys.press("Enter")
     page.wait_for_selector(".error:has-text('没有 7 号项目')")
     assert page.evaluate("document.activeElement.name") == "marks"
-    accessible(page)
+    assert axe.violations(page) == []
     keys.press("Control+A")
     keys.type("2")
     keys.press("Enter")
@@ -130,5 +123,5 @@ def test_every_page_of_paper_is_accessible_and_narrow(serials: list[str], page: 
     page.set_viewport_size({"width": 320, "height": 700})
     for at in ("", "/hand-in", "/stacks", "/upload", "/differences", "/finish"):
         page.goto(f"/rounds/FT-LH-2026-R1/paper{at}")
-        accessible(page)
+        assert axe.violations(page) == []
         assert page.evaluate("document.documentElement.scrollWidth") <= 320, at

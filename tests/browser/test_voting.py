@@ -6,10 +6,10 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 import pytest
-from browser.test_pages import wrong
 
 from micro_projects.demo.founding import again
 from micro_projects.voting.rounds import queries
+from support import axe
 from support.founded import PASSWORD
 from support.voting import Story
 
@@ -63,7 +63,7 @@ def test_ranking_by_buttons_and_by_keyboard(page: Page, ballot: Callable[[str], 
     item(page, "花园座椅").locator("input").fill("2")
     assert page.locator("[data-say]").inner_text() == "有两项排在同一位，请改一项"
     item(page, "花园座椅").locator("input").fill("")
-    assert not wrong(page, "ranked")
+    assert axe.wrong(page) == [], "ranked"
     page.get_by_role("button", name="下一步：核对").click()
     chosen = page.locator("ol.cast-list li strong").all_inner_texts()
     assert chosen == ["健身角", "雨棚"]
@@ -84,7 +84,7 @@ def test_points_add_up_and_the_filter_keeps_what_is_given(page: Page, ballot: Ca
     page.get_by_label("名称或地点里的词").fill("扶手")
     shown = page.locator("li.choice:visible label").all_inner_texts()
     assert {text.splitlines()[0] for text in shown} == {"电梯扶手", "夜间照明", "雨棚"}
-    assert not wrong(page, "points, filtered")
+    assert axe.wrong(page) == [], "points, filtered"
     page.get_by_role("button", name="下一步：核对").click()
     assert "6 分都给完了" in page.inner_text("main")
 
@@ -107,7 +107,7 @@ def test_a_ballot_within_the_budget_cast_twice_then_closed(
     page.go_forward()
     assert page.locator(".receipt-code").inner_text() == receipt
     assert page.get_by_role("button", name="打印这一页").is_visible()
-    assert not wrong(page, "cast")
+    assert axe.wrong(page) == [], "cast"
     other = page.context.new_page()
     other.goto(page.url.replace("/ballot", "/vote"))
     other.get_by_label("雨棚").check()
@@ -138,7 +138,7 @@ def test_one_project_at_a_time_for_the_elderly(page: Page, ballot: Callable[[str
     assert sorted(titles) == sorted(TITLES)
     assert page.get_by_role("button", name="下一个").is_disabled()
     assert "已选 2 项" in page.locator("[data-say]").inner_text()
-    assert not wrong(page, "one at a time")
+    assert axe.wrong(page) == [], "one at a time"
     page.get_by_role("button", name="下一步：核对").click()
     assert sorted(page.locator(".cast-list li strong").all_inner_texts()) == ["健身角", "雨棚"]
     page.get_by_role("button", name="投出选票").click()

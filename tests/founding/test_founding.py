@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import date
 from functools import partial
 
 import pytest
@@ -19,6 +20,7 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.founding import actions, queries
+from micro_projects.founding.plan import Plan
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import read_workbook
@@ -51,6 +53,22 @@ def test_everything_in_one_act(inside: Flask) -> None:
     assert not [
         finding for module in packages.modules("checks") for check in module.CHECKS for finding in check()
     ]
+
+
+@pytest.mark.each_database
+def test_a_large_one_begins_with_its_administrator_and_is_carried_on(inside: Flask) -> None:
+    def plan() -> Plan:
+        return queries.planned(read_workbook(office_workbook()), now())[0]
+
+    first, rest = plan().begun(date(2026, 3, 2), at_once=10)
+    assert (len(first.places), len(first.offices), len(first.members)) == (1, 1, 0)
+    with act() as at:
+        made = actions.found(first, at)
+    actions.add_rest(next(rest.in_turns()), made.administrator)  # and then the process died
+    assert 1 < count(Place) < 10
+    actions.add_rest(plan(), made.administrator)
+    assert (count(Place), count(CouncilMember), count(Person)) == (10, 9, 20)
+    assert plan().begun(date(2026, 3, 2))[0] == plan()
 
 
 def test_only_once_and_not_without_an_administrator(inside: Flask) -> None:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import hashlib
-import secrets
 from collections.abc import Iterable
 from datetime import date, datetime
 
+from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
 from micro_projects.deliberation.discussion.opinions.actions import Given
@@ -49,8 +49,10 @@ def lawful(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 def document(by: Actor, proposal: Proposal, now: datetime) -> int:
     """A signed document that is kept, not public."""
+    token = storage.new_token()
+    storage.write(token, {"document": b"pdf"})
     row = File(
-        token=secrets.token_urlsafe(12),
+        token=token,
         subject_id=proposal.id,
         place_id=proposal.place_id,
         path=proposal.path,

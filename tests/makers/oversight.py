@@ -7,6 +7,7 @@ from datetime import timedelta
 
 from makers.projects import Works
 from micro_projects.clockwork import tick
+from micro_projects.community.people.models import Account
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.signing.signer import sign_due
@@ -82,7 +83,8 @@ class Watched(Works):
         return self._logins("reserve")
 
     def _logins(self, state: str) -> list[str]:
-        known = {self.person(login): login for login in self.logins()}
+        asked = db.select(Account.person_id, Account.login).where(Account.login.in_(self.logins()))
+        known = dict(db.session.execute(asked).all())
         return [
             known.get(seat.person_id, str(seat.person_id))
             for seat in queries.seats(self.project.id)

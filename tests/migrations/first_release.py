@@ -5,7 +5,7 @@
 
 and then here, which only packs what lies in HOME:
 
-    python scripts/snapshot.py pack HOME tests/migrations/first_release.tar.xz
+    .venv/bin/python scripts/snapshot.py pack HOME tests/migrations/first_release.tar.xz
 
 Two proposals go the whole way, from the council's motion to the remainder that is returned.
 """

@@ -91,3 +91,13 @@ def up_to(revision, engine, go):
     with engine.connect() as connection:
         columns = {column["name"] for column in inspect(connection).get_columns("proposal")}
         return "remark" in columns, migrating.triggers_in(connection)
+
+
+def test_a_release_may_start_on_the_database_of_a_later_one(engine):
+    """Machines are renewed one by one: whichever is not yet may be started anew meanwhile."""
+    with engine.begin() as connection:
+        connection.exec_driver_sql("UPDATE alembic_version SET version_num = '9999'")
+    assert is_newest(engine)
+    with engine.begin() as connection:
+        connection.exec_driver_sql("UPDATE alembic_version SET version_num = '0001'")
+    assert not is_newest(engine)

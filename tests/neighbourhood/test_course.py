@@ -241,6 +241,12 @@ def test_people_cannot_flood_it_with_an_account_either(in_use: Reported) -> None
         in_use.report("other", "第11件")
 
 
+def test_an_answer_to_somebody_else_casts_no_doubt_on_what_was_confirmed(in_use: Reported) -> None:
+    in_use.solved(in_use.answer(in_use.report(), "contractor1"))
+    in_use.answer(in_use.report("other", "另一件"), "worker1")
+    assert list(solved_by_reporter()) == []
+
+
 def test_the_doctor_finds_what_nobody_confirmed(in_use: Reported) -> None:
     matter = in_use.solved(in_use.answer(in_use.report(), "contractor1"))
     assert list(solved_by_reporter()) == []

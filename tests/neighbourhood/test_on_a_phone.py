@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from browser.test_pages import wrong
 from playwright.sync_api import Page
 
 from makers.matters import Reported
 from makers.pictures import picture
 from micro_projects.extensions import db
 from micro_projects.neighbourhood import queries
+from support import axe
 
 
 def test_reported_followed_and_closed(in_use: Reported, page: Page, tmp_path: Path) -> None:
@@ -18,23 +18,23 @@ def test_reported_followed_and_closed(in_use: Reported, page: Page, tmp_path: Pa
     photo.write_bytes(picture())
     page.set_viewport_size({"width": 390, "height": 800})
     page.goto(f"/matters/new?about={in_use.code}")
-    found = wrong(page, "the form")
+    found = axe.wrong(page, "the form")
     page.get_by_label("东西坏了，或者没有做好").check()
     page.get_by_label("哪里不对").fill("靠路边的一颗螺丝松了，坐上去会晃。")
     page.get_by_label("照片").set_input_files(photo)
     page.get_by_role("button", name="发给社区").click()
-    found += wrong(page, "sent")
+    found += axe.wrong(page, "sent")
     code = page.locator(".note-title").inner_text().partition("：")[2]
     page.get_by_role("button", name="用完了，退出").click()
     db.session.rollback()  # what the browser sent is read
     in_use.answer(queries.matter(f"{in_use.code}-M1"), "contractor1")
     page.get_by_label("查询码").fill(code.lower())
     page.get_by_role("button", name="查看").click()
-    found += wrong(page, "answered")
+    found += axe.wrong(page, "answered")
     page.get_by_label("解决了", exact=True).check()
     page.get_by_role("button", name="告诉社区").click()
     assert page.get_by_text("反映人说解决了。").is_visible()
-    found += wrong(page, "solved")
+    found += axe.wrong(page, "solved")
     page.goto("/c/FT-LH/matters")
-    found += wrong(page, "the community's list")
+    found += axe.wrong(page, "the community's list")
     assert not found, "\n".join(found)

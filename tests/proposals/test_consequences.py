@@ -26,6 +26,8 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
+from support.client import Client
 
 pytestmark = pytest.mark.founded
 BETTER = replace(TEXT, wish="装两张座椅，靠墙放。", estimate=Money.yuan(9_000))
@@ -59,7 +61,7 @@ def codes(kind: str) -> list[str | None]:
 # -- objections ----------------------------------------------------------------------------------------
 
 
-def test_d1_substance_owes_a_new_version_then_a_supplement(story: Story) -> None:
+def test_d1_substance_owes_a_new_version_then_a_supplement(story: Story, client: Client) -> None:
     proposal = story.screened()
     story.pass_days(8)
     upheld(story, proposal, "D1", "substance")
@@ -69,6 +71,9 @@ def test_d1_substance_owes_a_new_version_then_a_supplement(story: Story) -> None
     refused("not_author", lambda now: text_actions.amend(story.as_("resident02"), proposal, BETTER, now))
     desk = desk_queries.desk(story.as_("resident01"), story.now)
     assert [item.what for item in desk] == [desk_queries.AMEND]
+    until = last_minute(desk[0].deadline)
+    first = f'<p class="lede">异议成立，等提案人最迟{until}修改文本；改好以后补充公示，在那之前不往下走。</p>'
+    assert first in client.get(f"/proposals/{proposal.code}").text
     with act() as now:
         text_actions.amend(story.as_("resident01"), proposal, BETTER, now)
     assert newest(proposal, "D1").code == "FT-LH-2026-D1.2"
@@ -133,10 +138,11 @@ def test_d2_fact_is_corrected_at_once(story: Story) -> None:
     assert newest(proposal, "D2").code == "FT-LH-2026-D2.2"
 
 
-def test_d3_substance_defers_and_nobody_moves_up(story: Story) -> None:
+def test_d3_substance_defers_and_nobody_moves_up(story: Story, client: Client) -> None:
     proposal = story.selected(over=False)
     upheld(story, proposal, "D3", "substance")
     assert proposal.state == "deferred"
+    assert "对决议公开的异议成立，所以顺延；钱留在资金池" in client.get(f"/proposals/{proposal.code}").text
     refused("wrong_state", lambda now: decision_actions.decide(story.as_("officer"), proposal, YES, now))
 
 

@@ -21,6 +21,8 @@ from support import postgres, rundir
 KINDS = ("sqlite", "postgres")
 _COUNT = itertools.count(1)
 """No name comes twice in a process: what the application keeps in memory, it keeps by the database's address."""
+BESIDE = ("", "-wal", "-shm", ".queue", ".moved")
+"""What lies there of a SQLite database, after its name."""
 Fill = Callable[[str], None]
 """Given the URL of a database with tables and no rows, puts rows in."""
 
@@ -142,8 +144,8 @@ class Databases:
 
     def _drop(self, kind: str, name: str) -> None:
         if kind == "sqlite":
-            for path in self.folder.glob(f"{name}.sqlite3*"):
-                path.unlink()
+            for beside in BESIDE:
+                Path(f"{self._file(name)}{beside}").unlink(missing_ok=True)
         elif (self.folder / "postgres.json").exists():
             self._say("DROP DATABASE IF EXISTS {} WITH (FORCE)", name)
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import sqlalchemy as sa
-from jsonschema import Draft202012Validator
+from jsonschema_rs import Draft202012Validator
 
 from support.code import ROOT
 
@@ -28,13 +28,14 @@ FORMS = ("entry", "machine-form", "manifest")
 def validator(name: str) -> Draft202012Validator:
     """The validator of a schema file, formats checked as well."""
     schema = json.loads((SCHEMAS / f"{name}.json").read_text())
-    return Draft202012Validator(schema, format_checker=Draft202012Validator.FORMAT_CHECKER)
+    return Draft202012Validator(schema, validate_formats=True)
 
 
 def faults(name: str, value: Any) -> list[str]:
     """What is wrong with a value, a line each."""
     return [
-        f"{name}: {fault.json_path}: {fault.message[:300]}" for fault in validator(name).iter_errors(value)
+        f"{name}: {'/'.join(map(str, fault.instance_path))}: {fault.message[:300]}"
+        for fault in validator(name).iter_errors(value)
     ]
 
 

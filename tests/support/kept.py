@@ -27,12 +27,14 @@ from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 from flask import has_app_context
 from sqlalchemy import event, inspect
 from sqlalchemy.engine import Engine
+from sqlalchemy.orm import make_transient_to_detached
+from sqlalchemy.orm.attributes import set_committed_value
 
 from micro_projects import extensions
 from micro_projects.community.people.vault import Vault
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import Base, db
-from support import application, boards, naming, rundir
+from support import application, boards, chance, naming, rundir
 from support.databases import Databases
 
 if TYPE_CHECKING:
@@ -93,7 +95,8 @@ class Stand:
         with rundir.turn(self.databases.folder, f"kept-{name}"):
             there = (folder / "told").exists()
             if not there or not self._let_go():
-                result = maker(*args, **kwargs)
+                with chance.of(name):
+                    result = maker(*args, **kwargs)
                 if not there and process_time() - self.since > WORTH[self.engine.dialect.name]:
                     self._keep(folder, (result, [naming.told(one) for one in stories]), stories)
                     self.since = process_time()
@@ -135,13 +138,16 @@ class Stand:
     # -- keeping and taking ------------------------------------------------------------------------
 
     def _keep(self, folder: Path, reached: Any, stories: list[Any]) -> None:
-        if shutil.disk_usage(self.databases.folder).free < ROOMY or not self._let_go():
+        if shutil.disk_usage(self.databases.folder).free < ROOMY:
             return
+        if has_app_context():
+            db.session.rollback()
+            db.session.expire_all()  # rows are told as they are stored
         try:
             told = _dump((reached, self.clock.now()), stories)
         except (pickle.PicklingError, TypeError, AttributeError):
             return  # it tells of something that cannot be kept
-        if self.databases.keep_as(self.url, f"kept_{folder.name}"):
+        if self._let_go() and self.databases.keep_as(self.url, f"kept_{folder.name}"):
             shutil.rmtree(folder, ignore_errors=True)
             shutil.copytree(self.settings.home, folder / "home")
             (folder / "told").write_bytes(told)
@@ -183,7 +189,7 @@ class Stand:
         return files, found.st_mtime_ns, found.st_size, frames and head
 
 
-# -- what makers tell: values as they are, rows by their key -----------------------------------------------
+# -- what makers tell: values as they are, rows with their columns, so that nobody need ask for them --------
 
 
 def _dump(told: Any, stories: list[Any]) -> bytes:
@@ -192,8 +198,7 @@ def _dump(told: Any, stories: list[Any]) -> bytes:
             at = next((n for n, story in enumerate(stories) if story is one), None)
             if at is not None:
                 return "story", at
-            row = inspect(one, raiseerr=False) if isinstance(one, Base) else None
-            return None if row is None else ("row", type(one), row.identity)
+            return ("row", type(one), _columns(one)) if isinstance(one, Base) else None
 
     written = BytesIO()
     Pickler(written).dump(told)
@@ -203,9 +208,26 @@ def _dump(told: Any, stories: list[Any]) -> bytes:
 def _load(written: bytes, stories: list[Any]) -> Any:
     class Unpickler(pickle.Unpickler):
         def persistent_load(self, said: Any) -> Any:
-            return stories[said[1]] if said[0] == "story" else db.session.get_one(said[1], said[2])
+            return stories[said[1]] if said[0] == "story" else _row(*said[1:])
 
     return Unpickler(BytesIO(written)).load()
+
+
+def _columns(row: Base) -> dict[str, Any]:
+    """What is loaded of it, without what it refers to."""
+    found = inspect(row)
+    found.mapper.primary_key_from_instance(row)  # loads what expired
+    columns = {column.key for column in found.mapper.column_attrs}
+    return {name: value for name, value in found.dict.items() if name in columns}
+
+
+def _row(kind: type[Base], columns: dict[str, Any]) -> Base:
+    """It is in the session as if it had been asked for."""
+    made: Base = inspect(kind).class_manager.new_instance()
+    for name, value in columns.items():
+        set_committed_value(made, name, value)
+    make_transient_to_detached(made)
+    return db.session.merge(made, load=False)
 
 
 # -- what happens at the database ---------------------------------------------------------------------------

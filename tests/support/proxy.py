@@ -32,9 +32,9 @@ http {{
 
 
 class Proxy:
-    """nginx in front of what listens at a port; `http` and `https` are its addresses."""
+    """nginx in front of what listens at these ports; `http` and `https` are its addresses."""
 
-    def __init__(self, folder: Path, upstream: int) -> None:
+    def __init__(self, folder: Path, *upstream: int) -> None:
         self.folder = folder
         with ExitStack() as held:
             free = [held.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(2)]
@@ -46,7 +46,7 @@ class Proxy:
         user = "user root;" if os.geteuid() == 0 else ""
         (folder / "nginx.conf").write_text(MAIN.format(user=user, folder=folder, temporary=temporary))
 
-    def _here(self, site: str, upstream: int) -> str:
+    def _here(self, site: str, upstream: tuple[int, ...]) -> str:
         """The file as it is, but for ports and folders."""
         http, https = self.ports
         for there, here in (
@@ -56,7 +56,10 @@ class Proxy:
             ("listen 443 ", f"listen 127.0.0.1:{https} "),
             ("/etc/micro-projects/", f"{self.folder}/"),
             ("/var/log/nginx/", f"{self.folder}/site-"),
-            ("http://127.0.0.1:8000;", f"http://127.0.0.1:{upstream};"),
+            (
+                "server 127.0.0.1:8000 fail_timeout=2s;",
+                " ".join(f"server 127.0.0.1:{port} fail_timeout=2s;" for port in upstream),
+            ),
         ):
             assert there in site, there
             site = site.replace(there, here)
@@ -78,12 +81,12 @@ class Proxy:
 
 
 @contextmanager
-def proxy(folder: Path, upstream: int) -> Iterator[Proxy]:
+def proxy(folder: Path, *upstream: int) -> Iterator[Proxy]:
     """Start it; it listens once the command returned."""
     program = shutil.which("nginx") or shutil.which("nginx", path="/usr/sbin")
     if program is None:
         pytest.skip("nginx is not installed (Debian: nginx-light)")
-    made = Proxy(folder, upstream)
+    made = Proxy(folder, *upstream)
     key, certificate = folder / "certificate.key", folder / "certificate.pem"
     asked = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "9"]
     files = ["-subj", "/CN=127.0.0.1", "-keyout", str(key), "-out", str(certificate)]

@@ -7,32 +7,27 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from jsonschema import Draft4Validator, FormatChecker
-from referencing import Registry, Resource
-from referencing.jsonschema import DRAFT4
+from jsonschema_rs import Draft4, Draft4Validator, Registry
 
 FOLDER = Path(__file__).parent.parent / "disclosure" / "open_data" / "schemas"
 
 
 @cache
-def _registry() -> Registry[Any]:
-    found = {}
-    for path in FOLDER.glob("*.json"):
-        schema = json.loads(path.read_text())
-        found[schema["id"]] = Resource.from_contents(schema, DRAFT4)
-    return Registry().with_resources(found.items())
+def _registry() -> Registry:
+    schemas = [json.loads(path.read_text()) for path in FOLDER.glob("*.json")]
+    return Registry([(schema["id"], schema) for schema in schemas], draft=Draft4)
 
 
 @cache
 def validator(name: str) -> Draft4Validator:
     """The validator of a schema file, formats checked too."""
     schema = json.loads((FOLDER / name).read_text())
-    return Draft4Validator(schema, registry=_registry(), format_checker=FormatChecker())
+    return Draft4Validator(schema, registry=_registry(), validate_formats=True)
 
 
 def faults(name: str, value: Any) -> list[str]:
     """What is wrong with `value`, each with where."""
     return [
-        f"{'/'.join(map(str, e.absolute_path))}: {e.message[:200]}"
+        f"{'/'.join(map(str, e.instance_path))}: {e.message[:200]}"
         for e in validator(name).iter_errors(value)
     ]

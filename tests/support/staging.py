@@ -8,6 +8,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from support import engines
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -48,6 +49,8 @@ def continued(home: Path, url: str, at: datetime) -> Iterator[Stage]:
     }
     clock = ManualClock(at)
     app = create_app(from_environment(environment), clock)
+    with app.app_context():
+        engines.share_compiled(db.engine)
     stage = Stage(app, clock, lambda: browser(app), PASSWORD, lambda line: None)
     try:
         yield stage

@@ -9,6 +9,8 @@ from typing import Any
 from sqlalchemy import event
 from sqlalchemy.engine import Engine
 
+VISITOR, SIGNED_IN = 8, 12
+"""How many questions most pages may ask."""
 _FREE = ("BEGIN", "COMMIT", "ROLLBACK", "PRAGMA", "SAVEPOINT", "RELEASE")
 """Said by the connection itself, not asked by a page."""
 

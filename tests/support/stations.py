@@ -17,7 +17,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from support import ballot, rundir, year
+from support import ballot, engines, rundir, year
 from support.databases import Databases
 from support.staging import continued
 
@@ -100,6 +100,7 @@ def _at(run: Path, databases: Databases, name: str, copy: Path) -> Flask:
 def _app(home: Path, url: str, at: datetime) -> Flask:
     from config import from_environment
     from micro_projects.app import create_app
+    from micro_projects.extensions import db
     from micro_projects.kernel.clock import ManualClock
 
     environment = {
@@ -108,7 +109,10 @@ def _app(home: Path, url: str, at: datetime) -> Flask:
         "MICRO_PROJECTS_BASE_URL": "http://127.0.0.1",
         "MICRO_PROJECTS_DEMO": "1",
     }
-    return create_app(from_environment(environment), ManualClock(at))
+    app = create_app(from_environment(environment), ManualClock(at))
+    with app.app_context():
+        engines.share_compiled(db.engine)
+    return app
 
 
 def _let_go(app: Flask) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib.util
 import multiprocessing
+import secrets
 import sqlite3
 from collections.abc import Callable
 from datetime import timedelta
@@ -31,6 +32,7 @@ class Story:
     """Something that happened once, however often it is asked for."""
 
     made: ClassVar[list[str]] = []
+    fell: ClassVar[str] = ""
 
     def __init__(self, app: Flask, clock: ManualClock, founded: Founded) -> None:
         self.app, self.clock, self.founded = app, clock, founded
@@ -39,6 +41,7 @@ class Story:
     @kept.kept
     def begin(self, code: str) -> SubjectRow:
         Story.made.append(code)
+        Story.fell = secrets.token_hex(8)
         place = self.founded.place()
         with act():
             made = journal.new_subject("proposal", code, place.id, place.path)
@@ -95,6 +98,15 @@ def test_made_once_and_copied_whole(again, clock, home):
     assert Story.made == ["once"]
     assert (copied.id, copied.code, story.code, clock.now()) == (first, "once", "once", at)
     assert (home / "photo").read_text() == "once"
+
+
+def test_what_is_made_again_falls_the_same_way(again, monkeypatch):
+    monkeypatch.setattr(kept, "WORTH", dict.fromkeys(kept.WORTH, 99.0))
+    again().begin("lot")
+    fell = Story.fell
+    again().begin("lot")
+    assert (Story.made, Story.fell) == (["lot"] * 2, fell)
+    assert secrets.token_hex(8) != secrets.token_hex(8) != fell
 
 
 @pytest.mark.each_database

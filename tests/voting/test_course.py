@@ -8,21 +8,25 @@ import pytest
 from flask import current_app
 from sqlalchemy import select
 
+from makers.conditions import opine
+from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.models import Letter
-from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import answers, round_course
 from micro_projects.voting.opening import progress
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.voting.rounds import letters, queries
+from micro_projects.voting.rounds import actions as round_actions
+from micro_projects.voting.rounds import letters, queries, roots
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.acting import act
 from support.voting import CONDITIONS, Story
@@ -50,10 +54,16 @@ def test_what_is_frozen_is_disclosed_and_hashed(frozen: Story) -> None:
         assert answers.resolved_hash(line.proposal_id) is None  # not counted yet
 
 
-def test_the_opinions_price_is_the_cost(story: Story, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_opinions_price_is_the_cost(story: Story) -> None:
     story.open_cycle()
-    a, b = story.advance({"一": 10_000, "二": 20_000})
-    monkeypatch.setattr(opinions, "price", lambda id_: Money.yuan(12_345) if id_ == a.id else None)
+    a, b = both = [story.propose("一", 10_000), story.propose("二", 20_000)]
+    story.deliberate(both)
+    with act() as now:
+        opine(story.actor("officer"), a, Money.yuan(12_345), now)
+        for proposal in both:
+            journal.move(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+        story.meet(both, CONDITIONS, now)
+    story.disclose("D2", both)
     story.freeze()
     costs = {line.proposal_id: line.cost for line in queries.projects(story.round.id)}
     assert costs == {a.id: Money.yuan(12_345), b.id: Money.yuan(20_000)}
@@ -104,6 +114,23 @@ def test_too_few_extends_once_then_the_council_resolves(voting: Story) -> None:
 def test_enough_is_enough_at_the_first_closing(voting: Story) -> None:
     voting.cast_many([[voting.codes[0]]] * 15)  # 5 % of 300
     assert voting.close().state == "counted"
+
+
+@pytest.mark.each_database
+def test_a_ballot_replaced_after_the_roots_were_figured_is_in_them(voting: Story) -> None:
+    voting.cast_many([[voting.codes[0]]] * 15)
+    ahead = roots.figure(voting.round)
+    voting.cast("resident03", voting.codes[1])
+    voting.clock.move_to(voting.round.closes_at)
+    with act() as now:
+        round_actions.close_round(CLOCK_ACTOR, voting.round, now, ahead)
+    round_ = voting.round
+    assert round_.state == "closed"
+    assert ahead.ballots != round_.sealed_root
+    assert (round_.mark_root, round_.sealed_root) == (
+        roots.figure(round_).marks,
+        roots.figure(round_).ballots,
+    )
 
 
 def test_the_council_resolves_where_the_pack_says_so(story: Story) -> None:

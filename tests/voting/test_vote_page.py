@@ -13,7 +13,9 @@ from micro_projects.voting.ballots import list as ballot_list
 from micro_projects.voting.ballots.list import Sought
 from micro_projects.voting.ballots.queries import BallotLine
 from micro_projects.voting.rounds import queries, receipts
+from micro_projects.web.show import last_minute
 from support.client import Client
+from support.statements import counted
 from support.voting import Story
 
 SignIn = Callable[[str], None]
@@ -212,3 +214,14 @@ def test_a_round_without_receipts_gives_none(story: Story, client: Client, sign_
     answer = client.get(f"{address}/ballot")
     assert "回执码" not in answer.text
     assert "您的选票已记录" in answer.text
+
+
+def test_the_page_of_a_project_on_the_ballot_asks_no_more_than_others(voting: Story, client: Client) -> None:
+    on_it = next(iter(queries.terms(voting.round).costs))
+    client.get(f"/proposals/{on_it}")  # what is read once per process is read here
+    with counted() as asked:
+        page = client.get(f"/proposals/{on_it}").text
+    assert len(asked) <= 8
+    closes = last_minute(voting.round.closes_at)
+    assert f"已列入居民投票，现在可以投，到{closes}截止。" in page
+    assert f'href="/rounds/{voting.round.code}"' in page

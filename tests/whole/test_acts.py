@@ -29,7 +29,7 @@ WITHOUT = {
     "community/places/map_actions.py put_map": "by whoever operates the machine",
 }
 """What is called from outside and does not ask, and why it need not."""
-ENTRANCES = ("*views.py", "*jobs.py", "*commands.py", "command.py")
+ENTRANCES = ("*views.py", "*jobs.py", "*commands.py", "command.py", "starting.py")
 
 
 def actions() -> dict[str, ast.FunctionDef]:

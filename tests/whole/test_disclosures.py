@@ -8,8 +8,8 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+import jsonschema_rs
 import pytest
-from jsonschema import Draft202012Validator
 
 from micro_projects.disclosure.facts.words import LABELS
 from micro_projects.execution.project import disclosing as project_steps
@@ -24,7 +24,7 @@ from support.disclosed import FORMS, SCHEMAS, faults
 
 KINDS = [kind for module in modules("disclosures") for kind in module.KINDS]
 CODES = sorted(kind.code for kind in KINDS)
-MAKE = "run: python scripts/disclosures.py"
+MAKE = "run: .venv/bin/python scripts/disclosures.py"
 
 
 def schema(code: str) -> dict[str, Any]:
@@ -65,7 +65,7 @@ def objects(node: Any, key: str = "") -> Iterator[tuple[str, dict[str, Any]]]:
 @pytest.mark.parametrize("code", [*CODES, *FORMS])
 def test_a_schema_is_sound_closed_and_speaks_both_languages(code: str) -> None:
     made = schema(code)
-    Draft202012Validator.check_schema(made)
+    jsonschema_rs.meta.validate(made)
     assert made["$id"] == f"urn:micro-projects:schema:{code}"
     for _key, one in objects(made):
         if "properties" in one:

@@ -1,6 +1,11 @@
-"""Each role tries each page: never an error of ours, never a page that the access table denies."""
+"""Each role tries each page: never an error of ours, never a page that the access table denies; few questions, no write.
+
+A page asks the database a fixed, small number of questions: 8 for a visitor, 12 for somebody signed in.
+"""
 
 from __future__ import annotations
+
+from typing import Any
 
 import pytest
 from flask import Flask
@@ -8,6 +13,7 @@ from flask import Flask
 from micro_projects.web.access import GUARDED, TABLE
 from support.founded import PASSWORD
 from support.routes import addresses
+from support.statements import SIGNED_IN, VISITOR, counted
 
 pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
 
@@ -29,6 +35,20 @@ LOGINS = (
     "neighbour01",
 )
 
+COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "auditor", "admin")
+"""Whose questions are counted."""
+MORE = {
+    "front.desk": 40,
+    "council.convene": 21,
+    "council.convene_post": 21,
+    "council.supplement": 21,
+    "evidence.of_cycle": 24,
+    "front.own_data_file": 24,
+    "evidence.of_project": 24,
+}
+"""The desk asks every package what waits for somebody, the agenda what waits for the council; a bundle and one's own
+data hold everything."""
+
 
 @pytest.mark.parametrize("login", LOGINS)
 def test_every_page(app: Flask, login: str) -> None:
@@ -44,7 +64,8 @@ def test_every_page(app: Flask, login: str) -> None:
             continue
         walked += 1
         try:
-            status = client.get(path).status_code
+            with counted() as asked:
+                status = client.get(path).status_code
         except Exception as error:
             wrong.append(f"{endpoint} {path}: {type(error).__name__}: {error}"[:300])
             continue
@@ -52,8 +73,19 @@ def test_every_page(app: Flask, login: str) -> None:
             wrong.append(f"{endpoint} {path}: {status}")
         if status == 200 and not _may_somewhere(who, GUARDED[app.view_functions[endpoint]]):
             wrong.append(f"{endpoint} {path}: open to {login or 'a visitor'}")
+        wrong += [f"{path} writes: {s[:120]}" for s in asked if not s.upper().startswith(("SELECT", "WITH"))]
+        if status == 200 and login in COUNTED:
+            wrong += _over(client, path, asked, MORE.get(endpoint, SIGNED_IN if login else VISITOR))
     assert walked > 120
     assert not wrong, "\n".join(wrong)
+
+
+def _over(client: Any, path: str, asked: list[str], most: int) -> list[str]:
+    """More questions than a page may ask. What is read once per process does not count: the page is opened again."""
+    if len(asked) > most:
+        with counted() as asked:
+            client.get(path)
+    return [f"{path}: {len(asked)}\n  " + "\n  ".join(s[:150] for s in asked)] if len(asked) > most else []
 
 
 def _actor(app: Flask, login: str):  # type: ignore[no-untyped-def]

@@ -94,6 +94,13 @@ def test_the_check_finds(
     assert all(part in line for part, line in zip(said, found, strict=True))
 
 
+def test_a_missing_entry_names_the_file_that_its_neighbours_are_in(
+    translations: ModuleType, tmp_path: Path
+) -> None:
+    root = house(tmp_path, CODE + 'D = _("新的一句")', room=GOOD, other='msgid "别处"\nmsgstr "Elsewhere"\n')
+    assert "# ---- paste into micro_projects/translations/en/room.po" in translations.missing(root)
+
+
 def test_missing_entries_can_be_pasted(translations: ModuleType, tmp_path: Path) -> None:
     root = house(tmp_path)
     stanzas = translations.missing(root)

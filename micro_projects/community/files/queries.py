@@ -1,8 +1,9 @@
-"""Reading files: their rows, and their bytes from the disk."""
+"""Reading files: their rows, and their bytes from the storage."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 from sqlalchemy import select
 
@@ -49,16 +50,29 @@ def of_subject(subject_id: int, *, public_only: bool = True) -> Sequence[File]:
 
 def body(row: File) -> bytes:
     """Its bytes (a photo's largest picture), for attaching to a disclosure: `disclose(attachments=…)`."""
-    return storage.part(row.token, part_name(row)).read_bytes()
+    return storage.read(row.token, part_name(row))
 
 
 def part_name(row: File, width: int | None = None) -> str:
-    """The name of its part on the disk."""
+    """The name of its part in the storage."""
     return str(width or rules.WIDTHS[-1]) if row.is_photo else "document"
 
 
+class Named(NamedTuple):
+    """A file as its row has it: the part that was hashed when it was uploaded, and the hash."""
+
+    token: str
+    part: str
+    sha256: bytes
+
+
+def named() -> list[Named]:
+    """Every file that the database names."""
+    return [Named(row.token, part_name(row), row.sha256) for row in db.session.scalars(select(File))]
+
+
 def unnamed() -> set[str]:
-    """Tokens on the disk that no row names: left over when a process was killed between the two."""
+    """Tokens in the storage that no row names: left over when a process was killed between the two."""
     return set(storage.tokens()) - set(db.session.scalars(select(File.token)))
 
 

@@ -62,6 +62,11 @@ NO_ALT = Refusal(
     N_("请用一句话写出它拍的是什么，看不见图片的人要靠它。"),
     422,
 )
+NOT_THE_SAME = Refusal(
+    "file_not_the_same",
+    N_("文件复制后和原来的不一样，或者没有复制过去：%(name)s"),
+    N_("原来的文件没有改动。请检查两边的存储，再复制一次。"),
+)
 NO_FILE = Refusal("no_file", N_("没有这个文件，或者它不对外公开。"), N_("请从刊登它的页面重新打开。"), 404)
 
 _HEIC_BRANDS = (b"heic", b"heix", b"heim", b"heis", b"hevc", b"hevx", b"mif1", b"msf1")

@@ -1,17 +1,16 @@
-"""Where bytes lie: a folder per token, written whole or not at all, never inside a write transaction."""
+"""The installation's own storage of bytes: never spoken with inside a write transaction."""
 
 from __future__ import annotations
 
 import os
-import re
 import secrets
-import shutil
 from collections.abc import Iterator, Mapping
+from io import BytesIO
 from pathlib import Path
 
 from flask import current_app
 
-_TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
+from micro_projects.community.files import stores
 
 
 def new_token() -> str:
@@ -19,69 +18,56 @@ def new_token() -> str:
     return secrets.token_urlsafe(18)
 
 
+def store() -> stores.Store:
+    """What STORAGE_URL names, opened once by each process: connections cross no fork."""
+    key = f"storage of {os.getpid()}"
+    made: stores.Store | None = current_app.extensions.get(key)
+    if made is None:
+        settings = current_app.extensions["settings"]
+        made = current_app.extensions[key] = stores.at(settings.storage_url, settings)
+    return made
+
+
 def folder(token: str) -> Path:
-    """The folder of one file; ValueError for what is no token of ours."""
-    if not _TOKEN.fullmatch(token):
-        raise ValueError("not a token")
-    return _root() / token[:2] / token
+    """The folder of one file, where the storage is one; ValueError for what is no token of ours."""
+    return stores.Folder(Path(current_app.extensions["settings"].storage_url)).place(token)
+
+
+def part(token: str, name: str) -> Path:
+    """Where one part lies in it."""
+    return folder(token) / name
 
 
 def write(token: str, bodies: Mapping[str, bytes]) -> None:
-    """Put the parts of one file on the disk, so that they are there before the row that names them."""
-    target = folder(token)
-    making = target.with_name(f".{target.name}")
-    making.mkdir(parents=True)
-    for name, body in bodies.items():
-        with (making / name).open("xb") as part:
-            part.write(body)
-            part.flush()
-            os.fsync(part.fileno())
-    making.rename(target)
-    for kept in (target, target.parent):
-        _sync(kept)
+    """Keep the parts of one file, so that they are there before the row that names them."""
+    store().write(token, bodies)
+
+
+def read(token: str, name: str) -> bytes:
+    """One part; FileNotFoundError when it is not there."""
+    return store().read(token, name)
+
+
+def sendable(token: str, name: str) -> Path | BytesIO:
+    """The same, as a browser is sent it."""
+    return store().sendable(token, name)
 
 
 def discard(token: str) -> None:
     """Remove what no row names: the act it was uploaded for was refused."""
-    shutil.rmtree(folder(token), ignore_errors=True)
-
-
-def part(token: str, name: str) -> Path:
-    """Where one part lies."""
-    return folder(token) / name
+    store().discard(token)
 
 
 def tokens() -> Iterator[str]:
-    """Every token on the disk, for finding bytes without a row and rows without bytes."""
-    for shelf in _root().iterdir() if _root().is_dir() else ():
-        if shelf.is_dir() and len(shelf.name) == 2:
-            yield from (kept.name for kept in shelf.iterdir() if _TOKEN.fullmatch(kept.name))
+    """Every token that is stored, for finding bytes without a row and rows without bytes."""
+    return store().tokens()
 
 
 def old(before: float) -> Iterator[str]:
-    """Every token, and every folder left half written (a dot before its token), not touched since `before`."""
-    for shelf in _root().iterdir() if _root().is_dir() else ():
-        if shelf.is_dir() and len(shelf.name) == 2:
-            yield from (
-                kept.name
-                for kept in shelf.iterdir()
-                if _TOKEN.fullmatch(kept.name.removeprefix(".")) and kept.stat().st_mtime < before
-            )
+    """Every token, and every file left half written, not touched since `before`."""
+    return store().old(before)
 
 
 def discard_old(name: str) -> None:
     """Remove what `old` told of."""
-    place = folder(name.removeprefix("."))
-    shutil.rmtree(place.with_name(name), ignore_errors=True)
-
-
-def _root() -> Path:
-    return Path(current_app.extensions["settings"].storage_url)
-
-
-def _sync(directory: Path) -> None:
-    handle = os.open(directory, os.O_RDONLY)
-    try:
-        os.fsync(handle)
-    finally:
-        os.close(handle)
+    store().discard_old(name)

@@ -9,7 +9,7 @@ from flask import Response, send_file
 from micro_projects.community.files import queries, rules, storage
 from micro_projects.community.files.blueprint import bp
 from micro_projects.community.files.models import File
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me_or_none
 
@@ -37,10 +37,18 @@ def document(token: str) -> Any:
 def sent(row: File, width: int | None = None) -> Response:
     """The bytes under a policy that lets nothing in them act."""
     name = f"{'photo' if row.is_photo else 'document'}.{row.suffix}"
-    path = storage.part(row.token, queries.part_name(row, width))
-    require(path.is_file(), rules.NO_FILE)
+    part = queries.part_name(row, width)
+    try:
+        body = storage.sendable(row.token, part)
+    except FileNotFoundError as gone:
+        raise Refused(rules.NO_FILE) from gone
     response: Response = send_file(
-        path, mimetype=row.media, as_attachment=not row.is_photo, download_name=name, max_age=None
+        body,
+        mimetype=row.media,
+        as_attachment=not row.is_photo,
+        download_name=name,
+        etag=f"{row.token}.{part}",  # the same from every machine
+        max_age=None,
     )
     response.headers["Content-Security-Policy"] = POLICY
     response.headers["X-Content-Type-Options"] = "nosniff"

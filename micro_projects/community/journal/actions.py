@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import datetime
+from functools import cache
 from typing import Any, cast
 
-from sqlalchemy import CursorResult, update
+from sqlalchemy import CursorResult, Table, Update, bindparam, insert, update
 from sqlalchemy.orm import attributes
 
 from micro_projects.community.journal.belonging import belongs
 from micro_projects.community.journal.models import HasState, JournalEntry, SubjectRow
-from micro_projects.extensions import Base, db
+from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.machine import WRONG_STATE, Machine
@@ -22,20 +24,32 @@ def write(
     by: Actor, act: str, ref: Subject | None, at: datetime, *, on_behalf_of: int | None = None, **facts: Any
 ) -> None:
     """One journal row. `facts` hold codes, ids, numbers; never a name, a text, or a ballot's choice."""
+    db.session.add(JournalEntry(**_row(by, act, ref, at, on_behalf_of, facts)))
+
+
+def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> None:
+    """A row for each, by one plain statement: for short acts that thousands do in the same hour."""
+    db.session.connection().execute(_WRITE, [_row(by, act, ref, at, None, {}) for by, act, ref in acts])
+
+
+_WRITE = insert(JournalEntry.__table__).inline()  # type: ignore[arg-type]
+
+
+def _row(
+    by: Actor, act: str, ref: Subject | None, at: datetime, on_behalf_of: int | None, facts: dict[str, Any]
+) -> dict[str, Any]:
     where = belongs(ref, facts)
-    db.session.add(
-        JournalEntry(
-            at=at,
-            person_id=by.person_id,
-            on_behalf_of=on_behalf_of,
-            act=act,
-            subject_kind=ref.kind if ref else None,
-            subject_id=ref.id if ref else None,
-            about_id=where.subject_id,
-            place_id=where.place_id,
-            facts=canonical.dump(facts).decode(),
-        )
-    )
+    return {
+        "at": at,
+        "person_id": by.person_id,
+        "on_behalf_of": on_behalf_of,
+        "act": act,
+        "subject_kind": ref.kind if ref else None,
+        "subject_id": ref.id if ref else None,
+        "about_id": where.subject_id,
+        "place_id": where.place_id,
+        "facts": canonical.dump(facts).decode(),
+    }
 
 
 def new_subject(kind: str, code: str, place_id: int, path: str, cycle_id: int | None = None) -> SubjectRow:
@@ -44,6 +58,15 @@ def new_subject(kind: str, code: str, place_id: int, path: str, cycle_id: int | 
     db.session.add(row)
     db.session.flush()
     return row
+
+
+@cache
+def _swap(model: Any) -> Update:
+    table: Table = model.__table__
+    from_source = update(table).where(
+        table.c.id == bindparam("the_row"), table.c.state == bindparam("from_state")
+    )
+    return from_source.values(state=bindparam("to_state"), state_since=bindparam("since"))
 
 
 def move(
@@ -63,14 +86,9 @@ def move(
     source = row.state
     target = machine.target(source, act)
     db.session.flush()
-    table = cast(type[Base], type(row))
     key = cast(Any, row).id
-    changed = db.session.execute(
-        update(table)
-        .where(cast(Any, table).id == key, cast(Any, table).state == source)
-        .values(state=target, state_since=at)
-        .execution_options(synchronize_session=False)
-    )
+    step = {"the_row": key, "from_state": source, "to_state": target, "since": at}
+    changed = db.session.execute(_swap(cast(Any, type(row))), step)
     require(cast(CursorResult[Any], changed).rowcount == 1, WRONG_STATE, state=source, act=act)
     attributes.set_committed_value(row, "state", target)
     attributes.set_committed_value(row, "state_since", at)

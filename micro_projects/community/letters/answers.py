@@ -36,10 +36,12 @@ def mended(person_id: int, now: datetime) -> None:
 
 def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
     """A notice about one or many subjects; whoever has a part in one has a message of the notice's own."""
-    titles = queries.titles(subjects)
-    for ref in subjects:
-        told = calls("interested", ref.kind, ref.id) if calls.knows("interested", ref.kind) else ()
-        actions.send_to_followers(ref, say(ON_NOTICE, title=titles[ref.id]), now, told=told)
+    with queries.followers_of([ref.id for ref in subjects]):
+        concerned = [ref for ref in subjects if queries.followers(ref.id)]
+        titles = queries.titles(concerned)
+        for ref in concerned:
+            told = calls("interested", ref.kind, ref.id) if calls.knows("interested", ref.kind) else ()
+            actions.send_to_followers(ref, say(ON_NOTICE, title=titles[ref.id]), now, told=told)
 
 
 def moved(proposal: Any, act: str, now: datetime) -> None:

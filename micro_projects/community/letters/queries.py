@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from datetime import datetime
+from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import rules
@@ -16,6 +19,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
+from micro_projects.statements import built_once
 
 
 def unread(person_id: int) -> int:
@@ -76,10 +80,35 @@ def letter(person_id: int, letter_id: int) -> Letter:
     return found(db.session.scalar(query), rules.NO_LETTER)
 
 
+_asked: ContextVar[Mapping[int, set[int]]] = ContextVar("followers_asked", default=MappingProxyType({}))
+
+
+@contextmanager
+def followers_of(subject_ids: Iterable[int]) -> Iterator[None]:
+    """Around an act that takes a step of many subjects: who follows them is asked once. Nobody begins to meanwhile."""
+    found_: dict[int, set[int]] = {one: set() for one in subject_ids}
+    query = select(Follow.subject_id, Follow.person_id)
+    for one, person in db.session.execute(
+        query.where(Follow.subject_id.in_(found_), Follow.stopped_at.is_(None))
+    ):
+        found_[one].add(person)
+    token = _asked.set(found_)
+    try:
+        yield
+    finally:
+        _asked.reset(token)
+
+
 def followers(subject_id: int) -> set[int]:
     """Who follows a subject now."""
-    query = select(Follow.person_id).where(Follow.subject_id == subject_id, Follow.stopped_at.is_(None))
-    return set(db.session.scalars(query))
+    if (known := _asked.get().get(subject_id)) is not None:
+        return known
+    return set(db.session.scalars(*_followers(subject_id)))
+
+
+@built_once
+def _followers(subject_id: int) -> Select[int]:
+    return select(Follow.person_id).where(Follow.subject_id == subject_id, Follow.stopped_at.is_(None))
 
 
 def follows(person_id: int, subject_id: int) -> bool:

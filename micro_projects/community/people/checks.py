@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import and_, select
+from sqlalchemy import ColumnElement, and_, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import joining_actions as joining
@@ -53,8 +53,7 @@ class _Held(NamedTuple):
 
 def holders() -> Iterator[Finding]:
     """No step by somebody who held none of its roles there and then. Three statements."""
-    steps = list(_steps())
-    held = _held({s.person for s in steps})
+    steps, held = list(_steps()), _held()
     causes = {(s.person, s.at) for s in steps if s.act in CAUSES}
     by_of = {(f"{m.kind}.{s.act}", s.source, s.target): s.by for m in MACHINES.values() for s in m.steps}
     for step in steps:
@@ -97,11 +96,7 @@ def _steps() -> Iterator[Step]:
             SubjectRow,
             and_(SubjectRow.id == JournalEntry.subject_id, SubjectRow.kind == JournalEntry.subject_kind),
         )
-        .where(
-            JournalEntry.person_id.is_not(None),
-            JournalEntry.subject_kind.in_({m.kind for m in MACHINES.values()}),
-            JournalEntry.facts.contains('"from":'),
-        )
+        .where(*_taken())
         .order_by(JournalEntry.id)
     )
     for at, person, act, kind, key, path, facts in db.session.execute(query):
@@ -111,18 +106,31 @@ def _steps() -> Iterator[Step]:
             yield Step(at, person, act, kind, key, path, str(known["from"]), str(known["to"]))
 
 
-def _held(people: set[int]) -> dict[int, list[_Held]]:
+def _taken() -> tuple[ColumnElement[bool], ...]:
+    """What tells a journalled step by a person from everything else in the journal."""
+    return (
+        JournalEntry.person_id.is_not(None),
+        JournalEntry.subject_kind.in_({m.kind for m in MACHINES.values()}),
+        JournalEntry.facts.contains('"from":'),
+    )
+
+
+def _held() -> dict[int, list[_Held]]:
+    """By person; of the roll only those who took a step: it may be a million people."""
     found: dict[int, list[_Held]] = defaultdict(list)
     roles = select(
         RoleHolding.person_id, RoleHolding.role, Place.path, RoleHolding.from_on, RoleHolding.until_on
     ).join(Place, Place.id == RoleHolding.place_id)
     for person, role, path, since, until in db.session.execute(roles):
         found[person].append(_Held(role, path, since, until))
-    rolls = select(RollEntry.person_id, Place.path, RollEntry.added_at, RollEntry.removed_at)
-    for person, path, added, removed in db.session.execute(rolls.join(Place, Place.id == RollEntry.place_id)):
-        if person in people:
-            until = removed.astimezone(ZONE).date() if removed else None
-            found[person].append(_Held("resident", path, added.astimezone(ZONE).date(), until))
+    rolls = (
+        select(RollEntry.person_id, Place.path, RollEntry.added_at, RollEntry.removed_at)
+        .join(Place, Place.id == RollEntry.place_id)
+        .where(RollEntry.person_id.in_(select(JournalEntry.person_id).where(*_taken())))
+    )
+    for person, path, added, removed in db.session.execute(rolls):
+        until = removed.astimezone(ZONE).date() if removed else None
+        found[person].append(_Held("resident", path, added.astimezone(ZONE).date(), until))
     return found
 
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from datetime import datetime
+from typing import Any
 
-from sqlalchemy import delete, func, or_, select, update
+from sqlalchemy import Select, delete, func, or_, select, update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
@@ -28,7 +29,10 @@ def doubles() -> Iterator[tuple[int, ...]]:
     yield from by_number
     numbers = dict(
         db.session.execute(
-            select(PersonSecret.person_id, PersonSecret.blind_index).where(PersonSecret.kind == "national_id")
+            select(PersonSecret.person_id, PersonSecret.blind_index).where(
+                PersonSecret.kind == "national_id",
+                PersonSecret.person_id.in_(_of_several("phone", PersonSecret.person_id)),
+            )
         ).all()
     )
     for group in _sharing("phone"):
@@ -43,19 +47,22 @@ def doubles() -> Iterator[tuple[int, ...]]:
 
 def _sharing(kind: str) -> list[tuple[int, ...]]:
     """Persons with the same value of a field."""
+    query = _of_several(kind, PersonSecret.blind_index, PersonSecret.person_id)
+    groups: defaultdict[bytes | None, list[int]] = defaultdict(list)
+    for index, person_id in db.session.execute(query.order_by(PersonSecret.person_id)):
+        groups[index].append(person_id)
+    return [tuple(group) for group in groups.values()]
+
+
+def _of_several(kind: str, *columns: Any) -> Select[Any]:
+    """The secrets of that kind whose value several persons have."""
     several = (
         select(PersonSecret.blind_index)
         .where(PersonSecret.kind == kind)
         .group_by(PersonSecret.blind_index)
         .having(func.count() > 1)
     )
-    query = select(PersonSecret.blind_index, PersonSecret.person_id).where(
-        PersonSecret.kind == kind, PersonSecret.blind_index.in_(several)
-    )
-    groups: defaultdict[bytes | None, list[int]] = defaultdict(list)
-    for index, person_id in db.session.execute(query.order_by(PersonSecret.person_id)):
-        groups[index].append(person_id)
-    return [tuple(group) for group in groups.values()]
+    return select(*columns).where(PersonSecret.kind == kind, PersonSecret.blind_index.in_(several))
 
 
 def has_acted(person_id: int) -> bool:

@@ -61,7 +61,7 @@ def drop(token: str) -> None:
 
 
 def _folder() -> Path:
-    folder: Path = current_app.extensions["settings"].home / "pending"
+    folder: Path = current_app.extensions["settings"].common / "pending"
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     return folder
 

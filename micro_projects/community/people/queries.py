@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import date, datetime
-from functools import cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
     CompoundSelect,
-    Date,
-    Integer,
+    Select,
     and_,
-    bindparam,
     func,
     literal,
     or_,
@@ -44,6 +41,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"]
@@ -51,8 +49,7 @@ __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"
 
 def actor(person_id: int, now: datetime) -> Actor | None:
     """A person with roles in force and roll entries: one statement."""
-    asked = {"person_id": person_id, "today": now.astimezone(ZONE).date()}
-    rows = db.session.execute(_actor_asked(), asked).all()
+    rows = db.session.execute(*_actor(person_id, now.astimezone(ZONE).date())).all()
     name = next((r[2] for r in rows if r[0] == "-"), None)
     if name is None:
         return None
@@ -65,14 +62,12 @@ def actor(person_id: int, now: datetime) -> Actor | None:
     )
 
 
-@cache
-def _actor_asked() -> CompoundSelect[Any]:
-    """That statement, put together once: every signed-in request asks it."""
-    person_id = bindparam("person_id", type_=Integer)
+@built_once
+def _actor(person_id: int, today: date) -> CompoundSelect[Any]:
     held = (
         select(RoleHolding.role, RoleHolding.place_id, Place.path, literal(0).label("entry"))
         .join(Place, Place.id == RoleHolding.place_id)
-        .where(RoleHolding.person_id == person_id, in_force(bindparam("today", type_=Date)))
+        .where(RoleHolding.person_id == person_id, in_force(today))
     )
     listed = (
         select(literal("").label("role"), RollEntry.place_id, Place.path, RollEntry.id)
@@ -97,9 +92,12 @@ def _kept_as(login: str) -> set[str]:
 
 def account(login: str) -> Account | None:
     """The open account of that name."""
-    return db.session.scalar(
-        select(Account).where(Account.login.in_(_kept_as(login)), Account.closed_at.is_(None))
-    )
+    return db.session.scalars(*_open_account(_kept_as(login))).first()
+
+
+@built_once
+def _open_account(logins: Collection[str]) -> Select[Account]:
+    return select(Account).where(Account.login.in_(logins), Account.closed_at.is_(None))
 
 
 def login_taken(login: str) -> bool:
@@ -114,8 +112,12 @@ def taken(logins: Sequence[str]) -> frozenset[str]:
 
 def attempts(keys: Sequence[bytes], since: datetime) -> list[datetime]:
     """Failed sign-ins under any of `keys` (account or address)."""
-    query = select(SignInAttempt.at).where(SignInAttempt.key.in_(keys), SignInAttempt.at > since)
-    return list(db.session.scalars(query))
+    return list(db.session.scalars(*_attempts(keys, since)))
+
+
+@built_once
+def _attempts(keys: Sequence[bytes], since: datetime) -> Select[datetime]:
+    return select(SignInAttempt.at).where(SignInAttempt.key.in_(keys), SignInAttempt.at > since)
 
 
 class Holder(NamedTuple):
@@ -134,8 +136,15 @@ class Holder(NamedTuple):
 
 def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Holder]:
     """Who holds roles in the place of `path` or above it, now."""
-    today = now.astimezone(ZONE).date()
-    query = (
+    query, given = _holders(now.astimezone(ZONE).date(), above(path))
+    if roles:
+        query = query.where(RoleHolding.role.in_(roles))
+    return [Holder(*row) for row in db.session.execute(query, given)]
+
+
+@built_once
+def _holders(today: date, paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
+    return (
         select(
             RoleHolding.id,
             Person.id,
@@ -148,12 +157,9 @@ def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Hol
         )
         .join(Person, Person.id == RoleHolding.person_id)
         .join(Place, Place.id == RoleHolding.place_id)
-        .where(in_force(today), Place.path.in_(above(path)))
+        .where(in_force(today), Place.path.in_(paths))
         .order_by(RoleHolding.role, RoleHolding.id)
     )
-    if roles:
-        query = query.where(RoleHolding.role.in_(roles))
-    return [Holder(*row) for row in db.session.execute(query)]
 
 
 def above(path: str) -> list[str]:

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import lru_cache
 from zoneinfo import ZoneInfo
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import Select, func, or_, select
 
 from micro_projects.community.places import calendar_rules, naming
 from micro_projects.community.places.calendar_file import Day, Standing
@@ -16,6 +16,7 @@ from micro_projects.community.places.models import CalendarDay, CalendarVersion,
 from micro_projects.community.places.naming import Key
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.statements import built_once, starts_with
 from micro_projects.web.show import ZONE
 
 NO_PLACE = Refusal("no_place", N_("没有这个辖区。"), N_("请从首页选择您的社区。"), 404)
@@ -28,7 +29,17 @@ SEVERAL_PLACES = Refusal(
 
 def place(code: str) -> Place:
     """The place of that code; refused (404) when there is none."""
-    return found(db.session.scalar(select(Place).where(Place.code == code)), NO_PLACE)
+    return found(_of_code(code), NO_PLACE)
+
+
+def _of_code(code: str) -> Place | None:
+    row: Place | None = db.session.scalars(*_coded(code)).first()
+    return row
+
+
+@built_once
+def _coded(code: str) -> Select[Place]:
+    return select(Place).where(Place.code == code)
 
 
 def by_id(place_id: int) -> Place:
@@ -38,13 +49,19 @@ def by_id(place_id: int) -> Place:
 
 def at(path: str) -> Place:
     """The place of a path."""
-    return db.session.scalars(select(Place).where(Place.path == path)).one()
+    row: Place = db.session.scalars(*_at(path)).one()
+    return row
+
+
+@built_once
+def _at(path: str) -> Select[Place]:
+    return select(Place).where(Place.path == path)
 
 
 def community(code: str) -> Place:
     """The community of that code; refused (404) for any other place."""
-    query = select(Place).where(Place.code == code, Place.level == "community")
-    return found(db.session.scalar(query), NO_PLACE)
+    there = _of_code(code)
+    return found(there if there and there.level == "community" else None, NO_PLACE)
 
 
 def by_names() -> dict[Key, Place]:
@@ -72,8 +89,13 @@ def district() -> Place | None:
 
 def communities(path: str = "") -> Sequence[Place]:
     """Every community below a path, by code."""
-    query = select(Place).where(Place.level == "community", Place.path.startswith(path, autoescape=True))
-    return db.session.scalars(query.order_by(Place.code)).all()
+    return db.session.scalars(*_communities(path)).all()
+
+
+@built_once
+def _communities(path: str) -> Select[Place]:
+    query = select(Place).where(Place.level == "community", starts_with(Place.path, path))
+    return query.order_by(Place.code)
 
 
 def below(paths: Sequence[str]) -> Sequence[Place]:

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as post
+from micro_projects.community.people.roll import seen, writing
 from micro_projects.deliberation.forums import actions, draw_rules, letters, queries, refusals, rules
 from micro_projects.deliberation.forums.draw_rules import Cell, Quota
 from micro_projects.deliberation.forums.models import Forum, ForumCell, ForumParticipant
@@ -28,50 +31,68 @@ REPLACED = N_("协商会%(forum)s有一位抽中的人不参加，按抽签顺�
 NOBODY_LEFT = N_("协商会%(forum)s有一位抽中的人不参加，没有合适的人可以递补。")
 
 
-def prepare(by: Actor, forum: Forum, source: str, due_at: datetime, now: datetime) -> Lot:
-    """Freeze the roll as codes in cells, disclose cells and quotas, and name a number nobody knows yet."""
+@dataclass(frozen=True, slots=True)
+class Frozen:
+    """The roll as codes in cells, with all that is disclosed of them."""
+
+    since: int
+    """The journal's last number when the roll was read."""
+    codes: Mapping[str, int]
+    """Whose they are."""
+    cells: Mapping[str, Cell]
+    facts: Mapping[str, Any]
+
+
+def frozen(forum: Forum) -> Frozen:
+    """Give everybody on the roll a code and a cell: slow for a large one, so better before the act."""
+    since, people, dimensions = seen.last(), queries.population(forum.place_id), forum.dimensions.split()
+    codes = dict(sorted((secrets.token_hex(8), one) for one in people))
+    cells = draw_rules.merged({code: _cell(one, dimensions) for code, one in codes.items()})
+    facts: dict[str, Any] = {}
+    if cells:
+        limits = draw_rules.quotas(cells, dimensions, forum.places)
+        facts = {
+            "cells": _shown(cells, dimensions),
+            "population": draws.population_hash(codes).hex(),
+            "quotas": [quota_facts(q) for q in limits],
+        }
+    return Frozen(since, {code: one.person_id for code, one in codes.items()}, cells, facts)
+
+
+def prepare(
+    by: Actor, forum: Forum, source: str, due_at: datetime, now: datetime, ahead: Frozen | None = None
+) -> Lot:
+    """Freeze the roll as codes in cells, disclose cells and quotas, and name a number nobody knows yet.
+
+    `ahead`: as `frozen` before the act; done again when the roll has changed since.
+    """
     permit(by, "forum.prepare_draw", forum.place_id, forum.path)
     require(forum.chosen == "lot", refusals.NOT_LOT)
     require(now < due_at < forum.starts_at, refusals.NUMBER_PAST)
-    people = queries.population(forum.place_id)
+    made = ahead if ahead is not None and seen.same(ahead.since) else frozen(forum)
     require(
-        len(people) >= max(forum.places, draw_rules.SMALLEST_CELL),
+        len(made.codes) >= max(forum.places, draw_rules.SMALLEST_CELL),
         refusals.TOO_FEW,
-        people=len(people),
+        people=len(made.codes),
         places=forum.places,
     )
-    dimensions = forum.dimensions.split()
-    codes = {secrets.token_hex(8): one for one in people}
-    cells = draw_rules.merged({code: _cell(one, dimensions) for code, one in codes.items()})
     journal.move(forum, rules.FORUM, "prepare_draw", by=by, at=now)
-    db.session.add_all(
-        ForumCell(forum_id=forum.id, code=code, cell="|".join(cell)) for code, cell in cells.items()
-    )
-    limits = draw_rules.quotas(cells, dimensions, forum.places)
+    db.session.flush()
+    rows = [(forum.id, code, "|".join(cell)) for code, cell in sorted(made.cells.items())]
+    writing.put(ForumCell, "forum_id code cell", rows)
     actions.disclose_of(
         forum,
         "forum.population",
-        say(POPULATION, forum=forum.code, people=len(codes), places=forum.places),
+        say(POPULATION, forum=forum.code, people=len(made.codes), places=forum.places),
         now,
         {
-            "balanced_by": dimensions,
-            "cells": _shown(cells, dimensions),
+            **made.facts,
+            "balanced_by": forum.dimensions.split(),
             "forum": forum.code,
             "places": forum.places,
-            "population": draws.population_hash(codes).hex(),
-            "quotas": [quota_facts(q) for q in limits],
         },
     )
-    lot = lots.prepare(
-        by,
-        PURPOSE,
-        forum.subject,
-        [],
-        source,
-        due_at,
-        now,
-        codes={code: one.person_id for code, one in codes.items()},
-    )
+    lot = lots.prepare(by, PURPOSE, forum.subject, [], source, due_at, now, codes=made.codes)
     forum.lot_id = lot.id
     return lot
 
@@ -81,12 +102,12 @@ def _cell(one: queries.Listed, dimensions: Sequence[str]) -> Cell:
     return tuple(known[d] or draw_rules.UNKNOWN for d in dimensions)
 
 
-def _shown(cells: dict[str, Cell], dimensions: Sequence[str]) -> list[dict[str, Any]]:
+def _shown(cells: Mapping[str, Cell], dimensions: Sequence[str]) -> list[dict[str, Any]]:
     """Cells with their codes, sorted, as disclosed."""
-    return [
-        {**dict(zip(dimensions, cell, strict=True)), "codes": sorted(c for c in cells if cells[c] == cell)}
-        for cell in sorted(set(cells.values()))
-    ]
+    codes: dict[Cell, list[str]] = defaultdict(list)
+    for code in sorted(cells):
+        codes[cells[code]].append(code)
+    return [{**dict(zip(dimensions, cell, strict=True)), "codes": codes[cell]} for cell in sorted(codes)]
 
 
 def quota_facts(quota: Quota) -> dict[str, Any]:

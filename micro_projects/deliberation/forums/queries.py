@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 from sqlalchemy.orm import aliased, contains_eager
 
 from micro_projects.community.journal.models import SubjectRow
@@ -24,6 +24,7 @@ from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once, starts_with
 
 COMING = ("called", "drawing", "open")
 
@@ -74,18 +75,25 @@ def of_place(place_id: int, before: int, limit: int) -> Sequence[Forum]:
 
 def coming(path: str) -> Sequence[Forum]:
     """Forums to come or running below a path, soonest first: one statement."""
-    query = _joined(select(Forum)).where(
-        SubjectRow.path.startswith(path, autoescape=True), Forum.state.in_(COMING)
-    )
-    rows: Sequence[Forum] = db.session.scalars(query.order_by(Forum.starts_at)).all()
-    return rows
+    return db.session.scalars(*_coming(path)).all()
+
+
+@built_once
+def _coming(path: str) -> Select[Forum]:
+    query: Select[Forum] = _joined(select(Forum))
+    below = starts_with(SubjectRow.path, path)
+    return query.where(below, Forum.state.in_(COMING)).order_by(Forum.starts_at)
 
 
 def about(subject_id: int) -> Sequence[Forum]:
     """Forums about a proposal, oldest first."""
-    query = _joined(select(Forum)).where(Forum.about_id == subject_id)
-    rows: Sequence[Forum] = db.session.scalars(query.order_by(Forum.id)).all()
-    return rows
+    return db.session.scalars(*_about(subject_id)).all()
+
+
+@built_once
+def _about(subject_id: int) -> Select[Forum]:
+    query: Select[Forum] = _joined(select(Forum))
+    return query.where(Forum.about_id == subject_id).order_by(Forum.id)
 
 
 def hearing_held(proposal_id: int) -> str | None:

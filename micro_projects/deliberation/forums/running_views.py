@@ -67,10 +67,10 @@ def _back(code: str) -> Any:
 @allow("forum.prepare_draw")
 def prepare_draw(code: str) -> Any:
     """Disclose cells and quotas, and name the number."""
-    form = NameNumber()
+    form, ahead = NameNumber(), draw_actions.frozen(queries.forum(code))
     return handle_form(
         form,
-        lambda at: draw_actions.prepare(me(), queries.forum(code), form.source.data, form.when(), at),
+        lambda at: draw_actions.prepare(me(), queries.forum(code), form.source.data, form.when(), at, ahead),
         lambda refused: _run(code, lines(refused), number=form),
         lambda lot: url_for("notices.lot", code=lot.code),
     )

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, and_, func, or_, select
+from sqlalchemy import ColumnElement, Executable, and_, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -25,6 +25,7 @@ from micro_projects.deliberation.viewpoints.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once
 
 
 def _by_code(code: str) -> ColumnElement[bool]:
@@ -173,6 +174,11 @@ def to_close(now: datetime) -> list[tuple[int, datetime]]:
 
 def waiting_for(entries: Sequence[int], now: datetime) -> list[tuple[Conversation, bool]]:
     """Conversations open to somebody on these rolls now, and whether they took part: one statement."""
+    return [(row[0], bool(row[1])) for row in db.session.execute(*_waiting_for(entries, now))]
+
+
+@built_once
+def _waiting_for(entries: Sequence[int], now: datetime) -> Executable:
     query = (
         select(Conversation, Participant.answers.is_not(None))
         .join(SubjectRow, SubjectRow.id == Conversation.id)
@@ -186,4 +192,4 @@ def waiting_for(entries: Sequence[int], now: datetime) -> list[tuple[Conversatio
         .order_by(Conversation.closes_at, Conversation.id)
         .limit(20)
     )
-    return [(row[0], bool(row[1])) for row in db.session.execute(query)]
+    return query

@@ -40,6 +40,8 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
     counts: dict[str, int] = {}
 
     def walk(value: Any) -> Any:
+        if type(value) is str:  # most are, and tens of thousands of codes may be listed
+            return value
         if isinstance(value, OwnPart):
             counts[value.about] = counts.get(value.about, 0) + 1
             name = f"{value.about}-{counts[value.about]}"

@@ -12,9 +12,11 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import datetime
-from typing import Any, Protocol
+from typing import Any, Protocol, cast
 
-from sqlalchemy import select, update
+from sqlalchemy import Select, Table, insert, select, update
+from sqlalchemy.orm import attributes
+from sqlalchemy.sql.dml import ReturningUpdate
 
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.facts import own_parts
@@ -26,6 +28,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.tlog import merkle
+from micro_projects.statements import built_once
 from micro_projects.web import preview
 from micro_projects.web.sentence import Sentence
 
@@ -202,24 +205,42 @@ def many() -> Iterator[None]:
 def append(log: Log, entry: LogEntry) -> None:
     """Put an entry at the locked head of a log, with the complete nodes it makes."""
     db.session.flush()
-    size: int = db.session.execute(
-        update(Log).where(Log.id == log.id).values(size=Log.size + 1).returning(Log.size)
-    ).scalar_one()
+    size: int = db.session.execute(*_grown(log.id)).scalar_one()
+    attributes.set_committed_value(log, "size", size)
     entry.log_id, entry.index = log.id, size - 1
     db.session.add(entry)
     db.session.flush()
-    for level, index, digest in merkle.appended(entry.index, entry.leaf, reader(log.id)):
-        db.session.add(LogNode(log_id=log.id, level=level, index=index, hash=digest))
+    nodes = merkle.appended(entry.index, entry.leaf, reader(log.id))
+    made = [
+        {"log_id": log.id, "level": level, "index": index, "hash": digest} for level, index, digest in nodes
+    ]
+    db.session.execute(_NODES, made)
+
+
+@built_once
+def _grown(log_id: int) -> ReturningUpdate[int]:
+    grown = update(Log).where(Log.id == log_id).values(size=Log.size + 1).returning(Log.size)
+    return grown.execution_options(synchronize_session=False)
+
+
+_NODES = insert(cast(Table, LogNode.__table__))
 
 
 def reader(log_id: int) -> merkle.Read:
     """Reads one stored node of a log."""
 
     def read(level: int, index: int) -> bytes:
-        node = db.session.get_one(LogNode, (log_id, level, index))
-        return node.hash
+        stored: bytes = db.session.scalars(*_node(log_id, level, index)).one()
+        return stored
 
     return read
+
+
+@built_once
+def _node(log_id: int, level: int, index: int) -> Select[bytes]:
+    return select(LogNode.hash).where(
+        LogNode.log_id == log_id, LogNode.level == level, LogNode.index == index
+    )
 
 
 def part_hash(salt: bytes, body: bytes) -> bytes:
@@ -234,7 +255,10 @@ def has_log() -> bool:
 
 def current_log() -> Log:
     """The log written to: the newest."""
-    return db.session.scalars(select(Log).order_by(Log.id.desc()).limit(1)).one()
+    return db.session.scalars(_NEWEST_LOG).one()
+
+
+_NEWEST_LOG = select(Log).order_by(Log.id.desc()).limit(1)
 
 
 def root(log: Log) -> bytes:

@@ -8,12 +8,13 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.disclosure.log import disclosing, queries, rules
+from micro_projects.community.people.roll import writing
+from micro_projects.disclosure.log import disclosing, drawing, queries, rules
+from micro_projects.disclosure.log.drawing import DRAWN as DRAWN  # where other programs look for it
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
@@ -32,7 +33,6 @@ PURPOSES = {
 TOGETHER = frozenset({"evaluation"})
 """Purposes whose lots name one number for everything frozen before it: entered once, it draws them all."""
 PREPARED = N_("%(subject)s将公开抽签，共%(size)d个签号；约定的公开号码是：%(source)s，%(due)s起录入。")
-DRAWN = N_("%(subject)s公开抽签完成：公开号码%(number)s，共%(size)d个签号，顺序已公布，任何人可以重算。")
 
 
 def prepare(
@@ -88,15 +88,15 @@ def prepare(
     )
     db.session.add(lot)
     db.session.flush()
-    db.session.add_all(LotPlace(lot_id=lot.id, code=code, member_id=member) for code, member in codes.items())
+    writing.put(LotPlace, "lot_id code member_id", [(lot.id, *one) for one in sorted(codes.items())])
     journal.write(by, "lot.prepare", ref, now, lot=lot.code, purpose=purpose, size=len(codes))
     return lot
 
 
 def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
-    """Enter the public number; the second, equal entry by somebody else draws. True when drawn."""
+    """Enter the public number; the second, equal entry by somebody else draws: True. The clock goes on with many."""
     permit(by, "lot.enter_number", lot.place_id, lot.path)
-    require(lot.drawn_at is None, rules.ALREADY_DRAWN)
+    require(lot.second_entered_by is None, rules.ALREADY_DRAWN)
     require(now >= lot.number_due_at, rules.NUMBER_EARLY, due=lot.number_due_at)
     require(number.isascii() and number.isdigit(), rules.NOT_A_NUMBER)
     alike = [lot, *queries.lots_of_number(lot)] if lot.purpose in TOGETHER else [lot]
@@ -110,35 +110,7 @@ def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
     require(lot.first_entered_by != by.id, rules.SECOND_PERSON)
     require(lot.first_number == number, rules.NUMBER_DIFFERS, first=lot.first_number)
     for one in alike:
-        _draw(by, one, number, now)
-    return True
-
-
-def _draw(by: Actor, lot: Lot, number: str, now: datetime) -> None:
-    places = {place.code: place for place in queries.lot_places(lot.id)}
-    drawn = draws.draw(places, lot.log_root, number)
-    for rank, code in enumerate(drawn.order, 1):
-        places[code].rank = rank
-    lot.number, lot.second_entered_by, lot.seed, lot.drawn_at = number, by.id, drawn.seed, now
-    subject = db.session.get_one(SubjectRow, lot.subject_id)
-    disclosing.disclose(
-        "lot.drawn",
-        say(DRAWN, subject=subject.code, number=number, size=len(places)),
-        place_id=lot.place_id,
-        path=lot.path,
-        at=now,
-        ref=Subject(subject.kind, subject.id),
-        code=subject.code,
-        facts={
-            "log_root": lot.log_root.hex(),
-            "lot": lot.code,
-            "number": number,
-            "order": list(drawn.order),
-            "population": lot.population_hash.hex(),
-            "purpose": lot.purpose,
-            "seed": drawn.seed.hex(),
-        },
-    )
+        one.number, one.second_entered_by = number, by.id
     db.session.flush()
-    members = [places[code].member_id for code in drawn.order]
-    calls.emit("lot_drawn", lot.purpose, lot, members, by, now)
+    drawing.begin(by, alike, now)
+    return True

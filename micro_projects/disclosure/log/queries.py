@@ -224,7 +224,7 @@ def lots_of_number(lot: Lot) -> Sequence[Lot]:
         Lot.purpose == lot.purpose,
         Lot.number_source == lot.number_source,
         Lot.number_due_at == lot.number_due_at,
-        Lot.drawn_at.is_(None),
+        Lot.second_entered_by.is_(None),
     )
     return db.session.scalars(query.order_by(Lot.id)).all()
 

@@ -60,7 +60,7 @@ def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
         again=again,
         disclosed=disclosed,
         log=page_queries.log_of(one),
-        enters=one.drawn_at is None and may(by, "lot.enter_number", one.place_id, one.path),
+        enters=one.second_entered_by is None and may(by, "lot.enter_number", one.place_id, one.path),
         entered=by is not None and one.first_entered_by == by.person_id,
         early=at < one.number_due_at,
         form=form,

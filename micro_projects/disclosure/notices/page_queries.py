@@ -296,9 +296,11 @@ def lot_page(code: str) -> LotPage:
 
 
 def lot_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:
-    """A lot's codes with their rank, in the order drawn, else by code."""
+    """A lot's codes with their rank, in the order drawn; before all of it is known, by code."""
     query = select(LotPlace.code, LotPlace.rank).where(LotPlace.lot_id == lot_id)
-    return [(r[0], r[1]) for r in db.session.execute(query.order_by(LotPlace.rank, LotPlace.code))]
+    if db.session.get_one(Lot, lot_id).drawn_at is None:
+        return [(r[0], None) for r in db.session.execute(query.order_by(LotPlace.code))]
+    return [(r[0], r[1]) for r in db.session.execute(query.order_by(LotPlace.rank))]
 
 
 def lot_entries(lot: Lot) -> Sequence[LogEntry]:

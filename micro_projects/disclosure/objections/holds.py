@@ -8,13 +8,14 @@ from typing import Any, NamedTuple
 
 from flask import render_template
 from markupsafe import Markup
-from sqlalchemy import and_, select
+from sqlalchemy import and_, or_, select
 
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.web.sentence import Sentence, say
 
 
 class Held(NamedTuple):
@@ -43,10 +44,32 @@ def of_subject(subject_id: int) -> Held:
     return Held(list(notices.values()), objections)
 
 
+def at(subject_id: int, kind: str, then: datetime) -> Sequence[Objection]:
+    """Those to notices of a kind that held a subject at an instant, settled since or not."""
+    query = (
+        select(Objection)
+        .join(Notice, Notice.id == Objection.notice_id)
+        .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
+        .where(
+            NoticeSubject.subject_id == subject_id,
+            Notice.kind == kind,
+            Objection.concerns(subject_id),
+            Objection.entered_at <= then,
+            or_(Objection.state.in_(objection_rules.OPEN), Objection.state_since > then),
+        )
+    )
+    return db.session.scalars(query.order_by(Objection.id)).all()
+
+
+def who(objection: Objection) -> Sentence:
+    """Who must do what until when before it lets go."""
+    office = say(objection_rules.OFFICES[objection.office])
+    facts = {"due": objection.due_at} | ({} if objection.state == "rejected" else {"office": office})
+    return say(objection_rules.WAITS_FOR[objection.state], **facts)
+
+
 def part(proposal: Any, actor: Actor | None, now: datetime) -> str:
-    """On a proposal's page, while something holds it: one statement."""
-    if proposal.state == "draft":
-        return Markup()
+    """The words for a proposal's page, where only the proposal is at hand."""
     return shown(of_subject(proposal.id).objections)
 
 

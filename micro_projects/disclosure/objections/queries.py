@@ -7,7 +7,7 @@ from collections.abc import Set as AbstractSet
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, and_, case, exists, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, case, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
@@ -24,6 +24,7 @@ from micro_projects.disclosure.objections.rules import NO_OBJECTION, OPEN
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
+from micro_projects.statements import built_once
 
 
 class Case(NamedTuple):
@@ -351,26 +352,26 @@ class Mine(NamedTuple):
 
 def on_desk(person_id: int) -> Sequence[Mine]:
     """Objections somebody has to decide, to vote on, or may still appeal: one statement."""
+    return [Mine(row[0], row[1]) for row in db.session.execute(*_on_desk(person_id))]
+
+
+@built_once
+def _on_desk(person_id: int) -> Select[Objection, str]:
     voter = aliased(ObjectionVote)
+    asked = and_(
+        voter.lot_id == Objection.panel_lot_id, voter.person_id == person_id, voter.voted_at.is_(None)
+    )
     handles = and_(Objection.handler_id == person_id, Objection.state.in_(("received", "acknowledged")))
     votes = and_(voter.person_id.is_not(None), Objection.state.in_(("received", "acknowledged")))
     own = and_(Objection.person_id == person_id, Objection.state.in_(OPEN))
     part = case((handles, "handler"), (votes, "panel"), else_="objector")
-    query = (
+    return (
         select(Objection, part)
-        .outerjoin(
-            voter,
-            and_(
-                voter.lot_id == Objection.panel_lot_id,
-                voter.person_id == person_id,
-                voter.voted_at.is_(None),
-            ),
-        )
+        .outerjoin(voter, asked)
         .where(or_(handles, votes, own))
         .order_by(Objection.due_at, Objection.id)
         .limit(200)
     )
-    return [Mine(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def owner_row(notice: Notice) -> SubjectRow:

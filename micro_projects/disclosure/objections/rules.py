@@ -43,6 +43,12 @@ STATES = {
     "settled": N_("不成立，已办结"),
     "withdrawn": N_("提出人已撤回"),
 }
+WAITS_FOR = {
+    "received": N_("%(office)s最迟%(due)s受理，受理后再按时限答复。"),
+    "acknowledged": N_("%(office)s最迟%(due)s答复。"),
+    "rejected": N_("答复认定不成立，提出人最迟%(due)s可以申请复核；到时没有申请就放行。"),
+}
+"""What an open one waits for, in one sentence."""
 OUTCOMES = {
     "fact": N_("成立：公示写的事实有误"),
     "substance": N_("成立：实质内容有问题"),

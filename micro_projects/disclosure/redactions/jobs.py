@@ -58,7 +58,7 @@ def _row(code: str) -> Redaction:
 
 
 def _home() -> Path:
-    home: Path = current_app.extensions["settings"].home
+    home: Path = current_app.extensions["settings"].common
     return home
 
 

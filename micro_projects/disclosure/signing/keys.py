@@ -108,7 +108,7 @@ def keep(folder: Path, code: str, signed: str) -> None:
 def kept(folder: Path, code: str) -> str | None:
     """The note signed last; None when nothing was, or its memory is lost."""
     try:
-        return _kept(folder, code).read_text()
+        return _kept(folder, code).read_text("utf-8", "replace")
     except (FileNotFoundError, PermissionError):
         return None
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, func, select
 from sqlalchemy.orm import aliased
@@ -22,6 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.tlog import cosignature, note, tiles
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
+from micro_projects.statements import built_once
 
 PATIENCE = timedelta(seconds=60)
 """How long an entry may wait for its signature before something is wrong."""
@@ -44,6 +45,12 @@ class Head(NamedTuple):
 
 def head() -> Head | None:
     """The newest log's head, in one statement; None before the first log."""
+    row = db.session.execute(*_head()).first()
+    return Head(*row) if row else None
+
+
+@built_once
+def _head() -> Select[Any]:
     signed = select(func.max(LogCheckpoint.size)).where(LogCheckpoint.log_id == Log.id).scalar_subquery()
     alarm = (
         select(func.max(LogAlarm.id))
@@ -51,8 +58,7 @@ def head() -> Head | None:
         .scalar_subquery()
     )
     query = select(Log.id, Log.code, Log.origin, Log.size, func.coalesce(signed, 0), alarm)
-    row = db.session.execute(query.order_by(Log.id.desc()).limit(1)).first()
-    return Head(*row) if row else None
+    return query.order_by(Log.id.desc()).limit(1)
 
 
 def waiting_since(head: Head) -> datetime | None:

@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 from flask import Flask
-from sqlalchemy.exc import SQLAlchemyError
 
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.signing import actions as log_actions
@@ -27,6 +26,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
+from micro_projects.turns import SIGNER, turn
 from micro_projects.web.acting import act
 
 log = logging.getLogger(__name__)
@@ -67,7 +67,7 @@ def sign_due(app: Flask) -> int:
         if head is None or not (head.size or head.signed) or app.extensions.get(_AT_REST) == head:
             return 0
         try:
-            with log_keys.alone(folder):
+            with log_keys.alone(folder), turn(db.engine, SIGNER):
                 db.session.rollback()
                 head = log_queries.head() or head  # another process may have signed while this one waited
                 done = _pass(head, folder)
@@ -98,13 +98,13 @@ def sign_after(app: Flask) -> None:
 
 
 def run_signer(app: Flask, stop: threading.Event) -> None:
-    """Sign whatever grows until `stop` is set. A database that is away is waited for."""
+    """Sign whatever grows until `stop` is set. A failure does not end it, and its machine with it."""
     while not stop.is_set():
         try:
             sign_due(app)
         except Refused:
             stop.wait(2)  # the machine's clock has leapt: what is remembered is stored once it is believed
-        except (SQLAlchemyError, OSError):
+        except Exception:
             log.exception("the signer could not look; it tries again")
             stop.wait(2)
         stop.wait(POLL_SECONDS)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, func, literal, or_, select, union_all
+from sqlalchemy import ColumnElement, Select, func, literal, or_, select, union_all
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
@@ -17,6 +17,7 @@ from micro_projects.execution.funds.rules import SOURCES
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once
 from micro_projects.voting.rounds.models import Round
 
 WAITING = ("on_ballot", "selected", "refused", "reconsidering")
@@ -156,8 +157,13 @@ def disclosed_months() -> frozenset[str]:
 
 def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
     """Each cycle with postings before this month's statement: when its first and last posting were."""
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_months(now))]
+
+
+@built_once
+def _months(now: datetime) -> Select[int, datetime, datetime]:
     query = select(Posting.cycle_id, func.min(Posting.at), func.max(Posting.at)).where(Posting.at < now)
-    return [(row[0], row[1], row[2]) for row in db.session.execute(query.group_by(Posting.cycle_id))]
+    return query.group_by(Posting.cycle_id)
 
 
 class Rest(NamedTuple):
@@ -170,6 +176,11 @@ class Rest(NamedTuple):
 
 def rests() -> Sequence[Rest]:
     """Cycles whose reserved money may go back: D3 let go after the reserving, and no proposal waits."""
+    return [Rest(row[0], row[1], row[2]) for row in db.session.execute(*_rests()) if row[2] is not None]
+
+
+@built_once
+def _rests() -> Select[int, int, datetime | None]:
     any_ = aliased(Posting)
     last = (
         select(func.max(any_.id))
@@ -185,7 +196,7 @@ def rests() -> Sequence[Rest]:
         .correlate(LedgerAccount)
         .exists()
     )
-    query = (
+    return (
         select(LedgerAccount.cycle_id, Posting.id, func.max(NoticeSubject.released_at))
         .select_from(LedgerAccount)
         .join(Posting, Posting.id == last)
@@ -200,7 +211,6 @@ def rests() -> Sequence[Rest]:
         )
         .group_by(LedgerAccount.cycle_id, Posting.id)
     )
-    return [Rest(row[0], row[1], row[2]) for row in db.session.execute(query) if row[2] is not None]
 
 
 def is_unfinished(cycle_id: int) -> bool:

@@ -45,7 +45,7 @@ class InvoiceField(UploadField):
         """Store it, and read what was stored."""
         super().pre_validate(form)
         if self.prepared and self.prepared.media in (XML, OFD):
-            self.said = read(storage.part(self.prepared.token, "document").read_bytes())[0]
+            self.said = read(storage.read(self.prepared.token, "document"))[0]
 
 
 class _InvoiceNumber:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, and_, exists, literal, or_, select, union
+from sqlalchemy import ColumnElement, CompoundSelect, Executable, and_, exists, literal, or_, select, union
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.machine import KEPT, MACHINE
@@ -27,11 +27,17 @@ from micro_projects.execution.project.waiting import ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import ProposalVersion
+from micro_projects.statements import built_once
 from micro_projects.voting.rounds.models import RoundProject
 
 
 def interested(project_id: int) -> set[int]:
     """The author, every awarded firm's person, and whoever was found to be tied to such a firm: one statement."""
+    return set(db.session.scalars(*_interested(project_id)))
+
+
+@built_once
+def _interested(project_id: int) -> CompoundSelect[int]:
     firms = (
         select(Contractor.person_id)
         .join(Award, Award.contractor_id == Contractor.id)
@@ -54,7 +60,7 @@ def interested(project_id: int) -> set[int]:
             BidderTie.person_id.is_not(None),
         )
     )
-    return set(db.session.scalars(union(author, firms, signed, tied)))
+    return union(author, firms, signed, tied)
 
 
 def firms(project_id: int) -> set[str]:
@@ -95,6 +101,11 @@ def of_proposal(proposal_id: int) -> Project | None:
 
 def variations_for_council(place_id: int) -> Sequence[tuple[Project, Variation]]:
     """Variations of a place that wait for the council."""
+    return [(row[0], row[1]) for row in db.session.execute(*_variations_for_council(place_id))]
+
+
+@built_once
+def _variations_for_council(place_id: int) -> Executable:
     query = (
         select(Project, Variation)
         .join(Variation, Variation.project_id == Project.id)
@@ -102,7 +113,7 @@ def variations_for_council(place_id: int) -> Sequence[tuple[Project, Variation]]
         .where(SubjectRow.place_id == place_id, Variation.state == "proposed", Variation.council)
         .order_by(Variation.id)
     )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
+    return query
 
 
 def variation_amounts(ids: Sequence[int]) -> dict[int, Money]:
@@ -116,6 +127,11 @@ def variation_amounts(ids: Sequence[int]) -> dict[int, Money]:
 
 def terminations_for_council(place_id: int, now: datetime) -> Sequence[tuple[Project, Termination]]:
     """Terminations of a place that wait for the council: the firm said its side, or its time is over."""
+    return [(row[0], row[1]) for row in db.session.execute(*_terminations_for_council(place_id, now))]
+
+
+@built_once
+def _terminations_for_council(place_id: int, now: datetime) -> Executable:
     query = (
         select(Project, Termination)
         .join(Termination, Termination.project_id == Project.id)
@@ -133,7 +149,7 @@ def terminations_for_council(place_id: int, now: datetime) -> Sequence[tuple[Pro
         )
         .order_by(Termination.id)
     )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
+    return query
 
 
 def is_unfinished(cycle_id: int) -> bool:

@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, fields
 from datetime import date, datetime
-from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, bindparam, exists, func, select
+from sqlalchemy import Select, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
@@ -42,6 +41,7 @@ from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 from micro_projects.web.show import named
 
 
@@ -143,16 +143,15 @@ KINDS = ("committed", "contracted", "retention", "paid")
 
 def whole(code: str) -> Whole:
     """Everything a project's page needs of single things; refused (404) when there is no such project."""
-    row: Any = found(db.session.execute(_whole(), {"code": code}).first(), NO_PROJECT)
+    row: Any = found(db.session.execute(*_whole(code)).first(), NO_PROJECT)
     held = {kind: _money(value) for kind, value in zip(KINDS, row[14:], strict=False)}
     singles: dict[str, Any] = dict(zip([f.name for f in fields(Whole)], row[:14], strict=False))
     sums: dict[str, Any] = {n: _money(getattr(row, n)) for n in ("contributed", "owed", "supplements")}
     return Whole(**singles, **sums, held=held, frozen=bool(row.frozen))
 
 
-@cache
-def _whole() -> Select[*tuple[Any, ...]]:
-    """The statement, put together once: that takes longer than asking it."""
+@built_once
+def _whole(code: str) -> Select[*tuple[Any, ...]]:
     before, after = aliased(File), aliased(File)
     return (
         select(
@@ -191,7 +190,7 @@ def _whole() -> Select[*tuple[Any, ...]]:
         .outerjoin(Termination, Termination.id == _newest(Termination))
         .outerjoin(Procurement, Procurement.id == _newest(Procurement))
         .outerjoin(Pause, (Pause.project_id == Project.id) & Pause.resumed_at.is_(None))
-        .where(SubjectRow.kind == "project", SubjectRow.code == bindparam("code"))
+        .where(SubjectRow.kind == "project", SubjectRow.code == code)
     )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import exists, func, select
+from sqlalchemy import Select, exists, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.models import (
@@ -31,6 +31,7 @@ from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 OPEN_PAYMENTS = ("requested", "verified")
 VOID_PAYMENTS = ("returned", "reversed")
@@ -40,10 +41,14 @@ OPEN_VARIATIONS = ("proposed", "moved", "noticed")
 
 def project(code: str) -> Project:
     """The project of that code; refused (404) when there is none."""
+    row: Project | None = db.session.scalars(*_project(code)).first()
+    return found(row, NO_PROJECT)
+
+
+@built_once
+def _project(code: str) -> Select[Project]:
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
-    return found(
-        db.session.scalar(query.where(SubjectRow.kind == "project", SubjectRow.code == code)), NO_PROJECT
-    )
+    return query.where(SubjectRow.kind == "project", SubjectRow.code == code)
 
 
 def by_id(project_id: int) -> Project:

@@ -20,12 +20,12 @@ from micro_projects.proposals.conditions import risk_actions
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.actions import Promise
 from micro_projects.proposals.conditions.forms import PROMISES, RiskForm, TakeBackForm
-from micro_projects.proposals.proposal import page_queries, queries, rules, showing
+from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.views import WORDS
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import me, me_or_none
+from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.preview import publish
 
 SHOWN = {
@@ -52,6 +52,7 @@ def cycle_conditions(place: str, year: int) -> Any:
         rows=rows,
         lines=condition_queries.of(rows),
         until=condition_queries.freeze_by(cycle),
+        at=now(),
         **{**WORDS, **SHOWN},
     )
 
@@ -63,6 +64,7 @@ def conditions(code: str) -> Any:
     actor, sheet = me_or_none(), page_queries.sheet(code)
     p = sheet.proposal
     require(p.number is not None, rules.NO_PROPOSAL)
+    deferred = deferring.why(p)
     may_record = p.state in condition_rules.OPEN and may(actor, "proposal.condition", p.place_id, p.path)
     return render_template(
         "proposals/conditions/conditions.html",
@@ -71,6 +73,8 @@ def conditions(code: str) -> Any:
         lines=condition_queries.of([p])[p.id],
         promises=condition_queries.promises(p.id),
         until=condition_queries.freeze_by(sheet.cycle),
+        at=now(),
+        deferred=showing.said(deferred) if deferred else "",
         may_record=may_record,
         **{**WORDS, **SHOWN},
     )

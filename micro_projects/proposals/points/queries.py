@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place, PlaceMap
 from micro_projects.extensions import db
 from micro_projects.proposals.points.models import ProposalPoint
+from micro_projects.statements import built_once
 
 
 class Point(NamedTuple):
@@ -26,15 +27,34 @@ class Point(NamedTuple):
 
 def newest(proposal_id: int) -> Point | None:
     """Where one proposal lies, if anybody said so and nobody took it off again."""
-    return next(iter(_points(SubjectRow.id == proposal_id).values()), None)
+    return next(iter(_points(*_of_one(proposal_id)).values()), None)
 
 
 def of(codes: Sequence[str]) -> dict[str, Point]:
     """The same for several, by code. One statement."""
-    return _points(SubjectRow.code.in_(codes)) if codes else {}
+    return _points(*_of_several(codes)) if codes else {}
 
 
-def _points(which: ColumnElement[bool]) -> dict[str, Point]:
+def _points(query: Located, given: dict[str, Any]) -> dict[str, Point]:
+    rows = db.session.execute(query, given)
+    points = (Point(code, id_, lon, lat, grid or "") for code, id_, lon, lat, grid in rows)
+    return {row.code: row for row in points if row.lon is not None or row.grid}
+
+
+Located = Select[*tuple[Any, ...]]
+
+
+@built_once
+def _of_one(proposal_id: int) -> Located:
+    return _located().where(SubjectRow.id == proposal_id)
+
+
+@built_once
+def _of_several(codes: Sequence[str]) -> Located:
+    return _located().where(SubjectRow.code.in_(codes))
+
+
+def _located() -> Located:
     last = (
         select(func.max(ProposalPoint.id))
         .where(ProposalPoint.proposal_id == SubjectRow.id)
@@ -47,11 +67,9 @@ def _points(which: ColumnElement[bool]) -> dict[str, Point]:
         .correlate(SubjectRow)
         .scalar_subquery()
     )
-    query = (
+    return (
         select(SubjectRow.code, map_, ProposalPoint.lon, ProposalPoint.lat, Place.code)
         .join(ProposalPoint, ProposalPoint.id == last)
         .outerjoin(Place, Place.id == ProposalPoint.grid_id)
-        .where(SubjectRow.kind == "proposal", which)
+        .where(SubjectRow.kind == "proposal")
     )
-    rows = (Point(code, id_, lon, lat, grid or "") for code, id_, lon, lat, grid in db.session.execute(query))
-    return {row.code: row for row in rows if row.lon is not None or row.grid}

@@ -112,6 +112,18 @@ ANSWERS_NOW = {
 }
 """State → the first sentence of the page."""
 
+HELD = {
+    "screened_in": ("D1", N_("初审通过，但有异议没有办结，暂时不能进入商议：%(who)s")),
+    "advanced": ("D2", N_("居民议事会同意交付表决，但有异议没有办结，暂时不能列入投票：%(who)s")),
+    "deferred": ("D2", N_("顺延，而且有异议没有办结：%(who)s")),
+    "selected": ("D3", N_("居民投票入选，但有异议没有办结，街道暂时不能审定：%(who)s")),
+    "urgent": ("E8", N_("街道按应急立项，但有异议没有办结，暂时不能开工：%(who)s")),
+}
+"""State → the notice whose open objections hold it, and the first sentence then: who must do what until when."""
+FREE = frozenset({"draft", "submitted", "seconded", "not_seconded", "on_ballot"})
+"""States in which no notice about it runs: nothing can hold it."""
+OWED = N_("异议成立，等提案人最迟%(until)s修改文本；改好以后补充公示，在那之前不往下走。")
+
 UNSENT = N_("这份草稿没有在%(ends)s以前提交，不再往下办。文字都在下面，只有您看得到。")
 SCREENING_LATE = N_("附议已够，等待街道初审。应在%(until)s前办结，已经逾期。")
 APPEALED = N_("初审没有通过；提案人已经申诉，等居民议事会决定。")

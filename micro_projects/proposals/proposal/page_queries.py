@@ -4,10 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from functools import cache
 from typing import Any, NamedTuple, cast
 
-from sqlalchemy import Select, Text, bindparam, case, exists, func, literal, or_, select, union_all
+from sqlalchemy import (
+    CompoundSelect,
+    Select,
+    Text,
+    case,
+    exists,
+    func,
+    literal,
+    or_,
+    select,
+    union_all,
+)
 from sqlalchemy import cast as sql_cast
 from sqlalchemy.orm import aliased
 
@@ -32,6 +42,7 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
     Second,
 )
+from micro_projects.statements import built_once, starts_with
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:
@@ -169,18 +180,17 @@ class Sheet(NamedTuple):
 
 def sheet(code: str, entry_id: int = 0) -> Sheet:
     """A proposal with all that belongs to it; refused (404) when there is none. One statement."""
-    row = found(db.session.execute(_sheet(), {"code": code, "entry": entry_id}).first(), rules.NO_PROPOSAL)
+    row = found(db.session.execute(*_sheet(code, entry_id)).first(), rules.NO_PROPOSAL)
     return Sheet(*cast(tuple[Any, ...], row))
 
 
-@cache
-def _sheet() -> Select[*tuple[Any, ...]]:
-    """The statement, put together once: that takes longer than asking it."""
+@built_once
+def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
     into, carried, copied, named = (aliased(SubjectRow) for _ in range(4))
     newest = select(func.max(Decision.id)).where(Decision.proposal_id == Proposal.id)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     owed = exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None))
-    seconded = exists().where(Second.proposal_id == Proposal.id, Second.entry_id == bindparam("entry"))
+    seconded = exists().where(Second.proposal_id == Proposal.id, Second.entry_id == entry_id)
     return (
         select(
             Proposal,
@@ -218,7 +228,7 @@ def _sheet() -> Select[*tuple[Any, ...]]:
         .outerjoin(into, into.id == Proposal.merged_into_id)
         .outerjoin(carried, carried.id == Proposal.carried_from_id)
         .outerjoin(copied, copied.id == Proposal.copied_from_id)
-        .where(named.kind == "proposal", named.code == bindparam("code"))
+        .where(named.kind == "proposal", named.code == code)
     )
 
 
@@ -232,6 +242,11 @@ class Past(NamedTuple):
 
 def past(proposal_id: int) -> list[Past]:
     """The steps and the notices of a proposal, oldest first: one statement."""
+    return [Past(row[0], row[1], row[2]) for row in db.session.execute(*_past(proposal_id))]
+
+
+@built_once
+def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     acts = select(
         JournalEntry.at.label("at"), JournalEntry.act.label("act"), literal(None, Text()).label("notice")
     ).where(
@@ -244,8 +259,7 @@ def past(proposal_id: int) -> list[Past]:
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(NoticeSubject.subject_id == proposal_id)
     )
-    rows = db.session.execute(union_all(acts, shown).order_by("at"))
-    return [Past(row[0], row[1], row[2]) for row in rows]
+    return union_all(acts, shown).order_by("at")
 
 
 def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, ProposalVersion | None]:
@@ -275,19 +289,23 @@ class Owed(NamedTuple):
 
 def owed(path: str, now: datetime) -> Owed:
     """Below a path: one statement."""
-    due = (DueWork.job == "proposal.approval_overdue") & (DueWork.key == sql_cast(Proposal.id, Text()))
-    late = (Proposal.state == "selected") & (DueWork.due_at <= now)
-    query = (
-        select(Proposal, DueWork.due_at)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .outerjoin(DueWork, due)
-        .where(or_(late, Proposal.state == "not_ratified"), SubjectRow.path.startswith(path, autoescape=True))
-        .order_by(DueWork.due_at, Proposal.id)
-    )
-    rows = [(row[0], row[1]) for row in db.session.execute(query)]
+    rows = [(row[0], row[1]) for row in db.session.execute(*_owed(path, now))]
     return Owed(
         [(proposal, at) for proposal, at in rows if proposal.state == "selected"],
         [proposal for proposal, _ in rows if proposal.state == "not_ratified"],
+    )
+
+
+@built_once
+def _owed(path: str, now: datetime) -> Select[Proposal, datetime]:
+    due = (DueWork.job == "proposal.approval_overdue") & (DueWork.key == sql_cast(Proposal.id, Text()))
+    late = (Proposal.state == "selected") & (DueWork.due_at <= now)
+    return (
+        select(Proposal, DueWork.due_at)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .outerjoin(DueWork, due)
+        .where(or_(late, Proposal.state == "not_ratified"), starts_with(SubjectRow.path, path))
+        .order_by(DueWork.due_at, Proposal.id)
     )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import func, select
+from sqlalchemy import Executable, func, select
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
@@ -28,6 +28,7 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
     Second,
 )
+from micro_projects.statements import built_once
 
 
 def by_code(code: str) -> Proposal:
@@ -75,9 +76,14 @@ def of_cycle(cycle_id: int, states: Sequence[str] = ()) -> Sequence[Proposal]:
 
 def urgent(place_id: int) -> Sequence[Proposal]:
     """A community's urgent projects that wait for its council."""
+    return db.session.scalars(*_urgent(place_id)).all()
+
+
+@built_once
+def _urgent(place_id: int) -> Executable:
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, Proposal.state == "urgent")
-    return db.session.scalars(query.order_by(Proposal.id)).all()
+    return query.order_by(Proposal.id)
 
 
 def states(cycle_id: int) -> set[str]:
@@ -200,6 +206,11 @@ def appeal_until(proposal: Proposal) -> datetime | None:
 
 def appeals_waiting(place_id: int) -> Sequence[tuple[Proposal, ScreeningAppeal]]:
     """Appeals the council has not decided, oldest first."""
+    return [(r[0], r[1]) for r in db.session.execute(*_appeals_waiting(place_id))]
+
+
+@built_once
+def _appeals_waiting(place_id: int) -> Executable:
     query = (
         select(Proposal, ScreeningAppeal)
         .join(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
@@ -207,7 +218,7 @@ def appeals_waiting(place_id: int) -> Sequence[tuple[Proposal, ScreeningAppeal]]
         .where(SubjectRow.place_id == place_id, Proposal.state == "screened_out")
         .where(ScreeningAppeal.decided_at.is_(None))
     )
-    return [(r[0], r[1]) for r in db.session.execute(query.order_by(ScreeningAppeal.at))]
+    return query.order_by(ScreeningAppeal.at)
 
 
 def appeal_open(cycle_id: int) -> bool:

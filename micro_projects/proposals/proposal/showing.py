@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -13,6 +13,8 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.rules import window_open
 from micro_projects.disclosure.log.kinds import KINDS as NOTICES
+from micro_projects.disclosure.objections import holds
+from micro_projects.disclosure.objections.holds import Held
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
@@ -23,6 +25,8 @@ from micro_projects.proposals.proposal.life import (
     ANSWERS_NOW,
     APPEAL_LOST,
     APPEALED,
+    HELD,
+    OWED,
     SCREENING_LATE,
     STEPS,
     UNSENT,
@@ -33,7 +37,7 @@ from micro_projects.proposals.versions import rules as version_rules
 from micro_projects.web.access import may
 from micro_projects.web.language import language
 from micro_projects.web.refusals import lines
-from micro_projects.web.sentence import Sentence, fill
+from micro_projects.web.sentence import Sentence, fill, say
 from micro_projects.web.show import moment
 
 
@@ -69,6 +73,11 @@ def life(proposal: Any) -> list[dict[str, Any]]:
             rows += [(e.at, said(e.title), e.url) for e in told or ()]
     ordered = sorted(rows, key=lambda row: row[0])
     return [{"when": moment(at), "title": title, "url": url} for at, title, url in ordered] + later
+
+
+def told(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
+    """The row of the package that has it in hand now and says, as `now`, how it stands; empty when it is ours."""
+    return next((row for row in life if "now" in row), {})
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,8 +159,26 @@ def deadline(sheet: Sheet) -> datetime | None:
     return places.due_after(start, days)
 
 
-def first_sentence(sheet: Sheet, until: datetime | None, now: datetime) -> str:
-    """What the reader came to know, in one sentence."""
+def held_sentence(sheet: Sheet, held: Held) -> str:
+    """The first sentence while an objection holds it, or its author owes a new text; empty when nothing does."""
+    p = sheet.proposal
+    kind, text = HELD.get(p.state, ("", ""))
+    notices = {notice.id for notice in held.notices if notice.kind == kind}
+    holding = [one for one in held.objections if one.notice_id in notices]
+    if holding:
+        last = max(holding, key=lambda one: one.due_at or one.entered_at)
+        return said(say(text, who=holds.who(last)))
+    if sheet.owed and p.state in ("screened_in", "deliberating"):
+        return said(say(OWED, until=max(map(queries.rerun_until, queries.pending_reruns(p.id)))))
+    return ""
+
+
+def first_sentence(
+    sheet: Sheet, until: datetime | None, now: datetime, life: Sequence[dict[str, Any]] = ()
+) -> str:
+    """What the reader came to know, in one sentence: as its `life` tells it, where another package has it in hand."""
+    if there := told(life):
+        return str(there["now"])
     facts = {
         "seconds": sheet.proposal.seconds,
         "needed": sheet.cycle.pack.seconders,

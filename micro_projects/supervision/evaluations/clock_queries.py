@@ -101,7 +101,7 @@ def without_number(now: datetime) -> Sequence[EvaluationDraw]:
         .where(
             EvaluationDraw.asks_at <= now,
             Lot.number_due_at <= now,
-            Lot.drawn_at.is_(None),
+            Lot.second_entered_by.is_(None),
             Project.state.in_(ASKED_OF),
             ~said.correlate(EvaluationDraw).exists(),
         )

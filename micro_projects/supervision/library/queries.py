@@ -19,6 +19,7 @@ from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import rules as similar_rules
+from micro_projects.statements import built_once
 from micro_projects.supervision.library import rules
 from micro_projects.supervision.library.models import PastProject, PastTerm
 from micro_projects.supervision.library.rules import Past
@@ -68,8 +69,13 @@ class Done(NamedTuple):
 
 def newly_done(place_id: int, limit: int) -> list[Done]:
     """A community's newest past projects: one statement."""
+    return [Done(*row) for row in db.session.execute(*_newly_done(place_id, limit))]
+
+
+@built_once
+def _newly_done(place_id: int, limit: int) -> Select[PastProject, str, File]:
     photo = select(func.max(Acceptance.after_file_id)).where(Acceptance.project_id == PastProject.project_id)
-    query = (
+    return (
         select(PastProject, SubjectRow.code, File)
         .join(SubjectRow, SubjectRow.id == PastProject.project_id)
         .outerjoin(File, File.id == photo.scalar_subquery())
@@ -77,7 +83,6 @@ def newly_done(place_id: int, limit: int) -> list[Done]:
         .order_by(PastProject.project_id.desc())
         .limit(limit)
     )
-    return [Done(*row) for row in db.session.execute(query)]
 
 
 def search(words: str, kind: str = "", place_id: int | None = None) -> list[Listed]:

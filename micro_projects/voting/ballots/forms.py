@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
+from werkzeug.datastructures import MultiDict
 from wtforms import (
     Field,
     SelectChoice,
@@ -51,20 +52,47 @@ class Page:
     """Which page of review a ballot is cast from: sent twice, it has one receipt."""
 
 
+def _page(sent: Any) -> Page:
+    """Which of the codes are on the ballot, the rules say."""
+    beside = {name[len(BESIDE) :]: sent[name] for name in sent if name.startswith(BESIDE)}
+    typed = {name: text.line(sent.get(name, "")) for name in ("do", "words", "grid", "kind", "cost", "sheet")}
+    return Page(beside, sent.get("order", ""), compared=tuple(sent.getlist("compared")), **typed)
+
+
+@dataclass(frozen=True, slots=True)
+class Sent:
+    """A ballot as it was sent to be cast: all that casting needs, without a form to be drawn again."""
+
+    page: Page
+    choices: tuple[str, ...]
+    word: str
+    change: bool = False
+    """Back to the ballot with what was chosen."""
+
+    @classmethod
+    def of(cls, sent: MultiDict[str, str]) -> Sent:
+        """Out of a request's fields, as `BallotForm` reads them."""
+        change = sent.get("change", "") not in SubmitField.false_values
+        return cls(_page(sent), tuple(sent.getlist("choices")), text.line(sent.get("word", "")), change)
+
+    def ballot(self, form: str) -> Ballot:
+        """What the voter typed, as a ballot of that form; refused when it is no ballot at all."""
+        if form == "ranked":
+            return ballot_rules.ranked_as_typed(self.page.beside)
+        if form == "points":
+            return ballot_rules.points_as_typed(self.page.beside)
+        return Ballot(self.choices)
+
+    def own_word(self) -> str:
+        """The voter's own word; refused when it is too long to be copied from paper."""
+        require(len(self.word) <= WORD, ballot_rules.LONG_WORD, most=WORD)
+        return self.word
+
+
 class _PageField(Field):  # type: ignore[misc]  # the library has no types
     def process(self, formdata: Any, data: Any = None, extra_filters: Any = None) -> None:
-        """Which of the codes are on the ballot, the rules say."""
-        if formdata is None:
-            self.data = Page()
-            return
-        beside = {name[len(BESIDE) :]: formdata[name] for name in formdata if name.startswith(BESIDE)}
-        typed = {
-            name: text.line(formdata.get(name, ""))
-            for name in ("do", "words", "grid", "kind", "cost", "sheet")
-        }
-        self.data = Page(
-            beside, formdata.get("order", ""), compared=tuple(formdata.getlist("compared")), **typed
-        )
+        """All of it at once."""
+        self.data = Page() if formdata is None else _page(formdata)
 
 
 class BallotForm(Form):
@@ -87,17 +115,14 @@ class BallotForm(Form):
 
     def ballot(self, form: str) -> Ballot:
         """What the voter typed, as a ballot of that form; refused when it is no ballot at all."""
-        if form == "ranked":
-            return ballot_rules.ranked_as_typed(self.page.data.beside)
-        if form == "points":
-            return ballot_rules.points_as_typed(self.page.data.beside)
-        return Ballot(tuple(self.choices.data or ()))
+        return self._sent().ballot(form)
 
     def own_word(self) -> str:
         """The voter's own word; refused when it is too long to be copied from paper."""
-        said = self.word.data or ""
-        require(len(said) <= WORD, ballot_rules.LONG_WORD, most=WORD)
-        return str(said)
+        return self._sent().own_word()
+
+    def _sent(self) -> Sent:
+        return Sent(self.page.data, tuple(self.choices.data or ()), str(self.word.data or ""))
 
     def named(self, form: str) -> list[str]:
         """The codes that something was typed or ticked for, right or wrong."""

@@ -157,8 +157,13 @@ def not_cast(round_: Round, form: BallotForm, way: Way, refused: Refused) -> Res
 
 def cast(round_: Round, way: Way, receipt: Receipt | None, word: str, at: datetime) -> Response:
     """The answer to casting: on to the page that says so, whose receipt is in the voter's session alone."""
-    kept.keep(way.cast, round_.code, receipt, word, at)
-    return unkept(redirect(way.cast, 303))
+    return lead_on(round_.code, way.cast, receipt, word, at)
+
+
+def lead_on(code: str, to: str, receipt: Receipt | None, word: str, at: datetime) -> Response:
+    """The same for who has read neither the round of that `code` nor its way: `to` is the address of casting."""
+    kept.keep(to, code, receipt, word, at)
+    return unkept(redirect(to, 303))
 
 
 def was_cast(round_: Round, way: Way, ballot: Kept) -> Response:

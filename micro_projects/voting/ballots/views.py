@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots import kept
 from micro_projects.voting.ballots import pages as ballot_pages
-from micro_projects.voting.ballots.forms import BallotForm
+from micro_projects.voting.ballots.forms import BallotForm, Sent
 from micro_projects.voting.ballots.kept import Kept
 from micro_projects.voting.ballots.pages import Way
 from micro_projects.voting.blueprint import bp
@@ -19,7 +19,8 @@ from micro_projects.voting.rounds import actions, casting, pages, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import me, now
+from micro_projects.web.together import together
 
 
 def _way(round_: Round) -> Way:
@@ -59,20 +60,18 @@ def review(code: str) -> Any:
 @allow("ballot.cast")
 def cast(code: str) -> Any:
     """Cast; again, until closing. The page it leads to shows the receipt."""
-    form, by = BallotForm(), me()
-    if form.change.data:
+    sent, by = Sent.of(request.form), me()
+    if sent.change:
         round_ = queries.round_or_404(code)
-        return ballot_pages.choosing(round_, form, _way(round_))
+        return ballot_pages.choosing(round_, BallotForm(), _way(round_))
     try:
-        word = form.own_word()
-        with act(shared=True) as at:
-            round_ = queries.round_or_404(code)  # read once, under the lock
-            ballot = form.ballot(round_.form)
-            receipt = actions.cast(by, round_, ballot, word, at, sheet=form.page.data.sheet)
+        word = sent.own_word()
+        ballot = actions.Sent(by, code, sent.ballot, word, sent.page.sheet)
+        receipt, at = together(ballot, actions.cast_all)
     except Refused as refused:
         round_ = queries.round_or_404(code)
-        return ballot_pages.not_cast(round_, form, _way(round_), refused)
-    return ballot_pages.cast(round_, _addresses(round_), receipt, word, at)
+        return ballot_pages.not_cast(round_, BallotForm(), _way(round_), refused)
+    return ballot_pages.lead_on(code, url_for("voting.cast", code=code), receipt, word, at)
 
 
 @bp.get("/rounds/<code>/ballot")

@@ -122,7 +122,7 @@ def cast_by_code(
     rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)
     entry_id = _USE[proof.kind](round_.id, proof.id)
     receipt = casting.put_ballot(round_, entry_id, proof.kind, ballot, word, now, sheet=sheet)
-    journal.write(by, "ballot.cast_by_code", round_.ref, now)
+    journal.write_at_once([(by, "ballot.cast_by_code", round_.ref)], now)
     return receipt
 
 

@@ -11,6 +11,7 @@ from sqlalchemy import insert, literal, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
@@ -76,8 +77,10 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     versions = freezing_queries.versions([p.id for p in ready])
     groups = [[member.id for member in group.members] for group in group_queries.standing(cycle.id)]
     marks = group_rules.marks(groups, [p.id for p in ready])
+    opined = opinions.in_force([p.id for p in ready])
     lines = [
-        _line(subject.id, at, p, versions[p.id], marks.get(p.id, "")) for at, p in enumerate(ready, start=1)
+        _line(subject.id, at, p, versions[p.id], marks.get(p.id, ""), opined.get(p.id))
+        for at, p in enumerate(ready, start=1)
     ]
     round_ = _round(cycle, subject, number, lines, now)
     db.session.add(round_)
@@ -85,9 +88,10 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     db.session.add_all(lines)
     _enrol(round_, place.id)
     db.session.flush()
-    for proposal in ready:
-        if proposal.state == "advanced":
-            take(proposal, "ballot", by=by, at=now, round=subject.code)
+    with followers_of([p.id for p in ready]):
+        for proposal in ready:
+            if proposal.state == "advanced":
+                take(proposal, "ballot", by=by, at=now, round=subject.code)
     journal.write(
         by,
         "round.freeze",
@@ -112,9 +116,16 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     return round_
 
 
-def _line(round_id: int, at: int, proposal: Proposal, version: ProposalVersion, group: str) -> RoundProject:
+def _line(
+    round_id: int,
+    at: int,
+    proposal: Proposal,
+    version: ProposalVersion,
+    group: str,
+    opined: opinions.InForce | None,
+) -> RoundProject:
     """One line of the ballot: the text D2 disclosed, the opinion's price, else the estimate."""
-    price = opinions.price(proposal.id)
+    price = opined.price if opined else None
     return RoundProject(
         round_id=round_id,
         proposal_id=proposal.id,

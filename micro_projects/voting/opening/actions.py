@@ -5,14 +5,14 @@ from __future__ import annotations
 import random
 import secrets
 from collections import Counter
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import insert
-
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters.queries import followers_of
+from micro_projects.community.people.roll import writing
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
@@ -40,6 +40,20 @@ COUNTED = N_("%(round)s计票完成：%(ballots)d张选票，%(winners)d个项�
 TIE = N_("%(round)s有项目得票和费用都相同，先后由公开抽签决定；签号与项目的对应已公布。")
 
 
+Record = tuple[str, str]
+"""A random id, and what a ballot says."""
+
+
+@dataclass(frozen=True, slots=True)
+class Opened:
+    """All ballots of a closed round, ready to be kept."""
+
+    sealed: int
+    """How many of them were sealed; the others are paper."""
+    invalid: int
+    records: Sequence[Record] = field(repr=False)
+
+
 def opened(round_: Round) -> list[Content]:
     """Every sealed ballot, opened. From reconciling on the sealed rows stay as they are, so no lock is needed."""
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
@@ -50,42 +64,55 @@ def opened(round_: Round) -> list[Content]:
     ]
 
 
-def unseal(by: Actor, round_: Round, now: datetime, rows: list[Content] | None = None) -> None:
-    """Keep what every ballot says, those typed in from paper among them: random order, random ids, the sealed gone.
+def ready(round_: Round, sealed: Sequence[Content] | None = None) -> Opened:
+    """All that `opened` found, with what was typed in from paper, in the order in which it is kept."""
+    rows = list(opened(round_) if sealed is None else sealed)
+    count, invalid = len(rows), round_.invalid
+    if "paper" in round_.channels.split():
+        rows += [paper_marks.veiled(one, round_.receipts) for one in paper_queries.contents(round_.id)]
+        invalid = paper_queries.entered(round_.id).invalid
+    return Opened(count, invalid, records(rows))
 
-    `rows`: as `opened` found them before the act.
+
+def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Content] | None = None) -> None:
+    """Keep what every ballot says: random order, random ids, the sealed gone.
+
+    `rows`: as `ready`, or `opened`, found them before the act.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
-    rows = opened(round_) if rows is None else rows
-    require(len(rows) == queries.sealed_count(round_.id), rules.NOT_COUNTED)
-    if "paper" in round_.channels.split():
-        rows += [paper_marks.veiled(one, round_.receipts) for one in paper_queries.contents(round_.id)]
-        round_.invalid = paper_queries.entered(round_.id).invalid
-    keep_records(round_, rows)
-    round_.ballots, round_.opened_at = len(rows), now
+    found = rows if isinstance(rows, Opened) else ready(round_, rows)
+    require(found.sealed == queries.sealed_count(round_.id), rules.NOT_COUNTED)
+    _put(round_, found.records)
+    round_.invalid, round_.ballots, round_.opened_at = found.invalid, len(found.records), now
     drop_sealed(round_)
-    journal.write(by, "round.unseal", round_.ref, now, ballots=len(rows))
+    journal.write(by, "round.unseal", round_.ref, now, ballots=len(found.records))
 
 
-def keep_records(round_: Round, ballots: Sequence[Content]) -> None:
-    """Write cast-vote records in the order of random ids, so that nothing tells in which they came."""
+def records(ballots: Iterable[Content]) -> Sequence[Record]:
+    """Cast-vote records in the order of random ids, so that nothing tells in which they came."""
     shuffled = list(ballots)
     random.SystemRandom().shuffle(shuffled)
     ids = sorted(secrets.token_hex(8) for _ in shuffled)
-    values = [
-        {"round_id": round_.id, "id": id_, "content": record_content.record(ballot)}
-        for id_, ballot in zip(ids, shuffled, strict=True)
-    ]
-    if values:
-        db.session.execute(insert(CastVoteRecord), values)
+    return [(id_, record_content.record(ballot)) for id_, ballot in zip(ids, shuffled, strict=True)]
+
+
+def keep_records(round_: Round, ballots: Iterable[Content]) -> None:
+    """Write ballots as cast-vote records."""
+    _put(round_, records(ballots))
+
+
+def _put(round_: Round, made: Sequence[Record]) -> None:
+    db.session.flush()
+    writing.put(CastVoteRecord, "round_id id content", [(round_.id, *one) for one in made])
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A count of the stored records with its explanations, and of which opening it is."""
+    """A count of the stored records with its explanations, the same counted plainly, and of which opening it is."""
 
     counted: Count
+    votes: Mapping[str, int]
     explanations: Mapping[str, Explanation]
     opened_at: datetime
 
@@ -97,7 +124,7 @@ def found(round_: Round) -> Found:
     counted = count_queries.counted(round_)
     with progress.of(round_.code) as tell:
         explanations = {} if counted.needs_lot else explain(counted, tell)
-    return Found(counted, explanations, round_.opened_at)
+    return Found(counted, recounted(round_), explanations, round_.opened_at)
 
 
 def count_round(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) -> None:
@@ -128,13 +155,16 @@ def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) 
         _prepare_lot(by, round_, now)
         return
     lines = keep_result(round_, counted, result.explanations)
-    check(round_)
+    check(round_, result.votes)
     journal.move(
         round_, MACHINE, "count", by=by, at=now, ballots=round_.ballots, winners=len(counted.winners)
     )
-    for line in lines:
-        if line.proposal_id is not None:
-            resolve(by, line.proposal_id, line.code in counted.winners, round_, now)
+    funded = {
+        line.proposal_id: line.code in counted.winners for line in lines if line.proposal_id is not None
+    }
+    with followers_of(funded):
+        for proposal_id, wins in funded.items():
+            resolve(by, proposal_id, wins, round_, now)
     disclose_step(
         round_,
         "round.counted",
@@ -174,13 +204,20 @@ def keep_result(
     return lines
 
 
-def check(round_: Round) -> None:
-    """Published votes equal a plain recount of the records (invariant 5); a difference stops the act."""
+def recounted(round_: Round) -> Mapping[str, int]:
+    """A plain recount of the records, by nothing but adding. They are never changed, so no lock is needed."""
     plain: Counter[str] = Counter()
-    for _id, content in queries.records(round_.id):
-        plain.update(record_content.ballot(content).projects)
+    for content, times in queries.contents(round_.id):
+        for code in record_content.ballot(content).projects:
+            plain[code] += times
+    return plain
+
+
+def check(round_: Round, ahead: Mapping[str, int] | None = None) -> None:
+    """Published votes equal a plain recount of the records (invariant 5); a difference stops the act."""
+    plain = recounted(round_) if ahead is None else ahead
     for line in queries.result(round_.id):
-        if line.tally is None or line.tally.votes != plain[line.project.code]:
+        if line.tally is None or line.tally.votes != plain.get(line.project.code, 0):
             raise RuntimeError(f"{round_.code}: the tally of {line.project.code} is not its records")
 
 
@@ -213,11 +250,14 @@ def _prepare_lot(by: Actor, round_: Round, now: datetime) -> Lot:
     return lot
 
 
-def destroy_key(by: Actor, round_: Round, now: datetime) -> None:
-    """After the count was verified again from what is stored, or when nothing will be opened: the key goes."""
+def destroy_key(by: Actor, round_: Round, now: datetime, ahead: Mapping[str, int] | None = None) -> None:
+    """After the count was verified again from what is stored, or when nothing will be opened: the key goes.
+
+    `ahead`: as `recounted` found before the act.
+    """
     permit(by, "round.run", round_.place_id, round_.path)
     if round_.state in rules.COUNTED and round_.opened_at is not None:
-        check(round_)
+        check(round_, ahead)
     round_keys.destroy(round_.code)
     round_.key_destroyed_at = now
     journal.write(by, "round.destroy_key", round_.ref, now)

@@ -36,5 +36,5 @@ def read(code: str) -> tuple[int, int] | None:
 
 
 def _file(code: str) -> Path:
-    home: Path = current_app.extensions["settings"].home
+    home: Path = current_app.extensions["settings"].common
     return home / "explaining" / code

@@ -2,27 +2,27 @@
 
 from __future__ import annotations
 
-import hashlib
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime, timedelta
-from typing import Any
+from typing import Any, NamedTuple
 
 from sqlalchemy import delete
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
-from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import N_, found, require
-from micro_projects.kernel.tlog import merkle
+from micro_projects.kernel.refusal import N_, Refused, found, require
+from micro_projects.kernel.subject import Subject
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers.rules import NOT_KEPT_YET
 from micro_projects.voting.rounds import casting, queries, receipts, rules, telling
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, SealedBallot
+from micro_projects.voting.rounds.queries import NOBODY, Casting
+from micro_projects.voting.rounds.roots import Roots, still
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
@@ -35,18 +35,57 @@ CLOSED = N_("%(round)s投票截止：名册%(roll)d人，%(voted)d人投票。�
 
 
 def cast(
-    by: Actor, round_: Round, ballot: Ballot, word: str, now: datetime, *, sheet: str = ""
+    by: Actor, round_: Round | Casting, ballot: Ballot, word: str, now: datetime, *, sheet: str = ""
 ) -> receipts.Receipt | None:
     """One voter's ballot on the web; casting again replaces it (invariant 4). Run it in ``act(shared=True)``.
 
     `now` was read with the lock held, so a ballot is in time exactly when it got the lock before closing.
     """
     permit(by, "ballot.cast", round_.place_id, round_.path)
-    rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)
-    entry_id = found(queries.voter_of(round_.id, by.id), rules.NOT_VOTER)
-    receipt = casting.put_ballot(round_, entry_id, "web", ballot, word, now, sheet=sheet)
-    journal.write(by, "ballot.cast", round_.ref, now)
-    return receipt
+    mine = queries.mine_of(round_.id, by.id)
+    sealed = casting.seal(round_, mine, "web", ballot, word, now, sheet=sheet)
+    casting.write([sealed])
+    journal.write_at_once([(by, "ballot.cast", round_.ref)], now)
+    return sealed.receipt
+
+
+class Sent(NamedTuple):
+    """A ballot as it was sent: by whom, to which round, and how it reads in that round's form."""
+
+    by: Actor
+    code: str
+    read: Callable[[str], Ballot]
+    word: str
+    sheet: str
+
+
+def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Refused | None]:
+    """What `cast` does, for all who wait, with as many statements as for one: each one's receipt or refusal."""
+    rounds = {code: queries.casting_of(code) for code in {one.code for one in sent}}
+    voters = {
+        code: queries.mine_of_each(round_.id, {one.by.id for one in sent if one.code == code})
+        for code, round_ in rounds.items()
+        if round_
+    }
+    answers: list[receipts.Receipt | Refused | None] = []
+    sealed: list[casting.Sealed] = []
+    acts: list[tuple[Actor, str, Subject]] = []
+    for one in sent:
+        try:
+            round_ = found(rounds[one.code], rules.NO_ROUND)
+            permit(one.by, "ballot.cast", round_.place_id, round_.path)
+            mine = voters[one.code].get(one.by.id, NOBODY)
+            ballot = one.read(round_.form)
+            sealed.append(casting.seal(round_, mine, "web", ballot, one.word, now, sheet=one.sheet))
+        except Refused as refused:
+            answers.append(refused)
+        else:
+            answers.append(sealed[-1].receipt)
+            acts.append((one.by, "ballot.cast", round_.ref))
+    if sealed:
+        casting.write(sealed)
+        journal.write_at_once(acts, now)
+    return answers
 
 
 def open_round(by: Actor, round_: Round, now: datetime) -> None:
@@ -60,8 +99,11 @@ def open_round(by: Actor, round_: Round, now: datetime) -> None:
     telling.began(round_, now)
 
 
-def close_round(by: Actor, round_: Round, now: datetime) -> None:
-    """At the closing minute: extended once when too few voted; else closed, both roots in the log."""
+def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
+    """At the closing minute: extended once when too few voted; else closed, both roots in the log.
+
+    `ahead`: as `roots.figure` found them before the act.
+    """
     permit(by, "round.run", round_.place_id, round_.path)
     require(now >= round_.closes_at, rules.NOT_ROUND_YET)
     by_channel = queries.turnout(round_.id)
@@ -74,25 +116,15 @@ def close_round(by: Actor, round_: Round, now: datetime) -> None:
         disclose_step(round_, "round.extended", EXTENDED, now, **facts, closes=round_.closes_at)
         return
     journal.move(round_, MACHINE, "close", by=by, at=now, **facts)
-    fix_roots(round_)
+    fix_roots(round_, ahead)
     disclose_step(round_, "round.closed", CLOSED, now, **facts, turnout=by_channel, **roots(round_))
 
 
-def fix_roots(round_: Round) -> None:
-    """Figure the roots of roll marks and sealed ballots, before anything is opened."""
-    round_.mark_root = _root(
-        hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": code})).digest()
-        for code, channel, salt in queries.marks_for_root(round_.id)
-    )
-    round_.sealed_root = _root(
-        hashlib.sha256(salt + sealed).digest() for sealed, salt in queries.sealed(round_.id)
-    )
+def fix_roots(round_: Round, ahead: Roots | None = None) -> None:
+    """Keep the roots of roll marks and sealed ballots, before anything is opened."""
+    found = still(round_, ahead)
+    round_.mark_root, round_.sealed_root = found.marks, found.ballots
     db.session.flush()
-
-
-def _root(salted: Iterable[bytes]) -> bytes:
-    """Merkle root (RFC 6962) over salted hashes in ascending order: the order tells nothing."""
-    return merkle.root_of(merkle.leaf_hash(one) for one in sorted(salted))
 
 
 def roots(round_: Round) -> dict[str, str]:

@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import hashlib
 import os
+from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
 from functools import cache
-from typing import Any
+from typing import Any, NamedTuple
 
 from flask import current_app
 from sqlalchemy import bindparam, delete, select
@@ -19,37 +20,83 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import found, require
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
+from micro_projects.voting.rounds.queries import Casting, Mine
 
 
 def put_ballot(
-    round_: Round, entry_id: int, channel: str, ballot: Ballot, word: str, now: datetime, *, sheet: str = ""
+    round_: Round | Casting,
+    entry_id: int,
+    channel: str,
+    ballot: Ballot,
+    word: str,
+    now: datetime,
+    *,
+    sheet: str = "",
 ) -> receipts.Receipt | None:
     """Seal `ballot` as the voter's; it replaces what they cast before. The receipt, where the round gives any.
 
     `word` is the voter's own, so that no two voters can be shown the same record. `sheet` is the page that the ballot
     was sent from: sent twice from there, it has one receipt.
     """
-    require_voter(round_, entry_id, now)
+    sealed = seal(round_, queries.mine(round_.id, entry_id), channel, ballot, word, now, sheet=sheet)
+    write([sealed])
+    return sealed.receipt
+
+
+class Sealed(NamedTuple):
+    """A ballot that may be written: whose, by which channel, and its receipt."""
+
+    round_id: int
+    entry_id: int
+    channel: str
+    sealed: bytes
+    salt: bytes
+    receipt: receipts.Receipt | None
+
+
+def seal(
+    round_: Round | Casting,
+    mine: Mine,
+    channel: str,
+    ballot: Ballot,
+    word: str,
+    now: datetime,
+    *,
+    sheet: str = "",
+) -> Sealed:
+    """The same for somebody whose place in the round was just read, without writing it; refused when it may not be."""
+    entry_id = _permitted(round_, mine, now)
     named = ballot_rules.require_ballot(queries.terms(round_), ballot)
-    receipt = receipts.new(word, _repeated(round_, entry_id, sheet)) if round_.receipts else None
+    receipt = receipts.new(word, _repeated(round_.id, entry_id, sheet)) if round_.receipts else None
     content = record_content.Content(named, receipt.hash if receipt else "")
     assert round_.public_key is not None
-    sealed = sealing.seal(
-        round_.public_key, record_content.payload(round_.frozen_hash, content), round_.ballot_size
-    )
-    _mark(round_, entry_id, channel)
-    salt = os.urandom(32)
-    _put(SealedBallot, round_, entry_id, {"sealed": sealed, "salt": salt})
-    return replace(receipt, seal=_seal(salt)) if receipt else None
+    payload = record_content.payload(round_.frozen_hash, content)
+    sealed, salt = sealing.seal(round_.public_key, payload, round_.ballot_size), os.urandom(32)
+    if receipt:
+        receipt = replace(receipt, seal=_seal(salt))
+    return Sealed(round_.id, entry_id, channel, sealed, salt, receipt)
 
 
-def _repeated(round_: Round, entry_id: int, sheet: str) -> str:
+def write(ballots: Iterable[Sealed]) -> None:
+    """Mark the voters and put their ballots in, each in place of an earlier one; of one voter's the last stays.
+
+    Always in the voters' order, so that nobody waits for somebody who waits for them.
+    """
+    rows = [ballot._asdict() for ballot in sorted(ballots, key=lambda one: (one.round_id, one.entry_id))]
+    _put(RollMark, [_mark(row["round_id"], row["entry_id"], row["channel"]) for row in rows])
+    _put(SealedBallot, [{name: row[name] for name in _SEALED} for row in rows])
+
+
+_SEALED = ("round_id", "entry_id", "sealed", "salt")
+
+
+def _repeated(round_id: int, entry_id: int, sheet: str) -> str:
     key: str = current_app.extensions["settings"].secret_key
-    return receipts.repeated(key, round_.id, entry_id, sheet) if sheet else ""
+    return receipts.repeated(key, round_id, entry_id, sheet) if sheet else ""
 
 
 def stands(round_id: int, entry_id: int, seal: str) -> bool:
@@ -67,7 +114,7 @@ def _seal(salt: bytes) -> str:
 def hand_in(round_: Round, entry_id: int, now: datetime) -> None:
     """Paper was handed in: the roll is marked and the voter's sealed ballot goes, in the same act, for good."""
     require_voter(round_, entry_id, now)
-    _mark(round_, entry_id, "paper")
+    _put(RollMark, [_mark(round_.id, entry_id, "paper")])
     db.session.execute(
         delete(SealedBallot).where(SealedBallot.round_id == round_.id, SealedBallot.entry_id == entry_id)
     )
@@ -75,20 +122,24 @@ def hand_in(round_: Round, entry_id: int, now: datetime) -> None:
 
 def require_voter(round_: Round, entry_id: int, now: datetime) -> None:
     """In time, on the frozen roll, and no paper handed in: else refused."""
+    _permitted(round_, queries.mine(round_.id, entry_id), now)
+
+
+def _permitted(round_: Round | Casting, mine: Mine, now: datetime) -> int:
     rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)
-    mine = queries.mine(round_.id, entry_id)
-    require(mine.voter, rules.NOT_VOTER)
+    entry_id = found(mine.entry_id, rules.NOT_VOTER)
     require(mine.channel != "paper", rules.PAPER_IS_IN)
+    return entry_id
 
 
-def _mark(round_: Round, entry_id: int, channel: str) -> None:
-    _put(RollMark, round_, entry_id, {"channel": channel, "salt": os.urandom(32)})
+def _mark(round_id: int, entry_id: int, channel: str) -> dict[str, Any]:
+    return {"round_id": round_id, "entry_id": entry_id, "channel": channel, "salt": os.urandom(32)}
 
 
-def _put(table: type[RollMark | SealedBallot], round_: Round, entry_id: int, values: dict[str, Any]) -> None:
+def _put(table: type[RollMark | SealedBallot], rows: list[dict[str, Any]]) -> None:
     """Insert, or replace where the voter's row is there: two presses at once make one row."""
-    statement = _upsert(table, db.session.get_bind().dialect.name, tuple(values))
-    db.session.execute(statement, {"round_id": round_.id, "entry_id": entry_id, **values})
+    connection = db.session.connection()
+    connection.execute(_upsert(table, connection.dialect.name, tuple(rows[0])), rows)
 
 
 @cache
@@ -96,7 +147,7 @@ def _upsert(table: type[RollMark | SealedBallot], dialect: str, columns: tuple[s
     """That statement, put together once: a round is many ballots."""
     insert: Any = postgresql.insert if dialect == "postgresql" else sqlite.insert
     statement = insert(table.__table__)
-    statement = statement.values({name: bindparam(name) for name in ("round_id", "entry_id", *columns)})
+    statement = statement.values({name: bindparam(name) for name in columns})
     return statement.on_conflict_do_update(
-        index_elements=["round_id", "entry_id"], set_={name: statement.excluded[name] for name in columns}
+        index_elements=["round_id", "entry_id"], set_={name: statement.excluded[name] for name in columns[2:]}
     )

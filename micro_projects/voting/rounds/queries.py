@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from datetime import datetime
-from functools import lru_cache
-from types import MappingProxyType
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, and_, bindparam, exists, func, literal, select, union_all
 
@@ -16,9 +14,19 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject
 from micro_projects.extensions import db
-from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import found
-from micro_projects.voting.rounds.ballot_rules import Terms
+from micro_projects.voting.rounds.casting_queries import (
+    HALF_IMPORTED,
+    NOBODY,
+    Casting,
+    Mine,
+    casting_of,
+    mine,
+    mine_of,
+    mine_of_each,
+    terms,
+    voter_of,
+)
 from micro_projects.voting.rounds.households import row_of
 from micro_projects.voting.rounds.models import (
     Allocation,
@@ -34,8 +42,7 @@ from micro_projects.voting.rounds.models import (
 )
 from micro_projects.voting.rounds.rules import COUNTED, NO_ROUND, NO_VOID_REQUEST, RUNNING
 
-_HALF_IMPORTED = Round.imported & (Round.state == "frozen")
-"""Its ballots are still being stored: nobody sees it."""
+__all__ = ["NOBODY", "Casting", "Mine", "casting_of", "mine", "mine_of", "mine_of_each", "terms", "voter_of"]
 
 
 def round_or_404(code: str) -> Round:
@@ -46,7 +53,7 @@ def round_or_404(code: str) -> Round:
 _BY_CODE = (
     select(Round)
     .join(SubjectRow, SubjectRow.id == Round.id)
-    .where(SubjectRow.kind == "round", SubjectRow.code == bindparam("code"), ~_HALF_IMPORTED)
+    .where(SubjectRow.kind == "round", SubjectRow.code == bindparam("code"), ~HALF_IMPORTED)
 )
 
 
@@ -124,65 +131,6 @@ def projects(round_id: int) -> Sequence[RoundProject]:
     return db.session.scalars(query.order_by(RoundProject.place)).all()
 
 
-def terms(round_: Round) -> Terms:
-    """What is frozen about its ballots: read from the frozen text itself, once per process."""
-    costs = _frozen_costs(round_.frozen_json)
-    return Terms(round_.form, costs, round_.most, round_.points, round_.budget.fen)
-
-
-@lru_cache(maxsize=64)
-def _frozen_costs(frozen_json: str) -> Mapping[str, int]:
-    frozen: Any = canonical.load(frozen_json.encode())
-    return MappingProxyType({project["code"]: project["cost"] for project in frozen["projects"]})
-
-
-class Mine(NamedTuple):
-    """A person's place in a round: on its roll, and by which channel a ballot is recorded, if one is."""
-
-    voter: bool
-    channel: str | None
-
-
-def mine(round_id: int, entry_id: int) -> Mine:
-    """One statement."""
-    row = db.session.execute(_MINE, {"round_id": round_id, "entry_id": entry_id}).first()
-    return Mine(row is not None, row[0] if row else None)
-
-
-def mine_of(round_id: int, person_id: int | None) -> Mine:
-    """The same for a person. The roll is the frozen one: who was taken off it since still votes."""
-    if person_id is None:
-        return Mine(False, None)
-    row = db.session.execute(_MINE_OF, {"round_id": round_id, "person_id": person_id}).first()
-    return Mine(row is not None, row[0] if row else None)
-
-
-def voter_of(round_id: int, person_id: int) -> int | None:
-    """A person's entry on a round's frozen roll; their household's, where households vote."""
-    own = row_of(round_id, RollEntry.id)
-    query = select(RoundVoter.entry_id).join(RollEntry, own == RoundVoter.entry_id)
-    return db.session.scalar(query.where(RoundVoter.round_id == round_id, RollEntry.person_id == person_id))
-
-
-_MINE = (
-    select(RollMark.channel)
-    .select_from(RoundVoter)
-    .outerjoin(
-        RollMark, and_(RollMark.round_id == RoundVoter.round_id, RollMark.entry_id == RoundVoter.entry_id)
-    )
-    .where(RoundVoter.round_id == bindparam("round_id"), RoundVoter.entry_id == bindparam("entry_id"))
-)
-_MINE_OF = (
-    select(RollMark.channel)
-    .select_from(RoundVoter)
-    .join(RollEntry, row_of(bindparam("round_id"), RollEntry.id) == RoundVoter.entry_id)
-    .outerjoin(
-        RollMark, and_(RollMark.round_id == RoundVoter.round_id, RollMark.entry_id == RoundVoter.entry_id)
-    )
-    .where(RoundVoter.round_id == bindparam("round_id"), RollEntry.person_id == bindparam("person_id"))
-)
-
-
 def turnout(round_id: int) -> dict[str, int]:
     """How many have voted, by channel. Public at any time; a choice is not in it."""
     query = select(RollMark.channel, func.count()).where(RollMark.round_id == round_id)
@@ -252,14 +200,14 @@ def listed(place_id: int, year: int) -> Sequence[Round]:
 def imported(place_id: int) -> Sequence[Round]:
     """The rounds a community brought in from elsewhere, newest first."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
-    query = query.where(SubjectRow.place_id == place_id, Round.imported, ~_HALF_IMPORTED)
+    query = query.where(SubjectRow.place_id == place_id, Round.imported, ~HALF_IMPORTED)
     return db.session.scalars(query.order_by(Round.id.desc()).limit(100)).all()
 
 
 def half_imported(place_id: int, digest: bytes) -> Round | None:
     """The round of a file that was not stored to its end."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
-    query = query.where(SubjectRow.place_id == place_id, _HALF_IMPORTED, Round.frozen_hash == digest)
+    query = query.where(SubjectRow.place_id == place_id, HALF_IMPORTED, Round.frozen_hash == digest)
     return db.session.scalars(query.limit(1)).first()
 
 

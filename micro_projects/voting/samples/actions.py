@@ -7,7 +7,7 @@ they voted.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
@@ -42,21 +42,31 @@ ASKED_HOME = N_(
 )
 
 
-def draw(by: Actor, round_: Round, size: int, now: datetime) -> MarkSample:
-    """Prepare the lot over every mark's fingerprint; who is asked is known once its public number is."""
+def marks(round_: Round) -> Mapping[str, int] | None:
+    """Every mark's fingerprint and whose it is; None before the closing. From then on they stay: no lock is needed."""
+    return sample_queries.fingerprints(round_.id) if round_.state in rules.AFTER else None
+
+
+def draw(
+    by: Actor, round_: Round, size: int, now: datetime, ahead: Mapping[str, int] | None = None
+) -> MarkSample:
+    """Prepare the lot over every mark's fingerprint; who is asked is known once its public number is.
+
+    `ahead`: as `marks` found them before the act.
+    """
     permit(by, "sample.draw", round_.place_id, round_.path)
     require(
         round_.state in rules.AFTER and round_.mark_root is not None and not round_.imported, rules.NOT_CLOSED
     )
-    marks = sample_queries.fingerprints(round_.id)
-    require(1 <= size <= len(marks), rules.WRONG_SIZE, most=len(marks))
+    every = sample_queries.fingerprints(round_.id) if ahead is None else ahead
+    require(1 <= size <= len(every), rules.WRONG_SIZE, most=len(every))
     due = number_due(now, places.calendar().zone)
-    lot = lots.prepare(by, rules.PURPOSE, round_.subject, [], round_.number_source, due, now, codes=marks)
+    lot = lots.prepare(by, rules.PURPOSE, round_.subject, [], round_.number_source, due, now, codes=every)
     sample = MarkSample(
         round_id=round_.id,
         number=len(sample_queries.samples(round_.id)) + 1,
         lot_id=lot.id,
-        population=len(marks),
+        population=len(every),
         size=size,
         by_id=by.id,
         at=now,

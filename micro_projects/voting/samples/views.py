@@ -73,9 +73,10 @@ def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) ->
 def draw(code: str) -> Any:
     """Draw one; its population is disclosed now, its order once the public number is known."""
     round_, form, by = queries.round_or_404(code), SampleForm(), me()
+    marks = sample_actions.marks(round_)
     return handle_form(
         form,
-        lambda at: sample_actions.draw(by, round_, form.size.data, at),
+        lambda at: sample_actions.draw(by, round_, form.size.data, at, marks),
         lambda refused: _samples(round_, form, refused),
         url_for("voting.samples", code=code),
         within=publish,

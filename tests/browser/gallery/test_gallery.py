@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 from babel.messages.extract import extract_from_dir
 
+from support import axe
 from tests.browser.gallery.gallery import ROOT, draw, english, pages
 
 WIDTHS = (320, 390, 1280)
@@ -61,8 +62,6 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 @pytest.mark.browser
 @pytest.mark.parametrize("name", pages())
 def test_every_part_is_accessible_and_fits(browser: Any, site: str, name: str) -> None:
-    from axe_playwright_python.sync_playwright import Axe
-
     faults: list[str] = []
 
     def heard(message: Any) -> None:
@@ -82,10 +81,7 @@ def test_every_part_is_accessible_and_fits(browser: Any, site: str, name: str) -
                 faults.append(f"{look}: {wide} px wide on a screen of {width}")
             if width != 390 and not (width == 1280 and look == f"{name}-zh" and scheme == "light"):
                 continue
-            found = Axe().run(page).response["violations"]
-            faults += [
-                f"{look} {scheme} {width}: {v['id']} {[n['html'][:120] for n in v['nodes']]}" for v in found
-            ]
+            faults += [f"{look} {scheme} {width}: {one}" for one in axe.violations(page)]
         context.close()
     assert not faults, "\n".join(faults)
 

@@ -12,6 +12,7 @@ from micro_projects.community.delivery import adapters, sending
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries
+from micro_projects.community.people.activation import rules
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
@@ -131,6 +132,14 @@ def test_what_does_not_arrive_is_seen_and_ends_the_code(client, app, residents, 
     assert "把开通码发给 1 人" in page, "not again to a number that refused"
     assert "已经作废" in client.post("/activate", data={"code": code}).text
     assert client.post(f"{AT}/slips/{residents[0].token}").mimetype == "application/pdf"
+
+
+def test_a_code_leaves_by_no_channel_that_others_read(client, residents, provider, monkeypatch):
+    monkeypatch.setattr(rules, "CODES_GO_BY", rules.CODES_GO_BY - {"sms"})
+    sign_in(client)
+    no = client.post(f"{AT}/codes/{residents[0].token}")
+    assert (no.status_code, "请印开通单" in no.text) == (409, True)
+    assert db.session.query(Activation).count() == 0
 
 
 def test_who_cannot_be_reached_is_refused_and_who_may_not_help_too(client, app, residents, founded, provider):

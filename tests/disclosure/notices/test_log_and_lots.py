@@ -10,13 +10,15 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
+from micro_projects.clockwork import tick
 from micro_projects.disclosure import checks
-from micro_projects.disclosure.log import disclosing, lots, queries
+from micro_projects.disclosure.log import disclosing, drawing, lots, queries
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.lot import draw
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
@@ -236,6 +238,32 @@ def test_anybody_redraws_it_from_what_was_disclosed(story, lot, monkeypatch):
     by_code = {p.code: p for p in queries.lot_places(lot.id)}
     assert told[0][1] == [by_code[code].member_id for code in order]
     assert [by_code[code].rank for code in order] == list(range(1, 21))
+
+
+@pytest.mark.each_database
+def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
+    with act() as now:
+        members = list(range(1, 3001))
+        made = lots.prepare(
+            story.actor("worker1"), "notice_test", story.cycle.subject, members, "骰子", now, now
+        )
+    assert story.do(lots.enter_number, "worker1", made, "0305") is False
+    assert story.do(lots.enter_number, "moderator", made, "0305") is True
+    refused("already_drawn", story.do, lots.enter_number, "affairs", made, "0305")
+    (due,) = drawing.JOB.due(story.clock.now())
+    ahead = drawing.JOB.ahead(due)
+    with act() as now:
+        drawing.JOB.run(due, now, ahead)  # and then the process died
+    page = client.get(f"/lots/{made.code}").text
+    assert "正在排顺序" in page
+    assert page.count("未抽") == len(members)
+    tick(story.app)
+    db.session.refresh(made)
+    assert made.drawn_at == story.clock.now()
+    places = {place.code: place.rank for place in queries.lot_places(made.id)}
+    assert sorted(places, key=places.get) == list(draw(places, made.log_root, "0305").order)
+    assert sorted(places.values()) == list(range(1, 3001))
+    assert "本页刚才重算过，结果一致" in client.get(f"/lots/{made.code}").text
 
 
 @pytest.mark.parametrize(

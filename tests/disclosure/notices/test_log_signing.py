@@ -245,11 +245,12 @@ def test_without_key_or_memory_nothing_is_signed(
     assert heads() == signed
 
 
+@pytest.mark.parametrize("by", [b"\n1\n", b"\n\xff\n"])
 def test_a_memory_that_was_written_over_is_no_memory(
-    inside: Flask, folder: Path, signed: list[LogCheckpoint]
+    inside: Flask, folder: Path, signed: list[LogCheckpoint], by: bytes
 ) -> None:
-    kept = log_keys.kept(folder, "QH") or ""
-    (folder / "log-QH.checkpoint").write_text(kept.replace(f"\n{signed[-1].size}\n", "\n1\n"))
+    kept = folder / "log-QH.checkpoint"
+    kept.write_bytes(kept.read_bytes().replace(b"\n%d\n" % signed[-1].size, by))
     disclose()
     assert sign_due(inside) == 0
     assert alarms() == [("memory", True)]

@@ -9,6 +9,8 @@ from sqlalchemy.exc import IntegrityError
 from makers.troubles import Neighbourhood
 from micro_projects import doctor
 from micro_projects.community.letters.models import Letter
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.objections.actions import Said, file_objection
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.funds import queries as funds
 from micro_projects.execution.project import actions as project_actions
@@ -92,6 +94,12 @@ def test_an_upheld_objection_stops_it(here: Neighbourhood, client) -> None:
     matter = ordered(here, client)
     proposal = by_id(matter.proposal_id or 0)
     notice = type("Notice", (), {"kind": "E8", "code": f"{here.cycle.code}-E8"})
+    posted = notices.newest(proposal.id, "E8")
+    assert posted is not None
+    with act() as now:
+        file_objection(here.as_("resident02"), posted[0], Said(proposal.ref, "不急。"), now)
+    first = "街道按应急立项，但有异议没有办结，暂时不能开工：街道最迟"
+    assert first in client.get(f"/proposals/{proposal.code}").text
     with act() as now:
         calls("objection_upheld", "proposal", proposal.id, notice, "substance", here.as_("officer2"), now)
     assert by_code(proposal.code).state == "withdrawn"

@@ -16,7 +16,9 @@ LIFE = timedelta(days=30)
 ASKED_LIFE = timedelta(hours=1)
 """Of a code that somebody asked for themselves and waits for."""
 ADDRESSES = {"sms": "phone", "mail": "mail", "wecom": "wecom"}
-"""The channels by which a code leaves, the surest first, and under which secret each one's address is kept."""
+"""The channels that reach one person, the surest first, and under which secret each one's address is kept."""
+CODES_GO_BY = frozenset({"sms", "mail", "wecom"})
+"""Those whose messages only that person reads: a code leaves by no other. They come first above."""
 TICKET_LIFE = timedelta(minutes=30)
 """From the code being typed to the password being chosen."""
 TRIES, ALL_TRIES = 10, 2_000

@@ -25,10 +25,15 @@ def last() -> int:
     return db.session.scalar(select(func.max(JournalEntry.id))) or 0
 
 
-def require_same(since: int) -> None:
-    """Within an act: refuse when somebody was put on a roll, taken off or mended after `since`."""
+def same(since: int) -> bool:
+    """Within an act: whether nobody was put on a roll, taken off or mended after `since`."""
     query = select(JournalEntry.id).where(JournalEntry.id > since, JournalEntry.act.in_(ACTS))
-    require(db.session.scalar(query.limit(1)) is None, ROLL_MOVED)
+    return db.session.scalar(query.limit(1)) is None
+
+
+def require_same(since: int) -> None:
+    """Within an act: refuse when the roll is not the same."""
+    require(same(since), ROLL_MOVED)
 
 
 def mended(since: int) -> set[int]:

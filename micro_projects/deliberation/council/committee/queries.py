@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import Executable, Select, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
@@ -20,6 +20,7 @@ from micro_projects.deliberation.council.committee.rules import NO_COMMITTEE, ru
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 
 class Committee(NamedTuple):
@@ -58,12 +59,16 @@ def all_of(place_id: int) -> list[Committee]:
 
 
 def _in_state(place_id: int, state: str) -> Committee | None:
-    query = (
+    return next(iter(_of(db.session.scalars(*_rows(place_id, state)).all())), None)
+
+
+@built_once
+def _rows(place_id: int, state: str) -> Select[StandingCommittee]:
+    return (
         select(StandingCommittee)
         .join(SubjectRow, SubjectRow.id == StandingCommittee.id)
         .where(SubjectRow.place_id == place_id, StandingCommittee.state == state)
     )
-    return next(iter(_of(db.session.scalars(query).all())), None)
 
 
 def in_force(place_id: int, on: date) -> Committee | None:
@@ -110,6 +115,11 @@ def next_number(place_code: str, year: int) -> int:
 
 def unreported(place_id: int) -> Sequence[CouncilSession]:
     """Sessions of the committee that decided something the council has not heard yet, oldest first."""
+    return db.session.scalars(*_unreported(place_id)).all()
+
+
+@built_once
+def _unreported(place_id: int) -> Executable:
     decided = select(AgendaItem.id).where(
         AgendaItem.session_id == CouncilSession.id, AgendaItem.state == "decided"
     )
@@ -125,7 +135,7 @@ def unreported(place_id: int) -> Sequence[CouncilSession]:
             ~heard.exists(),
         )
     )
-    return db.session.scalars(query.order_by(CouncilSession.id)).all()
+    return query.order_by(CouncilSession.id)
 
 
 def sessions(place_id: int) -> list[tuple[CouncilSession, bool]]:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any, NamedTuple
 
-from sqlalchemy import or_, select
+from sqlalchemy import Executable, or_, select
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
@@ -16,6 +16,7 @@ from micro_projects.deliberation.council.recusals.interest_models import Interes
 from micro_projects.deliberation.council.recusals.interest_rules import NO_INTEREST
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 
 class Declared(NamedTuple):
@@ -77,11 +78,16 @@ def running(place_id: int, person_id: int) -> Sequence[Interest]:
 
 def undeclared(person_id: int, place_ids: Sequence[int]) -> list[str]:
     """The communities in whose council somebody sits without having declared anything."""
+    return list(db.session.scalars(*_undeclared(person_id, place_ids)))
+
+
+@built_once
+def _undeclared(person_id: int, place_ids: Sequence[int]) -> Executable:
     said = select(Interest.id).where(
         Interest.place_id == Place.id, Interest.person_id == person_id, Interest.until_on.is_(None)
     )
     query = select(Place.code).where(Place.id.in_(place_ids), ~said.exists()).order_by(Place.code)
-    return list(db.session.scalars(query))
+    return query
 
 
 def on_roll(code: str, name: str) -> int | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import Executable, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.council.committee import queries as committee_queries
@@ -13,6 +13,7 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Challenge, CouncilSession, Recusal
 from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 
 
 def members_of(session: CouncilSession) -> list[Member]:
@@ -63,6 +64,11 @@ def next_aside(place_id: int, person_id: int) -> list[Aside]:
 
 def challenged(person_id: int) -> list[tuple[str, int, datetime]]:
     """Items in which somebody was asked in writing to stand aside: session, item, when it begins."""
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_challenged(person_id))]
+
+
+@built_once
+def _challenged(person_id: int) -> Executable:
     query = (
         select(SubjectRow.code, AgendaItem.number, CouncilSession.starts_at)
         .join(CouncilSession, CouncilSession.id == SubjectRow.id)
@@ -75,4 +81,4 @@ def challenged(person_id: int) -> list[tuple[str, int, datetime]]:
         )
         .distinct()
     )
-    return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
+    return query

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import NamedTuple
 
-from sqlalchemy import Select, and_, func, or_, select
+from sqlalchemy import Executable, Select, and_, func, or_, select
 
 from micro_projects.community.journal.waiting import Day
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
@@ -22,6 +22,7 @@ from micro_projects.deliberation.council.seats.models import (
 from micro_projects.deliberation.council.seats.rules import LATEST, NO_BY_ELECTION, NO_SEAT
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 
 def seats(place_id: int, on: date) -> Sequence[CouncilSeat]:
@@ -243,13 +244,18 @@ def candidates(by_election_id: int) -> list[Standing]:
 
 def waiting(place_ids: Sequence[int]) -> list[tuple[str, ByElection, int]]:
     """By-elections of these places that somebody must go on with: the place's code, the row, the seat's number."""
+    return [(r[0], r[1], r[2]) for r in db.session.execute(*_waiting(place_ids))] if place_ids else []
+
+
+@built_once
+def _waiting(place_ids: Sequence[int]) -> Executable:
     query = (
         select(Place.code, ByElection, CouncilSeat.number)
         .join(Place, Place.id == ByElection.place_id)
         .join(CouncilSeat, CouncilSeat.id == ByElection.seat_id)
         .where(ByElection.place_id.in_(place_ids), ByElection.state.in_(("announced", "counted")))
     )
-    return [(r[0], r[1], r[2]) for r in db.session.execute(query)] if place_ids else []
+    return query
 
 
 def vacancies_below(place_ids: Sequence[int]) -> list[tuple[str, CouncilSeat, Vacancy]]:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, literal, select, union_all
+from sqlalchemy import CompoundSelect, Select, literal, select, union_all
 
 from micro_projects.community.people.models import Person
 from micro_projects.deliberation.council.apologies.models import Apology
@@ -29,6 +29,7 @@ from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.deliberation.council.sessions.rules import Count
 from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 from micro_projects.web.sentence import fill
 
 PENDING = ("moved", "seconded", "voting")
@@ -245,12 +246,8 @@ def typed_text(motion: Motion) -> str:
 
 def hall(session: CouncilSession) -> Hall:
     """Read the hall of a session: members, attendance, items, recusals, motions, votes."""
-    items = db.session.scalars(
-        select(AgendaItem).where(AgendaItem.session_id == session.id).order_by(AgendaItem.number)
-    ).all()
-    motions = db.session.scalars(
-        select(Motion).where(Motion.session_id == session.id).order_by(Motion.number)
-    ).all()
+    items = db.session.scalars(*_items(session.id)).all()
+    motions = db.session.scalars(*_motions(session.id)).all()
     return Hall(
         session,
         member_queries.members_of(session),
@@ -262,37 +259,45 @@ def hall(session: CouncilSession) -> Hall:
     )
 
 
+@built_once
+def _items(session_id: int) -> Select[AgendaItem]:
+    return select(AgendaItem).where(AgendaItem.session_id == session_id).order_by(AgendaItem.number)
+
+
+@built_once
+def _motions(session_id: int) -> Select[Motion]:
+    return select(Motion).where(Motion.session_id == session_id).order_by(Motion.number)
+
+
 def _recusals(session_id: int) -> dict[int, list[Stood]]:
-    query = (
+    found: dict[int, list[Stood]] = defaultdict(list)
+    for row in db.session.execute(*_stood(session_id)):
+        found[row[0]].append(Stood(*row[1:]))
+    return found
+
+
+@built_once
+def _stood(session_id: int) -> Select[*tuple[Any, ...]]:
+    return (
         select(Recusal.item_id, Recusal.person_id, Person.public_name, Recusal.source, Recusal.reason)
         .join(AgendaItem, AgendaItem.id == Recusal.item_id)
         .join(Person, Person.id == Recusal.person_id)
         .where(AgendaItem.session_id == session_id)
         .order_by(Recusal.id)
     )
-    found: dict[int, list[Stood]] = defaultdict(list)
-    for row in db.session.execute(query):
-        found[row[0]].append(Stood(*row[1:]))
-    return found
 
 
 def _votes(
     session_id: int,
 ) -> tuple[dict[int, list[Vote]], dict[int, set[int]], dict[int, dict[int, int]], set[int], list[Spoke]]:
     """Votes by name, marks of secret votes, names called without an answer, apologies, speeches: one statement."""
-    cast = _on_motions(CouncilVote, "vote", CouncilVote.choice, CouncilVote.entered_by, CouncilVote.id)
-    marked = _on_motions(SecretMark, "mark", literal(""), literal(0), literal(0))
-    passed = _on_motions(RollPass, "pass", literal(""), RollPass.round, literal(0))
-    parts = [part.where(Motion.session_id == session_id) for part in (cast, marked, passed)]
     votes: dict[int, list[Vote]] = defaultdict(list)
     marks: dict[int, set[int]] = defaultdict(set)
     passes: dict[int, dict[int, int]] = defaultdict(dict)
     excused: set[int] = set()
     spoke: list[Spoke] = []
-    every = union_all(*parts, _apologies(session_id), _speeches(session_id)).order_by(
-        "place", "motion_id", "person_id"
-    )
-    for what, motion_id, person_id, name, choice, number, _place in db.session.execute(every):
+    rows = db.session.execute(*_cast_and_said(session_id))
+    for what, motion_id, person_id, name, choice, number, _place in rows:
         if what == "vote":
             votes[motion_id].append(Vote(person_id, name, choice, number))
         elif what == "mark":
@@ -304,6 +309,17 @@ def _votes(
         else:
             passes[motion_id][person_id] = max(number, passes[motion_id].get(person_id, 0))
     return votes, marks, passes, excused, spoke
+
+
+@built_once
+def _cast_and_said(session_id: int) -> CompoundSelect[Any]:
+    cast = _on_motions(CouncilVote, "vote", CouncilVote.choice, CouncilVote.entered_by, CouncilVote.id)
+    marked = _on_motions(SecretMark, "mark", literal(""), literal(0), literal(0))
+    passed = _on_motions(RollPass, "pass", literal(""), RollPass.round, literal(0))
+    parts = [part.where(Motion.session_id == session_id) for part in (cast, marked, passed)]
+    return union_all(*parts, _apologies(session_id), _speeches(session_id)).order_by(
+        "place", "motion_id", "person_id"
+    )
 
 
 def _apologies(session_id: int) -> Select[Any]:

@@ -14,14 +14,13 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
-from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
+from micro_projects.deliberation.council.minutes.models import Minutes, Suggestion
 from micro_projects.deliberation.council.refusals import NO_ITEM, NO_SESSION
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
-from micro_projects.deliberation.council.seats.models import CouncilSeat
+from micro_projects.deliberation.council.sessions import statements
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
     Attendance,
-    CouncilMember,
     CouncilSession,
     CouncilVote,
     Motion,
@@ -59,25 +58,8 @@ def chairs(by: Actor, session: CouncilSession) -> bool:
 
 def members(place_id: int, on: date) -> list[Member]:
     """The council's members in office on a day, by seat: whoever holds the role, once each."""
-    query = (
-        select(
-            Person.id,
-            Person.token,
-            Person.public_name,
-            RoleHolding.from_on,
-            RoleHolding.until_on,
-            func.coalesce(CouncilSeat.name, ""),
-            func.coalesce(CouncilMember.chosen, ""),
-            func.coalesce(CouncilSeat.number, 0),
-        )
-        .join(RoleHolding, RoleHolding.person_id == Person.id)
-        .outerjoin(CouncilMember, CouncilMember.holding_id == RoleHolding.id)
-        .outerjoin(CouncilSeat, CouncilSeat.id == CouncilMember.seat_id)
-        .where(RoleHolding.role == "council_member", RoleHolding.place_id == place_id, in_force(on))
-        .order_by(func.coalesce(CouncilSeat.number, 10_000), RoleHolding.id)
-    )
     once: dict[int, Member] = {}
-    for row in db.session.execute(query):
+    for row in db.session.execute(*statements.members(place_id, on)):
         once.setdefault(row[0], Member(*row))
     return list(once.values())
 
@@ -89,21 +71,12 @@ def day_of(session: CouncilSession) -> date:
 
 def session(code: str) -> CouncilSession:
     """The session of that code; refused (404) when there is none."""
-    query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
-    return found(
-        db.session.scalar(query.where(SubjectRow.kind == "session", SubjectRow.code == code)), NO_SESSION
-    )
+    return session_and_place(code)[0]
 
 
 def session_and_place(code: str) -> tuple[CouncilSession, Place]:
     """The session with its community, in one statement."""
-    query = (
-        select(CouncilSession, Place)
-        .join(SubjectRow, SubjectRow.id == CouncilSession.id)
-        .join(Place, Place.id == SubjectRow.place_id)
-        .where(SubjectRow.kind == "session", SubjectRow.code == code)
-    )
-    row = found(db.session.execute(query).first(), NO_SESSION)
+    row = found(db.session.execute(*statements.session_and_place(code)).first(), NO_SESSION)
     return row[0], row[1]
 
 
@@ -185,8 +158,7 @@ def person_id(token: str) -> int | None:
 
 def attendance(session_id: int) -> Sequence[Attendance]:
     """Who came and left, in order."""
-    query = select(Attendance).where(Attendance.session_id == session_id)
-    return db.session.scalars(query.order_by(Attendance.id)).all()
+    return db.session.scalars(*statements.attendance(session_id)).all()
 
 
 def checks(session_id: int) -> Sequence[QuorumCheck]:
@@ -227,21 +199,7 @@ class SignLine(NamedTuple):
 
 def sign_lines(session_id: int) -> list[SignLine]:
     """Every signer of every round, with their newest signature: one statement."""
-    newest = (
-        select(Signature.person_id, func.max(Signature.id).label("id"))
-        .where(Signature.session_id == session_id)
-        .group_by(Signature.person_id)
-        .subquery()
-    )
-    query = (
-        select(Person.id, Person.public_name, Signer.part, Signer.round, Signature.at, Signature.text_hash)
-        .join(Signer, Signer.person_id == Person.id)
-        .outerjoin(newest, newest.c.person_id == Person.id)
-        .outerjoin(Signature, Signature.id == newest.c.id)
-        .where(Signer.session_id == session_id)
-        .order_by(Signer.round, Signer.id)
-    )
-    return [SignLine(*row) for row in db.session.execute(query)]
+    return [SignLine(*row) for row in db.session.execute(*statements.sign_lines(session_id))]
 
 
 def requirements(place_id: int) -> list[tuple[Requirement, int]]:

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.council.live.refusals import NO_SPEECH
@@ -16,6 +16,7 @@ from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.deliberation.council.speaking.rules import Asked, in_order
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 
@@ -60,8 +61,12 @@ def waiting(speeches: Sequence[Speech]) -> list[Speech]:
 
 def speeches(session_id: int) -> Sequence[Speech]:
     """Every speech of a session, as asked."""
-    query = select(Speech).where(Speech.session_id == session_id).order_by(Speech.number)
-    return db.session.scalars(query).all()
+    return db.session.scalars(*_speeches(session_id)).all()
+
+
+@built_once
+def _speeches(session_id: int) -> Select[Speech]:
+    return select(Speech).where(Speech.session_id == session_id).order_by(Speech.number)
 
 
 def floor(session: CouncilSession) -> Floor:

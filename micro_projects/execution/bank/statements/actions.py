@@ -6,10 +6,9 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import insert
-
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
+from micro_projects.community.people.roll import writing
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import letters, queries, refusals
 from micro_projects.execution.bank.models import BankLine, BankStatement, PayingAccount
@@ -23,6 +22,9 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
+
+_AS_IT_IS = ("number", "mark", "sealed", "codes", "name_index", "number_index")
+_COLUMNS = " ".join(("statement_id", "account_id", "returned_id", "amount", "booked_on", *_AS_IT_IS))
 
 
 def import_statement(
@@ -60,8 +62,9 @@ def _keep(by: Actor, place: Place, account: PayingAccount, ready: Ready, now: da
     db.session.flush()
     if fresh:
         came_back = _came_back(place, fresh, now)
-        rows = [_row(line, statement, came_back.get(line["mark"])) for line in fresh]
-        db.session.execute(insert(BankLine), rows)
+        writing.put(
+            BankLine, _COLUMNS, [_row(line, statement, came_back.get(line["mark"])) for line in fresh]
+        )
     statement.whole = True
     db.session.flush()
     journal.write(
@@ -70,13 +73,15 @@ def _keep(by: Actor, place: Place, account: PayingAccount, ready: Ready, now: da
     return statement
 
 
-def _row(line: dict[str, Any], statement: BankStatement, returned_id: int | None) -> dict[str, Any]:
-    columns = {name: value for name, value in line.items() if name != "sent_back"}
-    return columns | {
-        "statement_id": statement.id,
-        "account_id": statement.account_id,
-        "returned_id": returned_id,
-    }
+def _row(line: dict[str, Any], statement: BankStatement, returned_id: int | None) -> tuple[Any, ...]:
+    return (
+        statement.id,
+        statement.account_id,
+        returned_id,
+        line["amount"].fen,
+        line["booked_on"].isoformat(),
+        *(line[name] for name in _AS_IT_IS),
+    )
 
 
 def _came_back(place: Place, lines: Sequence[dict[str, Any]], now: datetime) -> dict[bytes, int]:

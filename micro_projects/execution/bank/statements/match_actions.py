@@ -31,10 +31,11 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
     """
     permit(by, "bank.match", place.id, place.path)
     accounts = [one.id for one in queries.accounts(place.id)]
-    rows = {row.line.id: row.line for row in statement_queries.undecided_of(accounts)}
-    lines = [statement_queries.compared(line) for line in rows.values()]
     single = statement_queries.movements(account.path)
     whole = [order for one in accounts for order in statement_queries.whole_orders(one, single)]
+    of = {movement.amount for movement in single + whole}
+    rows = {row.line.id: row.line for row in statement_queries.undecided_of(accounts, of=of)}
+    lines = [statement_queries.compared(line) for line in rows.values()]
     sure = rules.pairs(lines, single + whole, statement_queries.told_apart(accounts))
     for line, movement in sure:
         _match(by, rows[line.id], movement, "", now)

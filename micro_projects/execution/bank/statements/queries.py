@@ -271,9 +271,13 @@ def undecided(account_id: int, after: int = 0, limit: int | None = None) -> Sequ
     return undecided_of([account_id], after, limit)
 
 
-def undecided_of(accounts: Collection[int], after: int = 0, limit: int | None = None) -> Sequence[BankRow]:
-    """The same of several accounts."""
+def undecided_of(
+    accounts: Collection[int], after: int = 0, limit: int | None = None, of: Collection[Money] | None = None
+) -> Sequence[BankRow]:
+    """The same of several accounts; with `of`, those of these amounts only."""
     query = _lines().where(BankLine.account_id.in_(accounts), unmatched(), BankLine.id > after)
+    if of is not None:
+        query = query.where(BankLine.amount.in_(of))
     return [BankRow(*row) for row in db.session.execute(query.order_by(BankLine.id).limit(limit))]
 
 

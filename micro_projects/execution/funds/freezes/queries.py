@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, func, select
+from sqlalchemy import ColumnElement, Executable, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
@@ -13,6 +13,7 @@ from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.freezes.rules import IN_FORCE, NO_FREEZE, WAITING
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 
 class Frozen(NamedTuple):
@@ -79,10 +80,15 @@ class Waiting(NamedTuple):
 
 def waiting() -> Sequence[Waiting]:
     """All that wait, oldest first."""
+    return [Waiting(*row) for row in db.session.execute(*_waiting())]
+
+
+@built_once
+def _waiting() -> Executable:
     query = (
         select(MoneyFreeze, SubjectRow.code, SubjectRow.path, Cycle.year)
         .join(SubjectRow, SubjectRow.id == MoneyFreeze.cycle_id)
         .join(Cycle, Cycle.id == MoneyFreeze.cycle_id)
         .where(MoneyFreeze.state.in_(WAITING))
     )
-    return [Waiting(*row) for row in db.session.execute(query.order_by(MoneyFreeze.id))]
+    return query.order_by(MoneyFreeze.id)

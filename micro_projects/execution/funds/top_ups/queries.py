@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Executable, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
@@ -13,6 +13,7 @@ from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.top_ups.rules import NO_TOP_UP
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 
 def one(cycle_id: int, number: int) -> TopUp:
@@ -49,10 +50,15 @@ class Waiting(NamedTuple):
 
 def waiting() -> Sequence[Waiting]:
     """All that wait, oldest first."""
+    return [Waiting(*row) for row in db.session.execute(*_waiting())]
+
+
+@built_once
+def _waiting() -> Executable:
     query = (
         select(TopUp, SubjectRow.code, SubjectRow.path, Cycle.year)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
         .join(Cycle, Cycle.id == TopUp.cycle_id)
         .where(TopUp.state == "recorded")
     )
-    return [Waiting(*row) for row in db.session.execute(query.order_by(TopUp.id))]
+    return query.order_by(TopUp.id)

@@ -1,0 +1,34 @@
+"""`micro-projects files …`: moving photos and documents between a folder and a bucket."""
+
+from __future__ import annotations
+
+import click
+from flask import current_app
+
+from micro_projects.community.files import copying, queries, stores
+
+
+@click.group()
+def files() -> None:
+    """Photos and documents that people uploaded."""
+
+
+@files.command()
+@click.argument("source")
+@click.argument("target")
+def copy(source: str, target: str) -> None:
+    """Copy all files from SOURCE to TARGET, each a folder or s3://BUCKET/PREFIX, and prove every hash.
+
+    People go on using the program. What is there already is not copied again.
+    """
+    settings = current_app.extensions["settings"]
+    there, named = stores.at(target, settings), queries.named()
+    copied = copying.copy(stores.at(source, settings), there)
+    click.echo(f"{copied.files} files in {copied.parts} parts, {copied.size} bytes: the same on both sides")
+    copying.check_named(named, there)
+    click.echo(
+        f"{len(named)} of them are named by the database: there, with the hashes they were uploaded with"
+    )
+
+
+COMMANDS = (files,)

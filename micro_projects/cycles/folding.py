@@ -1,0 +1,28 @@
+"""A cycle's whole rule pack as a page folds it. It never changes, so each is written once per process and language."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+
+from flask import get_template_attribute
+from markupsafe import Markup
+
+from micro_projects.cycles import pack_table
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.pack import Pack
+from micro_projects.web.language import language
+
+
+def folded(cycle: Cycle, before: Cycle | None) -> Markup:
+    """Every rule, group by group, beside what it was in the cycle `before`."""
+    last = (before.pack_json, before.year) if before else None
+    return _folded(language(), cycle.pack_json, last)
+
+
+@lru_cache(maxsize=64)
+def _folded(lang: str, pack: str, last: tuple[str, int] | None) -> Markup:
+    before = Pack.thawed(last[0].encode()) if last else None
+    parts = pack_table.parts(Pack.thawed(pack.encode()), before=before)
+    year = {"year": last[1]} if last else None
+    written: Markup = get_template_attribute("cycles/_pack.html", "pack_folds")(parts, year, "h4")
+    return written

@@ -1,0 +1,126 @@
+"""A public lot's order once its number is known: a small lot's at once, a large one's by many short acts of the clock.
+
+Whoever reads sees no order before all of it is written and disclosed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from typing import cast
+
+from sqlalchemy import Table, and_, bindparam, func, select, update
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people import queries as people
+from micro_projects.disclosure.log import disclosing
+from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.extensions import db
+from micro_projects.kernel import lot as draws
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.lot import Draw
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Subject
+from micro_projects.web.sentence import say
+
+DRAWN = N_("%(subject)s公开抽签完成：公开号码%(number)s，共%(size)d个签号，顺序已公布，任何人可以重算。")
+AT_ONCE = 1000
+"""So many places are drawn in the act that enters the number; more by the clock."""
+RANKS = 2500
+"""So many ranks are written in one act of the clock."""
+WAITS = and_(Lot.second_entered_by.is_not(None), Lot.drawn_at.is_(None))
+"""Two people entered the number, and the order is not known yet."""
+_PLACE = cast(Table, LotPlace.__table__)
+_RANK = (
+    update(_PLACE)
+    .where(_PLACE.c.lot_id == bindparam("lot"), _PLACE.c.code == bindparam("place"))
+    .values(rank=bindparam("at"))
+)
+
+
+def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
+    """Draw as many of these lots as others can wait for; the clock draws the rest."""
+    sizes = _sizes([lot.id for lot in lots])
+    room = AT_ONCE
+    for lot in lots:
+        room -= sizes.get(lot.id, 0)
+        if room >= 0:
+            drawn = order(lot)
+            _rank(lot, drawn, 0, len(drawn.order))
+            _finish(by, lot, drawn, now)
+
+
+def order(lot: Lot) -> Draw:
+    """Who comes when. Population, root and number are frozen, so no lock is needed."""
+    assert lot.number is not None
+    return draws.draw(
+        db.session.scalars(select(LotPlace.code).where(LotPlace.lot_id == lot.id)), lot.log_root, lot.number
+    )
+
+
+def _sizes(ids: Sequence[int]) -> dict[int, int]:
+    query = select(LotPlace.lot_id, func.count()).where(LotPlace.lot_id.in_(ids)).group_by(LotPlace.lot_id)
+    return {row[0]: row[1] for row in db.session.execute(query)}
+
+
+def _rank(lot: Lot, drawn: Draw, start: int, end: int) -> None:
+    ranks = [
+        {"lot": lot.id, "place": code, "at": at} for at, code in enumerate(drawn.order[start:end], start + 1)
+    ]
+    db.session.connection().execute(_RANK, ranks)
+
+
+def _finish(by: Actor, lot: Lot, drawn: Draw, now: datetime) -> None:
+    """All ranks are written: the order is disclosed, and whoever waits for it goes on."""
+    lot.seed, lot.drawn_at = drawn.seed, now
+    subject = db.session.get_one(SubjectRow, lot.subject_id)
+    disclosing.disclose(
+        "lot.drawn",
+        say(DRAWN, subject=subject.code, number=drawn.number, size=len(drawn.order)),
+        place_id=lot.place_id,
+        path=lot.path,
+        at=now,
+        ref=Subject(subject.kind, subject.id),
+        code=subject.code,
+        facts={
+            "log_root": lot.log_root.hex(),
+            "lot": lot.code,
+            "number": drawn.number,
+            "order": list(drawn.order),
+            "population": lot.population_hash.hex(),
+            "purpose": lot.purpose,
+            "seed": drawn.seed.hex(),
+        },
+    )
+    db.session.flush()
+    query = select(LotPlace.member_id).where(LotPlace.lot_id == lot.id).order_by(LotPlace.rank)
+    calls.emit("lot_drawn", lot.purpose, lot, db.session.scalars(query).all(), by, now)
+
+
+# -- by the clock ------------------------------------------------------------------------------------------
+
+
+def _waiting(now: datetime) -> Iterator[Due]:
+    """Each lot that waits, with how many ranks are written."""
+    query = select(Lot, func.count(LotPlace.rank)).join(LotPlace, LotPlace.lot_id == Lot.id)
+    for lot, ranked in db.session.execute(query.where(WAITS).group_by(Lot.id).order_by(Lot.id)):
+        yield Due(f"{lot.id}:{ranked}", lot.number_due_at)
+
+
+def _of(due: Due) -> tuple[Lot, int]:
+    lot_id, ranked = map(int, due.key.split(":"))
+    return db.session.get_one(Lot, lot_id), ranked
+
+
+def _go_on(due: Due, now: datetime, drawn: Draw) -> None:
+    lot, ranked = _of(due)
+    if ranked < len(drawn.order):
+        _rank(lot, drawn, ranked, ranked + RANKS)
+        return
+    assert lot.second_entered_by is not None
+    _finish(people.actor(lot.second_entered_by, now) or CLOCK_ACTOR, lot, drawn, now)
+
+
+JOB = Job("lot.draw", _waiting, _go_on, ahead=lambda due: order(_of(due)[0]), among=WAITS)

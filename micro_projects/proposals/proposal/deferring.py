@@ -1,0 +1,42 @@
+"""Why a proposal is deferred: what its page and its conditions say to whoever reads them."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from micro_projects.community.journal import queries as journal
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.objections import holds
+from micro_projects.kernel import canonical
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.sentence import Sentence, say
+
+BY_COUNCIL = N_("居民议事会决定顺延，理由见会议纪要。")
+RESULT_UPHELD = N_("对决议公开的异议成立，所以顺延；钱留在资金池，不由别的提案递补。")
+OBJECTED = N_("定投票名单时，异议%(codes)s还没有办结，所以顺延。")
+ON_NOTICE = N_("定投票名单时，商议公开还没有期满，所以顺延。")
+INCOMPLETE = N_("定投票名单时，表决条件还没有齐，所以顺延。")
+
+
+def why(proposal: Proposal) -> Sentence | None:
+    """The reason of the newest deferral; None when it is not deferred."""
+    if proposal.state != "deferred":
+        return None
+    steps = [e for e in journal.history(proposal.ref) if e.act in ("proposal.defer", "proposal.defer_again")]
+    facts: Any = canonical.load(steps[-1].facts.encode()) if steps else {}
+    before = facts.get("from")
+    if before == "selected":
+        return say(RESULT_UPHELD)
+    return _left_off(proposal, steps[-1].at) if before == "advanced" else say(BY_COUNCIL)
+
+
+def _left_off(proposal: Proposal, then: datetime) -> Sentence:
+    """What kept it off the list when that was fixed."""
+    held = holds.at(proposal.id, "D2", then)
+    if held:
+        return say(OBJECTED, codes={"names": [one.code for one in held]})
+    newest = notices.newest(proposal.id, "D2")
+    released = newest[1].released_at if newest else None
+    return say(INCOMPLETE if released and released <= then else ON_NOTICE)

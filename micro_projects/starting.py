@@ -1,0 +1,54 @@
+"""What every start sees to: that database and storage can hold the district, and stand at the newest schema."""
+
+from __future__ import annotations
+
+from flask import Flask
+
+from micro_projects import schema
+from micro_projects.extensions import db
+from micro_projects.settings import WrongSetting
+
+
+def migrate() -> None:
+    """Bring the database up to this release, if it is not."""
+    check_database()
+    if not schema.is_newest(db.engine):
+        from micro_projects import migrating  # Alembic takes its time to load, and is seldom needed
+
+        migrating.upgrade(db.engine)
+        _derive()
+
+
+def check_database() -> None:
+    """Stop before anything is made in a database that cannot hold it."""
+    for fault in schema.faults(db.engine):
+        raise WrongSetting(f"MICRO_PROJECTS_DATABASE_URL: {fault}")
+
+
+def check_storage(app: Flask) -> None:
+    """Stop before anybody uploads to a bucket that is not there, or refuses the key."""
+    from micro_projects.community.files import stores
+
+    settings = app.extensions["settings"]
+    if fault := stores.at(settings.storage_url, settings).fault():
+        raise WrongSetting(f"MICRO_PROJECTS_STORAGE_URL: {fault}")
+
+
+def _derive() -> None:
+    """What is only derived and a migration cannot compute."""
+    from micro_projects.deliberation.council.live import now as live
+    from micro_projects.execution.firms import actions as firm_actions
+    from micro_projects.execution.funds.statement import closing_actions
+    from micro_projects.execution.settlement import actions as settlement_actions
+    from micro_projects.kernel.actor import CLOCK_ACTOR
+    from micro_projects.proposals.similar import actions as similar_actions
+    from micro_projects.supervision.library import actions as library_actions
+    from micro_projects.web.acting import act
+
+    with act() as now:
+        similar_actions.index_all()
+        live.write_missing(now)
+        firm_actions.mark_missing(now)
+        settlement_actions.draft_missing(now)
+        library_actions.enter_missing(now)
+        closing_actions.close_past_years(CLOCK_ACTOR, now)

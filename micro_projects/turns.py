@@ -1,0 +1,36 @@
+"""Whose turn it is where several machines could do the same: the database they share says so.
+
+A turn ends with its connection. When a machine is lost, PostgreSQL gives its turn to another within half a minute.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from sqlalchemy import func, select
+from sqlalchemy.engine import Engine
+
+ACTS, CLOCK, SIGNER = 0x3A3A5, 0x3A3A6, 0x3A3A7
+"""Each has a lock of its own; acts take theirs with their transaction (`postgresql.take_turn`)."""
+
+
+@contextmanager
+def turn(engine: Engine, whose: int) -> Iterator[None]:
+    """Wait until nobody else has it. SQLite serves one machine, where nobody else could."""
+    if engine.dialect.name == "sqlite":
+        yield
+        return
+    with engine.connect() as held:
+        held.execute(select(func.pg_advisory_xact_lock(whose)))
+        yield
+
+
+@contextmanager
+def turn_if_free(engine: Engine, whose: int) -> Iterator[bool]:
+    """Whether one has it, without waiting: who has not leaves the work to whoever is at it."""
+    if engine.dialect.name == "sqlite":
+        yield True
+        return
+    with engine.connect() as held:
+        yield bool(held.scalar(select(func.pg_try_advisory_xact_lock(whose))))

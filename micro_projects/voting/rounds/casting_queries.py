@@ -1,0 +1,138 @@
+"""Reading what casting a ballot needs: the round, its terms, and the voter's place in it. One short row each.
+
+Asked on the connection itself: a ballot is one of thousands in an hour, and what it reads is no object of a session.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from functools import lru_cache
+from types import MappingProxyType
+from typing import Any, NamedTuple
+
+from sqlalchemy import Executable, and_, bindparam, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people.models import RollEntry
+from micro_projects.extensions import db
+from micro_projects.kernel import canonical
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.subject import Subject
+from micro_projects.voting.rounds.ballot_rules import Terms
+from micro_projects.voting.rounds.households import row_of
+from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
+
+HALF_IMPORTED = Round.imported & (Round.state == "frozen")
+"""Its ballots are still being stored: nobody sees it."""
+
+
+class Casting(NamedTuple):
+    """A round as casting a ballot asks for it: whether it is open, and what is frozen about its ballots."""
+
+    id: int
+    code: str
+    place_id: int
+    path: str
+    state: str
+    opens_at: datetime
+    closes_at: datetime
+    form: str
+    most: int
+    points: int
+    budget: Money
+    receipts: bool
+    public_key: bytes | None
+    frozen_hash: bytes
+    ballot_size: int
+
+    @property
+    def ref(self) -> Subject:
+        """Kind and id, for packages below."""
+        return Subject(Round.KIND, self.id)
+
+
+def casting_of(code: str) -> Casting | None:
+    """The round of that code, if there is one."""
+    row = db.session.connection().execute(_CASTING, {"code": code}).first()
+    return Casting(*row) if row else None
+
+
+_OF_SUBJECT = ("code", "place_id", "path")
+_CASTING = (
+    select(*(getattr(SubjectRow if name in _OF_SUBJECT else Round, name) for name in Casting._fields))
+    .join(SubjectRow, SubjectRow.id == Round.id)
+    .where(SubjectRow.kind == "round", SubjectRow.code == bindparam("code"), ~HALF_IMPORTED)
+)
+
+
+def terms(round_: Round | Casting) -> Terms:
+    """What is frozen about its ballots: read from the frozen text itself, once per process."""
+    costs = _frozen_costs(round_.id, round_.frozen_hash)
+    return Terms(round_.form, costs, round_.most, round_.points, round_.budget.fen)
+
+
+@lru_cache(maxsize=64)
+def _frozen_costs(round_id: int, frozen_hash: bytes) -> Mapping[str, int]:
+    """By the text's hash: another text, of another database too, is another question."""
+    frozen_json = db.session.scalars(select(Round.frozen_json).where(Round.id == round_id)).one()
+    frozen: Any = canonical.load(frozen_json.encode())
+    return MappingProxyType({project["code"]: project["cost"] for project in frozen["projects"]})
+
+
+class Mine(NamedTuple):
+    """A person's place in a round: on its roll, and by which channel a ballot is recorded, if one is."""
+
+    voter: bool
+    channel: str | None
+    entry_id: int | None = None
+    """Under which entry they vote: their household's, where households vote."""
+
+
+NOBODY = Mine(False, None)
+"""Not on the round's roll."""
+
+
+def mine(round_id: int, entry_id: int) -> Mine:
+    """One statement."""
+    return _mine(_MINE, {"round_id": round_id, "entry_id": entry_id})
+
+
+def mine_of(round_id: int, person_id: int | None) -> Mine:
+    """The same for a person. The roll is the frozen one: who was taken off it since still votes."""
+    if person_id is None:
+        return NOBODY
+    return _mine(_MINE_OF, {"round_id": round_id, "person_id": person_id})
+
+
+def mine_of_each(round_id: int, person_ids: Iterable[int]) -> dict[int, Mine]:
+    """The same for many, by person; who is not on the round's roll is not in it."""
+    asked = {"round_id": round_id, "person_ids": list(person_ids)}
+    rows = db.session.connection().execute(_MINE_OF_EACH, asked)
+    return {person_id: Mine(True, channel, entry_id) for entry_id, channel, person_id in rows}
+
+
+def voter_of(round_id: int, person_id: int) -> int | None:
+    """A person's entry on a round's frozen roll; their household's, where households vote."""
+    return mine_of(round_id, person_id).entry_id
+
+
+def _mine(asked: Executable, who: Mapping[str, int]) -> Mine:
+    row = db.session.connection().execute(asked, who).first()
+    return Mine(True, row[1], row[0]) if row else NOBODY
+
+
+_PLACE = (
+    select(RoundVoter.entry_id, RollMark.channel)
+    .select_from(RoundVoter)
+    .outerjoin(
+        RollMark, and_(RollMark.round_id == RoundVoter.round_id, RollMark.entry_id == RoundVoter.entry_id)
+    )
+    .where(RoundVoter.round_id == bindparam("round_id"))
+)
+_MINE = _PLACE.where(RoundVoter.entry_id == bindparam("entry_id"))
+_OF_PEOPLE = _PLACE.join(RollEntry, row_of(bindparam("round_id"), RollEntry.id) == RoundVoter.entry_id)
+_MINE_OF = _OF_PEOPLE.where(RollEntry.person_id == bindparam("person_id"))
+_MINE_OF_EACH = _OF_PEOPLE.add_columns(RollEntry.person_id).where(
+    RollEntry.person_id.in_(bindparam("person_ids", expanding=True))
+)

@@ -1,0 +1,33 @@
+"""Several machines, one clock and one signer at a time; who is lost has no turn any more."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy import NullPool, create_engine, text
+from sqlalchemy.exc import OperationalError
+
+from micro_projects.turns import CLOCK, SIGNER, turn, turn_if_free
+
+LOSE = "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND granted AND objid = :whose"
+
+
+@pytest.mark.postgres
+def test_one_at_a_time_until_it_is_lost(database_url: str) -> None:
+    one, other = (create_engine(database_url, poolclass=NullPool) for _ in range(2))
+    first = turn_if_free(one, CLOCK)
+    assert first.__enter__()
+    with turn_if_free(other, CLOCK) as second, turn(other, SIGNER):
+        assert not second
+    with other.begin() as connection:
+        connection.execute(text(LOSE), {"whose": CLOCK})
+    with turn(other, CLOCK), turn_if_free(other, CLOCK) as third:
+        assert not third
+    with pytest.raises(OperationalError):
+        first.__exit__(None, None, None)
+
+
+def test_sqlite_has_one_machine(database_url: str) -> None:
+    engine = create_engine(database_url, poolclass=NullPool)
+    with turn_if_free(engine, CLOCK) as first, turn_if_free(engine, CLOCK) as second:
+        assert first
+        assert second

@@ -1,0 +1,131 @@
+"""Photos in a bucket: what people upload, see and lose there is what it is in a folder."""
+
+from __future__ import annotations
+
+import os
+import time
+import uuid
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from io import BytesIO
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+from flask import Flask
+
+from makers.pictures import PDF, picture
+from micro_projects import keeping
+from micro_projects.commands import attach, cli
+from micro_projects.community.files import actions, checks, queries, stores
+from micro_projects.community.files import storage as stored
+from micro_projects.community.files.models import File
+from micro_projects.demo.founding import Founded
+from micro_projects.extensions import db
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.web.acting import act
+from support import ballot
+from support.bucket import Storage
+from support.client import Client
+
+pytestmark = [pytest.mark.founded, pytest.mark.xdist_group("storage")]
+
+
+@pytest.fixture
+def environment(environment: dict[str, str], storage: Storage) -> dict[str, str]:
+    """Files lie in a corner of the bucket that is this test's own."""
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    return environment | storage.environment(f"district/{uuid.uuid4().hex}")
+
+
+@pytest.fixture
+def keep(inside: Flask, founded: Founded, clock: ManualClock) -> Callable[[bytes], File]:
+    """A worker publishes a file."""
+    place = founded.place()
+
+    def kept(body: bytes) -> File:
+        ready = actions.prepare(BytesIO(body))
+        with actions.taken(ready), act() as now:
+            by = founded.actor("worker1", now)
+            return actions.keep(by, ready, None, place.id, place.path, "路口积水", now)
+
+    return kept
+
+
+def test_what_is_uploaded_is_shown_and_swept_as_ever(
+    inside: Flask, client: Client, keep: Callable[[bytes], File]
+) -> None:
+    photo, document = keep(picture()), keep(PDF)
+    shown = client.get(f"/files/{photo.token}/480")
+    assert (shown.status_code, shown.mimetype) == (200, "image/jpeg")
+    assert client.get(f"/files/{document.token}/document").data == PDF
+    again = client.get(f"/files/{photo.token}/480", headers={"If-None-Match": shown.headers["ETag"]})
+    assert again.status_code == 304
+
+    shown_only = actions.prepare(BytesIO(PDF))
+    assert queries.left_over(time.time() - 3600) == []
+    assert queries.left_over(time.time() + 3600) == [shown_only.token]
+    actions.discard(shown_only)
+    assert set(stored.tokens()) == {photo.token, document.token}
+    assert list(checks.stored()) == []
+
+    stored.discard(photo.token)
+    assert client.get(f"/files/{photo.token}/480").status_code == 404
+    assert [finding.check for finding in checks.stored()] == ["files"]
+
+
+def test_a_storage_that_is_away_is_said_in_words(
+    inside: Flask, client: Client, keep: Callable[[bytes], File]
+) -> None:
+    photo = keep(picture())
+    inside.extensions["settings"] = replace(
+        inside.extensions["settings"], storage_endpoint="http://127.0.0.1:9"
+    )
+    inside.extensions.pop(f"storage of {os.getpid()}")
+    inside.testing = False  # as for people
+    page = client.get(f"/files/{photo.token}/480")
+    assert page.status_code == 503
+    assert "什么也没有改动" in page.text
+
+
+def test_a_back_up_holds_them_and_they_move_to_a_folder_and_back(
+    inside: Flask, keep: Callable[[bytes], File], environment: dict[str, str], tmp_path: Path
+) -> None:
+    photo = keep(picture())
+    small = stored.read(photo.token, "480")
+    keeping.back_up(inside, tmp_path / "copy")
+    assert stores.Folder(tmp_path / "copy" / "files").read(photo.token, "480") == small
+
+    db.session.remove()
+    run = partial(CliRunner().invoke, attach(), env=environment)
+    bucket = environment["MICRO_PROJECTS_STORAGE_URL"]
+    out = run(["files", "copy", bucket, str(tmp_path / "files")])
+    assert out.exit_code == 0, out.output
+    assert "1 files in 3 parts" in out.output
+    back = run(["files", "copy", str(tmp_path / "files"), f"{bucket}/again"])
+    assert back.exit_code == 0, back.output
+
+    (tmp_path / "files" / photo.token[:2] / photo.token / "1920").write_bytes(b"another")
+    wrong = run(["files", "copy", bucket, str(tmp_path / "files")])
+    assert (wrong.exit_code, len(wrong.output.splitlines())) == (1, 1)
+    assert f"{photo.token}/1920" in wrong.output
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "said"),
+    [
+        ("KEY", "", "needs MICRO_PROJECTS_STORAGE_ENDPOINT"),
+        ("SECRET", "another", "access denied"),
+        ("URL", "s3://elsewhere/district", "no bucket elsewhere"),
+        ("ENDPOINT", "http://127.0.0.1:9", "127.0.0.1"),
+    ],
+)
+def test_a_wrong_setting_stops_the_start(
+    environment: dict[str, str], name: str, value: str, said: str
+) -> None:
+    wrong = environment | {f"MICRO_PROJECTS_STORAGE_{name}": value}
+    stopped = CliRunner().invoke(cli, ["serve"], env=wrong)
+    assert (stopped.exit_code, len(stopped.output.splitlines())) == (2, 1), stopped.output
+    assert "MICRO_PROJECTS_STORAGE_URL" in stopped.output
+    assert said.lower() in stopped.output.lower()

@@ -1,0 +1,205 @@
+"""Two machines behind one nginx: one dies, each gets a newer release, and whoever is clicking notices nothing."""
+
+from __future__ import annotations
+
+import shutil
+import threading
+import time
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator
+from datetime import datetime
+from functools import partial
+from io import BytesIO
+from pathlib import Path
+from typing import Any
+
+import pytest
+from flask import Flask
+from sqlalchemy import inspect, select
+
+from makers.pictures import picture
+from makers.troubles import DUTIES
+from micro_projects import migrating, schema
+from micro_projects.community.places import queries as places
+from micro_projects.demo.founding import again
+from micro_projects.demo.visitor import Stuck, Visitor
+from micro_projects.disclosure.checks import log_findings
+from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.extensions import db
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.neighbourhood.lists import actions as lists
+from micro_projects.neighbourhood.models import MatterTurn
+from micro_projects.web.acting import act
+from support import ballot
+from support.bucket import Storage
+from support.forked import Forked, command
+from support.founded import PASSWORD
+from support.proxy import Proxy, proxy
+from support.serving import PATIENCE, Served
+
+pytestmark = [pytest.mark.founded, pytest.mark.postgres, pytest.mark.xdist_group("storage")]
+NOTICED = 2.5
+"""Seconds after which nginx has tried a machine again that did not answer."""
+MOST_AN_HOUR = 10
+"""What the usual rule lets one resident say."""
+NEXT = '''"""A later release adds something."""
+
+import sqlalchemy as sa
+from alembic import op
+
+revision, down_revision, branch_labels, depends_on = "{revision}", "{before}", None, None
+
+
+def upgrade():
+    op.add_column("matter", sa.Column("of_a_later_release", sa.Text()))
+
+
+def downgrade():
+    op.drop_column("matter", "of_a_later_release")
+'''
+
+
+class Host(Served):
+    """One machine: what is its own lies in `home`; `release` is where its migrations are."""
+
+    release = migrating.FOLDER
+
+    def __init__(self, environment: dict[str, str], home: Path, at: datetime) -> None:
+        home.mkdir()
+        super().__init__(environment | {"MICRO_PROJECTS_HOME": str(home)}, home / "log", at)
+        self.environment["MICRO_PROJECTS_BASE_URL"] = environment["MICRO_PROJECTS_BASE_URL"]
+        self.port = int(self.environment["MICRO_PROJECTS_PORT"])
+
+    def _forked(self) -> Forked:
+        return Forked(partial(_serve, self.release), self.environment, log=self.log, leads=True)
+
+
+def _serve(release: Path) -> None:
+    migrating.FOLDER, schema.MIGRATIONS = release, release / "versions"
+    command("serve")
+
+
+class Clicking:
+    """Residents who sign in one after the other; each reports some small things, the first with a photo."""
+
+    def __init__(self, behind: Proxy, names: Iterable[str]) -> None:
+        self.sent: list[str] = []
+        self.refused: list[str] = []
+        self.over = threading.Event()
+        self._behind, self._names = behind, names
+        self._thread = threading.Thread(target=self._click)
+        self._thread.start()
+
+    def _click(self) -> None:
+        for name in self._names:
+            with self._behind.client() as client:
+                resident = Visitor(client, name).sign_in(PASSWORD)
+                for number in range(MOST_AN_HOUR):
+                    if self.over.is_set():
+                        return
+                    photo = {} if number else {"photo": ("lamp.jpg", BytesIO(picture()), "image/jpeg")}
+                    self._report(resident, f"{name} 说第 {number + 1} 盏灯不亮", photo)
+
+    def _report(self, resident: Visitor, text: str, photo: dict[str, Any]) -> None:
+        try:
+            resident.submit("/c/FT-LH/matters/new", files=photo, text=text, grid="FT-LH-G1")
+        except Stuck as stuck:
+            if "没有重复办理" not in str(stuck):  # done, and its answer died with the machine
+                self.refused.append(str(stuck))
+        self.sent.append(text)
+        self.over.wait(0.1)  # a person looks at what is shown
+
+    def goes_on(self) -> None:
+        """Some more clicks are answered."""
+        until, many = time.monotonic() + PATIENCE, len(self.sent) + 3
+        while len(self.sent) < many:
+            assert self._thread.is_alive(), self.refused
+            assert time.monotonic() < until, self.refused
+            time.sleep(0.01)
+
+    def end(self) -> None:
+        """The last click is answered."""
+        self.over.set()
+        self._thread.join()
+
+
+@pytest.fixture
+def hosts(
+    environment: dict[str, str],
+    storage: Storage,
+    home: Path,
+    clock: ManualClock,
+    tmp_path: Path,
+    request: pytest.FixtureRequest,
+) -> Iterator[list[Host]]:
+    """Two machines with the same keys, database and files; a failure shows what they said."""
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    told = environment | storage.environment("two") | {"MICRO_PROJECTS_SHARED": str(home)}
+    told |= {"MICRO_PROJECTS_BASE_URL": "https://127.0.0.1", "MICRO_PROJECTS_TRUSTED_PROXIES": "1"}
+    told |= {"MICRO_PROJECTS_WORKERS": "1"}
+    made = [Host(told, tmp_path / name, clock.now()) for name in ("one", "other")]
+    yield made
+    for host in made:
+        said = host.log.read_text()[-4000:] if host.log.exists() else ""
+        request.node.add_report_section("teardown", host.log.parent.name, said)
+
+
+@pytest.fixture
+def later(tmp_path: Path) -> Path:
+    """The migrations of the next release."""
+    folder = tmp_path / "migrations"
+    shutil.copytree(migrating.FOLDER, folder, ignore=shutil.ignore_patterns("__pycache__"))
+    newest = max(path.name[:4] for path in (folder / "versions").glob("[0-9]*.py"))
+    revision = f"{int(newest) + 1:04d}"
+    (folder / "versions" / f"{revision}_later.py").write_text(NEXT.format(revision=revision, before=newest))
+    return folder
+
+
+def test_nobody_is_refused_and_nothing_is_done_twice(
+    inside: Flask, hosts: list[Host], later: Path, tmp_path: Path
+) -> None:
+    one, other = hosts
+    try:
+        one.start()
+        other.start()
+        with proxy(tmp_path, one.port, other.port) as behind:
+            people = [Clicking(behind, [f"resident{n:02d}" for n in range(at, 60, 2)]) for at in (1, 2)]
+            try:
+                _while_machines_come_and_go(one, other, later, lambda: [who.goes_on() for who in people])
+            finally:
+                for who in people:
+                    who.end()
+    finally:
+        one.stop()
+        other.stop()
+    assert [who.refused for who in people] == [[], []]
+    there = Counter(db.session.scalars(select(MatterTurn.text).where(MatterTurn.text.contains("盏灯不亮"))))
+    assert there == Counter(text for who in people for text in who.sent)
+    assert "of_a_later_release" in {column["name"] for column in inspect(db.engine).get_columns("matter")}
+    assert list(log_findings(db.session())) == []
+
+
+def _while_machines_come_and_go(one: Host, other: Host, later: Path, go_on: Callable[[], object]) -> None:
+    """One dies and comes back newer, its migration runs beside the older one; then that one ends, too."""
+    go_on()
+    one.kill()
+    _disclosed_and_signed()
+    go_on()
+    one.release = later
+    one.start()
+    known = time.monotonic() + NOTICED
+    while time.monotonic() < known:
+        go_on()
+    other.stop()
+    go_on()
+
+
+def _disclosed_and_signed() -> None:
+    """The machine that is left signs what is disclosed."""
+    with act() as now:
+        lists.publish(again().actor("officer", now), places.place("FT"), "duties", DUTIES, now)
+    until = time.monotonic() + PATIENCE
+    while (head := log_queries.head()) is not None and head.signed < head.size:
+        assert time.monotonic() < until, "nobody signs"
+        db.session.rollback()
+        time.sleep(0.05)

@@ -1,0 +1,45 @@
+"""The signer's process outlives whatever goes wrong in a pass: with it the other processes of its machine would end."""
+
+from __future__ import annotations
+
+import threading
+
+import pytest
+from flask import Flask
+
+from micro_projects.community.places import queries as places
+from micro_projects.disclosure.log import disclosing
+from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.signing.signer import run_signer
+from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
+
+
+class _Mending(threading.Event):
+    """Whoever waits on it finds the settings back after the first time, and is told to stop once all is signed."""
+
+    def __init__(self, app: Flask) -> None:
+        super().__init__()
+        self.app, self.settings, self.waits = app, app.extensions.pop("settings"), 0
+
+    def wait(self, timeout: float | None = None) -> bool:
+        self.waits += 1
+        self.app.extensions["settings"] = self.settings
+        with self.app.app_context():
+            head = log_queries.head()
+        if head is not None and head.signed == head.size:
+            self.set()
+        return self.is_set()
+
+
+@pytest.mark.founded
+def test_after_a_pass_that_failed_it_signs(app: Flask, caplog: pytest.LogCaptureFixture) -> None:
+    with app.app_context(), act() as now:
+        district = places.place("QH")
+        facts = {"cycle": "FT-LH-2026", "year": 2026}
+        where = {"place_id": district.id, "path": district.path}
+        disclosing.disclose("cycle.ended", say("结束"), at=now, facts=facts, **where)
+    stop = _Mending(app)
+    run_signer(app, stop)
+    assert stop.waits > 1
+    assert "the signer could not look" in caplog.text

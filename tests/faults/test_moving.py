@@ -1,0 +1,128 @@
+"""A district moves from SQLite to PostgreSQL while people use it: all of it and proved, or nothing."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+from flask import Flask
+from sqlalchemy import NullPool, create_engine, func, select, text
+
+from config import Settings
+from micro_projects import doctor, migrating, sqlite, to_postgresql
+from micro_projects.app import create_app
+from micro_projects.commands import cli
+from micro_projects.community.journal.models import JournalEntry
+from micro_projects.demo.filling import browser
+from micro_projects.demo.visitor import Visitor
+from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.extensions import db
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
+from support import ballot
+from support.client import Client
+from support.databases import Databases
+from support.forked import Forked, command
+from support.founded import PASSWORD
+
+PATIENCE = 60
+
+
+pytestmark = pytest.mark.postgres
+
+
+@pytest.fixture
+def database_kind() -> str:
+    """What is left behind."""
+    return "sqlite"
+
+
+@pytest.fixture
+def database_url(database_url: str) -> str:
+    """Made from the models, as far as the migrations go."""
+    ballot.stamp(database_url)
+    return database_url
+
+
+@pytest.fixture
+def new(databases: Databases) -> str:
+    """An empty PostgreSQL database."""
+    return databases.bare("postgres")
+
+
+@pytest.mark.played
+def test_a_played_year_is_there_whole_and_goes_on(
+    inside: Flask, client: Client, settings: Settings, clock: ManualClock, new: str
+) -> None:
+    rows = db.session.scalar(select(func.count()).select_from(JournalEntry))
+    head = log_queries.head()
+    assert head is not None
+    db.session.remove()
+    proved = {one.what: one for one in to_postgresql.move(db.engine, new)}
+    assert proved["journal"].many == rows
+    assert proved["ledger: moved"].many == proved["posting"].many > 0
+    assert proved[f"log {head.code}: root"].many == head.size
+
+    assert client.get("/c/FT-LH").status_code == 200
+    with pytest.raises(Refused, match="database_moving"), act():
+        pass
+    assert [finding.check for finding in doctor.examine(inside)] == ["database"]
+    db.session.remove()
+
+    there = create_app(replace(settings, database_url=new), clock)
+    with there.app_context():
+        assert [str(finding) for finding in doctor.examine(there)] == []
+        db.session.remove()
+        with browser(there) as signed_in:
+            Visitor(signed_in, "resident01").sign_in(PASSWORD)
+        db.session.remove()
+        db.engine.dispose()
+
+
+@pytest.mark.founded
+def test_what_cannot_be_taken_over_leaves_everything_as_it_was(inside: Flask, new: str) -> None:
+    with db.engine.begin() as connection:
+        connection.execute(text("UPDATE person SET public_name = :no"), {"no": "z\0"})
+    with pytest.raises(Refused, match="not_moved"):
+        to_postgresql.move(db.engine, new)
+    assert migrating.is_empty(create_engine(new, poolclass=NullPool))
+    with act():
+        pass
+
+
+@pytest.mark.founded
+def test_a_move_that_is_killed_closes_nothing(
+    inside: Flask, environment: dict[str, str], new: str, tmp_path: Path
+) -> None:
+    file = str(db.engine.url.database)
+    with sqlite.queue(file):  # somebody's act is not over yet
+        moving = Forked(partial(command, "move", new), environment, log=tmp_path / "moving")
+        until = time.monotonic() + PATIENCE
+        while not sqlite.is_closed(file):
+            assert time.monotonic() < until, (tmp_path / "moving").read_text()
+        with pytest.raises(Refused, match="database_moving"), act():
+            pass
+        moving.kill()
+        moving.wait(PATIENCE)
+    with act():
+        pass
+    assert migrating.is_empty(create_engine(new, poolclass=NullPool))
+
+
+@pytest.mark.founded
+def test_the_command_says_what_it_proved_and_what_is_next(environment: dict[str, str], new: str) -> None:
+    run = partial(CliRunner().invoke, cli, env=environment)
+    moved = run(["move", new])
+    assert moved.exit_code == 0, moved.output
+    assert "log QH: root" in moved.output
+    assert "MICRO_PROJECTS_DATABASE_URL" in moved.output
+    again = run(["move", new])
+    assert (again.exit_code, len(again.output.splitlines())) == (1, 1)
+    serving = run(["serve"])
+    assert (serving.exit_code, len(serving.output.splitlines())) == (2, 1)
+    assert "moved from here" in serving.output

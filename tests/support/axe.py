@@ -1,0 +1,29 @@
+"""What is wrong with a page as it is shown now, a line each: axe finds something, or one must scroll sideways."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from axe_playwright_python.base import AXE_SCRIPT
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
+
+
+def violations(page: Page) -> list[str]:
+    """Each rule that is broken, with the first elements that break it."""
+    if not page.evaluate("'axe' in window"):
+        page.evaluate(AXE_SCRIPT)
+    found = page.evaluate("axe.run({ resultTypes: ['violations'] })")
+    return [f"{v['id']}: {[n['html'][:120] for n in v['nodes']][:3]}" for v in found["violations"]]
+
+
+def too_wide(page: Page) -> list[str]:
+    """Whether one must scroll sideways."""
+    wide, width = page.evaluate("[document.documentElement.scrollWidth, innerWidth]")
+    return [f"{wide} px wide on a screen of {width}"] if wide > width else []
+
+
+def wrong(page: Page, what: str = "") -> list[str]:
+    """Both, of a page that the lines call `what`."""
+    return [f"{what} {one}".strip() for one in too_wide(page) + violations(page)]

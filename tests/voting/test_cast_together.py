@@ -1,0 +1,82 @@
+"""Ballots that wait at the same moment are written together, and each voter is answered for their own alone."""
+
+from __future__ import annotations
+
+import os
+import threading
+from functools import partial
+from typing import Any
+
+import pytest
+from sqlalchemy import event
+
+from micro_projects.extensions import db
+from micro_projects.voting.counting import Ballot
+from micro_projects.voting.rounds import queries
+from micro_projects.voting.rounds.actions import Sent, cast_all
+from micro_projects.web.together import together, waiting
+from support.crowd import PATIENCE, at_once, codes
+from support.voting import Story
+
+pytestmark = pytest.mark.each_database
+
+
+def sent(story: Story, login: str, *chosen: str) -> Sent:
+    return Sent(story.actor(login), story.round.code, lambda form: Ballot(chosen), "", "")
+
+
+def all_wait(story: Story, ballots: list[Sent]) -> tuple[list[Any], int]:
+    """What each came to after all had waited for the same turn, and how often was written."""
+    held, commits = threading.Event(), []
+    note = commits.append
+
+    def hold() -> None:
+        with waiting(cast_all).turn:
+            held.set()
+            while len(waiting(cast_all).wishes) < len(ballots):
+                os.sched_yield()
+            event.listen(db.engine, "commit", note)
+
+    def ask(ballot: Sent) -> Any:
+        assert held.wait(PATIENCE)
+        return together(ballot, cast_all)[0]
+
+    answers = at_once(story.app, [hold, *(partial(ask, ballot) for ballot in ballots)])
+    event.remove(db.engine, "commit", note)
+    return answers[1:], len(commits)
+
+
+def test_who_waits_together_is_written_together(voting: Story) -> None:
+    a, b, _ = voting.codes
+    ballots = [sent(voting, f"resident{n:02d}", (a, b)[n % 2]) for n in range(1, 9)]
+    answers, commits = all_wait(voting, ballots)
+    assert len({answer.code for answer in answers}) == 8  # each with a receipt of their own
+    assert queries.turnout(voting.round.id) == {"web": 8}
+    assert commits == 1
+
+
+def test_one_who_is_refused_keeps_nobody_else_from_voting(voting: Story) -> None:
+    a = voting.codes[0]
+    ballots = [sent(voting, f"resident{n:02d}", a) for n in range(1, 6)]
+    answers, _ = all_wait(voting, [*ballots, sent(voting, "neighbour01", a), sent(voting, "resident06")])
+    assert codes(answers) == ["done"] * 5 + ["not_voter", "nothing_chosen"]
+    assert queries.turnout(voting.round.id) == {"web": 5}
+
+
+def test_one_whose_ballot_cannot_be_read_harms_nobody_else(voting: Story) -> None:
+    def broken(form: str) -> Ballot:
+        raise LookupError
+
+    ballots = [sent(voting, f"resident{n:02d}", voting.codes[0]) for n in range(1, 4)]
+    answers, _ = all_wait(voting, [ballots[0]._replace(read=broken), *ballots[1:]])
+    assert isinstance(answers[0], LookupError)
+    assert not any(isinstance(answer, Exception) for answer in answers[1:])
+    assert queries.turnout(voting.round.id) == {"web": 2}
+
+
+def test_of_two_ballots_of_one_voter_one_stays(voting: Story) -> None:
+    a, b, _ = voting.codes
+    answers, _ = all_wait(voting, [sent(voting, "resident01", a), sent(voting, "resident01", b)])
+    assert len({answer.code for answer in answers}) == 2
+    assert queries.turnout(voting.round.id) == {"web": 1}
+    assert len(queries.sealed(voting.round.id)) == 1

@@ -1,0 +1,85 @@
+"""What a resident reads first of a proposal that an objection holds, and why it was deferred."""
+
+from __future__ import annotations
+
+import re
+from datetime import timedelta
+
+from flask import g
+
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.objections.actions import Said, file_objection
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.web.acting import act
+
+
+def object_to(story, proposal, kind):
+    """Somebody objects to a proposal's notice; the objection's code."""
+    notice = notices.newest(proposal.id, kind)[0]
+    with act() as now:
+        said = Said(proposal.ref, "没有征求三号楼的意见。")
+        return file_objection(story.actor("resident20"), notice, said, now).code
+
+
+def lede(client, address, lang="zh"):
+    """The first sentence of a page, as read."""
+    g.pop("language", None)  # the test's own context outlives the request
+    page = client.get(address, headers={"Accept-Language": lang}).get_data(as_text=True)
+    return re.sub(r"<[^>]+>", "", re.search(r'<p class="lede">(.*?)</p>', page, re.S)[1]).strip()
+
+
+def test_the_first_sentence_says_what_holds_it(story, client):
+    story.open_cycle()
+    early = story.propose("晾衣架", 20_000)
+    story.disclose("D1", [early])
+    object_to(story, early, "D1")
+    assert lede(client, f"/proposals/{early.code}") == (
+        "初审通过，但有异议没有办结，暂时不能进入商议：街道最迟2026年3月5日 周四 24:00受理，受理后再按时限答复。"
+    )
+
+
+def test_one_left_off_the_ballot_says_why(story, client):
+    story.open_cycle()
+    held, _free = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
+    address, code = f"/proposals/{held.code}", object_to(story, held, "D2")
+    assert lede(client, address).startswith(
+        "居民议事会同意交付表决，但有异议没有办结，暂时不能列入投票：街道最迟"
+    )
+    assert "keeps it off the ballot: to be taken up by" in lede(client, address, "en")
+
+    story.freeze()
+    assert lede(client, address).startswith("顺延，而且有异议没有办结：")
+    why = f"定投票名单时，异议{code}还没有办结，所以顺延。"
+    assert why in client.get(address).get_data(as_text=True)
+    assert lede(client, f"{address}/conditions") == f"四项都已具备。{why}"
+    assert "was still open when the list" in lede(client, f"{address}/conditions", "en")
+
+
+def test_one_whose_conditions_were_lacking_says_so(story, client):
+    story.open_cycle()
+    story.advance({"夜间照明": 45_000})
+    late = story.advance({"长者饭堂": 60_000}, ("risk", "legality"))[0]
+    story.freeze()
+    page = client.get(f"/proposals/{late.code}").get_data(as_text=True)
+    assert "所以顺延。还缺：场地权利人书面同意、管养单位承诺。" in page
+
+
+def test_a_chosen_one_waits_for_its_objection(voting, client):
+    story = voting
+    code = story.codes[0]
+    story.cast_many([[code]] * 16)
+    story.close()
+    story.adopt()
+    object_to(story, proposals.by_code(code), "D3")
+    assert lede(client, f"/proposals/{code}").startswith(
+        "居民投票入选，但有异议没有办结，街道暂时不能审定：街道最迟"
+    )
+
+
+def test_the_list_does_not_promise_a_day_that_is_past(story, client):
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000}, ("risk",))
+    address = f"/c/FT-LH/{story.year}/conditions"
+    assert "投票名单最早在" in lede(client, address)
+    story.to(story.clock.now() + timedelta(days=60))
+    assert "以后，有提案条件齐备就冻结投票名单" in lede(client, address)
