@@ -5,7 +5,7 @@ from __future__ import annotations
 import statistics
 import time
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 
@@ -13,7 +13,7 @@ from sqlalchemy import event
 from sqlalchemy.orm import Session
 
 from machine import show, table
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import DueWork, JournalEntry
 from micro_projects.web import acting
 from support import rundir, year
 from support.databases import Databases
@@ -29,43 +29,59 @@ class Watch:
         self.held: dict[str, list[float]] = defaultdict(list)
         self.cpu: dict[str, list[float]] = defaultdict(list)
         self._acts: list[str] = []
+        self._jobs: list[str] = []
+        self._away = False
         self._inner = acting.write_transaction
         event.listen(
             JournalEntry, "before_insert", lambda mapper, connection, row: self._acts.append(row.act)
         )
+        event.listen(DueWork, "before_insert", lambda mapper, connection, row: self._jobs.append(row.job))
+        acting.write_transaction = self.write_transaction
 
     @contextmanager
     def write_transaction(self, session: Session, *, shared: bool = False) -> Iterator[None]:
         """The same, timed; an act that is refused counts too."""
         self._acts.clear()
+        self._jobs.clear()
         start = cpu = 0.0
         try:
             with self._inner(session, shared=shared):
                 start, cpu = time.perf_counter(), time.thread_time()
                 yield
         finally:
-            if start:
-                name = self._acts[0] if self._acts else "(nothing journalled)"
+            if start and not self._away:
+                name = next(iter([*self._acts, *self._jobs]), "(nothing journalled)")
                 self.held[name].append(time.perf_counter() - start)
                 self.cpu[name].append(time.thread_time() - cpu)
+
+    @contextmanager
+    def away(self) -> Iterator[None]:
+        """What is done meanwhile only prepares what is measured."""
+        self._away = True
+        yield
+        self._away = False
 
 
 def main() -> None:
     """Play the year on SQLite (its file in memory: no disk is measured) and say how long each kind of act took."""
     watch = Watch()
-    acting.write_transaction = watch.write_transaction
     folder = rundir.make()
     try:
         Databases(folder).fresh("sqlite", "year", partial(year.play, folder))
     finally:
         rundir.remove(folder)
+    tell(watch)
+    print("\nThe founding is one act too: 324 people and their accounts at once, before anybody is served.")
+
+
+def tell(watch: Watch, why: Mapping[str, str] | None = None) -> None:
+    """How many acts were over the target, and the longest kinds; `why` it is so, where that is known."""
     every = [seconds for times in watch.held.values() for seconds in times]
     over = sum(seconds > TARGET for seconds in every)
     figures = f"{show(min(every))} / {show(statistics.median(every))} / {show(max(every))}"
     print(
-        f"{len(every)} acts of {len(watch.held)} kinds held the lock {figures}; {over} over {show(TARGET)}."
+        f"{len(every)} acts of {len(watch.held)} kinds held the lock {figures}; {over} over {show(TARGET)}.\n"
     )
-    print("The founding is one act too: 324 people and their accounts at once, before anybody is served.\n")
     worst = sorted(watch.held.items(), key=lambda kind: max(kind[1]), reverse=True)[:TOP]
     rows = [
         [
@@ -75,11 +91,12 @@ def main() -> None:
             show(statistics.median(times)),
             show(max(times)),
             show(max(watch.cpu[name])),
+            *([why.get(name, "") if max(watch.cpu[name]) > TARGET else ""] if why else []),
         ]
         for name, times in worst
     ]
     heads = ["act (the first one journalled)", "times", "least", "median", "most", "most CPU"]
-    print(table(heads, rows))
+    print(table([*heads, "why"] if why else heads, rows))
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """Explaining every project of a counted round, both counterfactuals. Target at 10,000 × 100: greedy < 2 s, mes < 60 s.
 
-    python benchmarks/explaining.py [ballots] [projects]        10,000 × 100 when not told
-    python benchmarks/explaining.py FILE.pb                     that round by `mes_add1`, beside its count
+    .venv/bin/python benchmarks/explaining.py [ballots] [projects]        10,000 × 100 when not told
+    .venv/bin/python benchmarks/explaining.py FILE.pb                     that round by `mes_add1`, beside its count
 
 With `pabumeasures` on the path (see
 peers/build_pabumeasures.py) it is asked for the same two figures of the same projects in the same run.

@@ -31,14 +31,17 @@ class Founded:
 
 
 @contextmanager
-def founded_application(clock: Clock | None = None) -> Iterator[Founded]:
-    """On SQLite; gone afterwards with all it wrote."""
+def founded_application(clock: Clock | None = None, *, empty: bool = False) -> Iterator[Founded]:
+    """On SQLite; gone afterwards with all it wrote. `empty`: as it is before the founding."""
     folder = rundir.make()
     databases = Databases(folder)
     try:
-        url = databases.fresh("sqlite", "founded", lambda empty: founded.fill(folder, empty))
         home = folder / "home"
-        founded.copy_keys(folder, url, home)
+        if empty:
+            url = databases.fresh("sqlite")
+        else:
+            url = databases.fresh("sqlite", "founded", lambda made: founded.fill(folder, made))
+            founded.copy_keys(folder, url, home)
         environment = {
             "MICRO_PROJECTS_HOME": str(home),
             "MICRO_PROJECTS_DATABASE_URL": url,

@@ -1,19 +1,44 @@
-"""Run every benchmark in turn, or those named, and write their sections of benchmarks/results.md."""
+"""Run every benchmark in turn, or those named, and write their sections of benchmarks/results.md.
+
+All of them take less than 20 minutes on two cores: the year that several stand on is played once, and long ones are
+shorter, or ended. One that is named runs whole, or with the numbers that follow its name.
+"""
 
 from __future__ import annotations
 
 import ast
 import os
 import re
+import runpy
+import shutil
+import signal
 import subprocess
 import sys
+import tempfile
+from collections.abc import Iterable
 from pathlib import Path
-from time import strftime
+from threading import Timer
+from time import perf_counter, strftime
 
 ROOT = Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "benchmarks"
-PARTS = ("founded", "machine")
+PARTS = ("copying", "filled", "founded", "machine")
 """What benchmarks are made of."""
+SHORTER = {
+    "ballots": ("9",),
+    "counting": ("--quick",),
+    "district": ("5",),
+    "explaining": ("3000", "60"),
+    "log": ("200000",),
+    "watchers": ("15",),
+}
+"""Arguments with which long ones still mean something."""
+MOST, WHOLE = 120, 17 * 60
+"""Seconds that one may take among all, and after which no other begins."""
+FIRST = "acts"
+"""It plays the year for the others, and is not ended."""
+PLAYED = ("sqlite-template_*", "template_*", "voting-opens*", "ballot-*", "year-*", "stations", "founded-*")
+"""What `tests/support` keeps of the year in a run's folder."""
 
 
 def main(wanted: list[str]) -> None:
@@ -24,11 +49,21 @@ def main(wanted: list[str]) -> None:
     results = FOLDER / "results.md"
     known = _known(results.read_text(encoding="utf-8")) if results.exists() else {}
     paths = [path for path in sorted(FOLDER.glob("*.py")) if path.stem not in PARTS]
-    for path in paths:
-        if not wanted or path.stem in wanted:
+    numbers = tuple(word for word in wanted if word.isdigit())
+    began = perf_counter()
+    with tempfile.TemporaryDirectory(prefix="micro-projects-played-") as played:
+        for path in paths:
+            if wanted and path.stem not in wanted:
+                continue
+            if not wanted and perf_counter() - began > WHOLE:
+                print(f"\n== {path.stem}: no time left; make bench ONLY={path.stem}")
+                continue
+            given = numbers if wanted else SHORTER.get(path.stem, ())
+            section = _section(path, played, given, whole=bool(wanted))
             known[path.stem] = "\n\n".join(
-                [*_section(path), f"*{path.stem}.py, {strftime('%Y-%m-%d')}: {describe()}*"]
+                [*section, f"*{path.stem}.py, {strftime('%Y-%m-%d')}: {describe()}*"]
             )
+    print(f"\nAll of it: {(perf_counter() - began) / 60:.1f} minutes.")
     parts = ["# Results", "Made by `make bench`; how to read them: [README.md](README.md)."]
     parts += [known[path.stem] for path in paths if path.stem in known]
     results.write_text("\n\n".join(parts) + "\n", encoding="utf-8")
@@ -40,24 +75,71 @@ def _known(text: str) -> dict[str, str]:
     return {found[1]: one for one in sections if (found := re.search(r"^\*(\w+)\.py, ", one, re.MULTILINE))}
 
 
-def _section(path: Path) -> list[str]:
+def _section(path: Path, played: str, given: tuple[str, ...], *, whole: bool) -> list[str]:
+    """Its heading and what it said."""
     told = ast.get_docstring(ast.parse(path.read_text(encoding="utf-8"))) or path.stem
     print(f"\n== {path.stem}", flush=True)
     paths = os.pathsep.join(map(str, (ROOT, FOLDER, ROOT / "tests")))
+    limited, began = not whole and path.stem != FIRST, perf_counter()
     with subprocess.Popen(
-        [sys.executable, path],
+        [sys.executable, __file__, "--one", played, path, *given],
         cwd=ROOT,
         env=os.environ | {"PYTHONPATH": paths},
         stdout=subprocess.PIPE,
         text=True,
     ) as run:
+        end = Timer(MOST, run.send_signal, (signal.SIGINT,))  # it clears away what it made
+        if limited:
+            end.start()
         said = []
         for line in run.stdout or ():
             print(line, end="", flush=True)
             said.append(line)
-    broke = f"\n\nIt broke: exit {run.returncode}." if run.returncode else ""
-    return [f"## {told.splitlines()[0]}", "".join(said).strip() + broke]
+        end.cancel()
+    print(f"({perf_counter() - began:.0f} s)", flush=True)
+    if run.returncode and limited and perf_counter() - began > MOST:
+        said.append(f"\nEnded after {MOST} s among the others; `make bench ONLY={path.stem}` runs it whole.")
+    elif run.returncode:
+        said.append(f"\nIt broke: exit {run.returncode}.")
+    return [f"## {told.splitlines()[0]}", "".join(said).strip()]
+
+
+def one(played: Path, path: str) -> None:
+    """Run a benchmark, in whose folder lies what others played before; what it plays itself is kept for the next."""
+    from support import rundir
+
+    make, remove = rundir.make, rundir.remove
+
+    def furnished() -> Path:
+        folder = make()
+        _copy(played.iterdir(), folder)
+        return folder
+
+    def cleared(folder: Path) -> None:
+        if not (played / "sqlite-template_year.done").exists():
+            _copy((found for pattern in PLAYED for found in folder.glob(pattern)), played)
+        remove(folder)
+
+    rundir.make, rundir.remove = furnished, cleared
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # what a shell starts aside ignores it
+    try:
+        runpy.run_path(path, run_name="__main__")
+    except KeyboardInterrupt:
+        sys.exit(130)
+
+
+def _copy(paths: Iterable[Path], folder: Path) -> None:
+    for path in paths:
+        if path.is_dir():
+            shutil.copytree(path, folder / path.name, dirs_exist_ok=True)
+        else:
+            shutil.copyfile(path, folder / path.name)
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    if sys.argv[1:2] == ["--one"]:
+        played = Path(sys.argv[2])
+        sys.argv[:] = sys.argv[3:]
+        one(played, sys.argv[0])
+    else:
+        main(sys.argv[1:])
