@@ -30,9 +30,6 @@ class Settings:
 
     home: Path
     """HOME: the data folder (default ``var/``): database, files, keys."""
-    shared: str
-    """SHARED: a folder that all machines of the district mount, for what they need in common: keys, what is withheld,
-    files that wait for a confirmation (default HOME)."""
     database_url: str
     """DATABASE_URL: ``sqlite:///…`` or ``postgresql+psycopg://…`` (default a SQLite file in HOME)."""
     secret_key: str
@@ -44,15 +41,7 @@ class Settings:
     """CLOCK: a demo clock, see kernel.clock; refused in production."""
     storage_url: str
     """STORAGE_URL: where photos and documents lie: a folder (default ``HOME/files``), or ``s3://BUCKET/PREFIX`` in
-    S3-compatible storage; that needs the next three."""
-    storage_endpoint: str
-    """STORAGE_ENDPOINT: where that storage is reached: ``https://HOST:PORT``."""
-    storage_key: str
-    """STORAGE_KEY: the access key there. No other is ever looked for."""
-    storage_secret: str
-    """STORAGE_SECRET: what belongs to it."""
-    storage_region: str
-    """STORAGE_REGION: what the storage calls its region (default ``us-east-1``)."""
+    S3-compatible storage; that needs its endpoint, key and secret."""
     demo: bool
     """DEMO: ``1`` fills an empty database with the fictional community; refused in production."""
     demo_password: str
@@ -65,42 +54,53 @@ class Settings:
     """PRODUCTION: ``1`` where real people use it."""
     two_step: bool
     """TWO_STEP: ``1`` lets offices act only after signing in with a code too (default: in production)."""
-    oidc_issuer: str
+    oidc_issuer: str = ""
     """OIDC_ISSUER: address of the city-wide identity (OpenID Connect) that people may sign in with."""
-    oidc_client_id: str
+    oidc_client_id: str = ""
     """OIDC_CLIENT_ID: what this server is called there."""
-    oidc_client_secret: str
+    oidc_client_secret: str = ""
     """OIDC_CLIENT_SECRET: its password there."""
-    oidc_claim: str
+    oidc_claim: str = "national_id"
     """OIDC_CLAIM: which claim holds the identity number (default ``national_id``)."""
-    oidc_scope: str
+    oidc_scope: str = "openid profile"
     """OIDC_SCOPE: what is asked for (default ``openid profile``)."""
-    smtp_url: str
+    smtp_url: str = ""
     """SMTP_URL: the mail server that messages go out by: ``smtp://USER:PASSWORD@HOST:587``, or ``smtps://``."""
-    mail_from: str
+    mail_from: str = ""
     """MAIL_FROM: whom that mail is from; needed with SMTP_URL."""
-    sms_url: str
+    sms_url: str = ""
     """SMS_URL: address that takes an SMS as JSON: ``{"id": …, "phone": …, "text": …}`` (docs/delivery.md)."""
-    sms_token: str
+    sms_token: str = ""
     """SMS_TOKEN: sent there as ``Authorization: Bearer …``."""
-    wecom_corp: str
+    wecom_corp: str = ""
     """WECOM_CORP: the organisation's number in WeCom (企业微信)."""
-    wecom_agent: str
+    wecom_agent: str = ""
     """WECOM_AGENT: the application's number there; needed with WECOM_CORP, like the next."""
-    wecom_secret: str
+    wecom_secret: str = ""
     """WECOM_SECRET: the application's secret there."""
-    wecom_robots: str
+    wecom_robots: str = ""
     """WECOM_ROBOTS: communities whose WeCom group is told what everybody is told: ``FT-LH=KEY FT-HL=KEY``."""
-    wecom_url: str
+    wecom_url: str = "https://qyapi.weixin.qq.com"
     """WECOM_URL: where WeCom is reached (default ``https://qyapi.weixin.qq.com``)."""
-    port: int
+    port: int = 8000
     """PORT (without prefix too): where `serve` listens on 127.0.0.1 (default 8000)."""
-    listen: str
-    """LISTEN: an address of this machine where `serve` listens too, for nginx on another one."""
-    workers: int
+    workers: int = 2
     """WORKERS: how many web processes `serve` starts (default 2)."""
-    signer: bool
+    signer: bool = True
     """SIGNER: ``0`` leaves signing the log to ``micro-projects signer``, under an account of its own (default 1)."""
+    shared: str = ""
+    """SHARED: a folder that all machines of the district mount, for what they need in common: keys, what is withheld,
+    files that wait for a confirmation (default HOME)."""
+    storage_endpoint: str = ""
+    """STORAGE_ENDPOINT: where that storage is reached: ``https://HOST:PORT``."""
+    storage_key: str = ""
+    """STORAGE_KEY: the access key there. No other is ever looked for."""
+    storage_secret: str = ""
+    """STORAGE_SECRET: what belongs to it."""
+    storage_region: str = "us-east-1"
+    """STORAGE_REGION: what the storage calls its region (default ``us-east-1``)."""
+    listen: str = ""
+    """LISTEN: an address of this machine where `serve` listens too, for nginx on another one."""
 
     def clock_now(self) -> Clock:
         """The clock to read; a demo that was loaded lives in a time of its own, which a file in HOME keeps."""

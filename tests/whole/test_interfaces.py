@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import click
 
-from config import Settings
+from config import Settings, from_environment
 from micro_projects.commands import attach
 from support.code import ROOT
 
@@ -47,3 +47,12 @@ def test_every_command_and_flag_is_promised() -> None:
 def test_every_setting_is_promised() -> None:
     named = set(re.findall(r"`([A-Z_]+)`", section("Environment"))) - {"MICRO_PROJECTS_"}
     assert named == {field.name.upper() for field in dataclasses.fields(Settings)}
+
+
+def test_settings_are_made_of_what_the_first_release_knew(tmp_path):
+    usual = from_environment({"MICRO_PROJECTS_HOME": str(tmp_path)})
+    known = (
+        "home database_url secret_key base_url clock storage_url demo demo_password locale trusted_proxies "
+    )
+    known += "production two_step port workers signer"
+    assert Settings(**{name: getattr(usual, name) for name in known.split()}) == usual

@@ -112,9 +112,9 @@ class Found:
     """A count of the stored records with its explanations, the same counted plainly, and of which opening it is."""
 
     counted: Count
-    votes: Mapping[str, int]
     explanations: Mapping[str, Explanation]
     opened_at: datetime
+    votes: Mapping[str, int] | None = None
 
 
 def found(round_: Round) -> Found:
@@ -124,7 +124,7 @@ def found(round_: Round) -> Found:
     counted = count_queries.counted(round_)
     with progress.of(round_.code) as tell:
         explanations = {} if counted.needs_lot else explain(counted, tell)
-    return Found(counted, recounted(round_), explanations, round_.opened_at)
+    return Found(counted, explanations, round_.opened_at, recounted(round_))
 
 
 def count_round(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) -> None:
