@@ -134,7 +134,7 @@ def voters(served: Served) -> list[Request]:
 
 @contextmanager
 def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
-    """The bare endpoint under gunicorn, with as many workers and threads as `serve` has."""
+    """The bare endpoint under gunicorn, with workers, threads and cores as `serve` has them."""
     from micro_projects.serving import THREADS
 
     engine = create_engine(url)
@@ -146,7 +146,13 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
     command = ["-m", "gunicorn", f"-w{workers}", f"--threads={THREADS}", "-kgthread", f"-b127.0.0.1:{port}"]
     with log.open("ab") as out:
         process = subprocess.Popen(
-            [sys.executable, *command, "--log-level=warning", "ballots:bare()"],
+            [
+                sys.executable,
+                *command,
+                "--log-level=warning",
+                "-cpython:micro_projects.cores",
+                "ballots:bare()",
+            ],
             env=os.environ | {"BARE_URL": url},
             stdout=out,
             stderr=out,

@@ -16,6 +16,7 @@ from flask import Flask
 from gunicorn.app.base import BaseApplication
 from sqlalchemy.orm import configure_mappers
 
+from micro_projects import cores
 from micro_projects.app import TICK_MARK
 from micro_projects.disclosure.periods.uptime_watch import Watch
 from micro_projects.disclosure.redactions import keeping as redaction_keeping
@@ -137,6 +138,8 @@ def _web(app: Flask, settings: Settings) -> None:
         "workers": settings.workers,
         "threads": THREADS,
         "worker_class": "gthread",
+        "pre_fork": cores.pre_fork,
+        "post_fork": cores.post_fork,
         "loglevel": "warning",
         "control_socket_disable": True,  # it would lie in the account's home, the same for every installation
     }

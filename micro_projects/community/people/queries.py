@@ -49,7 +49,16 @@ __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"
 
 def actor(person_id: int, now: datetime) -> Actor | None:
     """A person with roles in force and roll entries: one statement."""
-    rows = db.session.execute(*_actor(person_id, now.astimezone(ZONE).date())).all()
+    return _actor_of(person_id, db.session.execute(*_actor(person_id, now.astimezone(ZONE).date())).all())
+
+
+def signed_in(person_id: int, epoch: int, now: datetime) -> Actor | None:
+    """The same, if their account is open and sign-ins of `epoch` still hold: what every request begins with."""
+    rows = db.session.connection().execute(*_actor(person_id, now.astimezone(ZONE).date())).all()
+    return _actor_of(person_id, rows) if any(r[0] == "-" and r[3] == epoch for r in rows) else None
+
+
+def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
     name = next((r[2] for r in rows if r[0] == "-"), None)
     if name is None:
         return None
@@ -74,7 +83,10 @@ def _actor(person_id: int, today: date) -> CompoundSelect[Any]:
         .join(Place, Place.id == RollEntry.place_id)
         .where(RollEntry.person_id == person_id, RollEntry.removed_at.is_(None))
     )
-    who = select(literal("-"), Person.id, Person.public_name, literal(0)).where(Person.id == person_id)
+    epoch = select(Account.epoch).where(Account.person_id == person_id, Account.closed_at.is_(None))
+    who = select(literal("-"), Person.id, Person.public_name, epoch.scalar_subquery()).where(
+        Person.id == person_id
+    )
     return union_all(who, held, listed, *calls.emit("signed_in", "person", person_id))
 
 

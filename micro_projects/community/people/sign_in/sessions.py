@@ -1,4 +1,4 @@
-"""Who is signed in: the session's person with roles and roll, loaded in two statements per request."""
+"""Who is signed in: the session's person with roles and roll, loaded in one statement per request."""
 
 from __future__ import annotations
 
@@ -8,9 +8,7 @@ from flask import current_app
 from flask_login import UserMixin
 
 from micro_projects.community.people import queries
-from micro_projects.community.people.models import Account
 from micro_projects.community.people.sign_in.two_step_rules import OFFICES, WORKING_DAY
-from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.acting import now
 from micro_projects.web.numbers import whole
@@ -45,11 +43,8 @@ def load(session_id: str) -> SignedIn | None:
     person_id, epoch, two_steps = (*session_id.split(":"), "", "")[:3]
     if whole(person_id) is None or whole(epoch) is None:
         return None
-    account = db.session.get(Account, int(person_id))
-    if account is None or account.closed_at is not None or account.epoch != int(epoch):
-        return None
     at = now()
-    actor, since = queries.actor(account.person_id, at), int(two_steps or 0) or None
+    actor, since = queries.signed_in(int(person_id), int(epoch), at), int(two_steps or 0) or None
     if actor is None or (since and _asked_of(actor) and at.timestamp() - since > WORKING_DAY.total_seconds()):
         return None
-    return SignedIn(actor, account.epoch, since)
+    return SignedIn(actor, int(epoch), since)
