@@ -39,8 +39,8 @@ def to_first_page(command: list[str], environment: dict[str, str], address: str,
     try:
         until = time.monotonic() + PATIENCE
         while time.monotonic() < until:
-            try:
-                httpx.get(address, timeout=PATIENCE, follow_redirects=True).raise_for_status()
+            try:  # http: loading certificates at every try would take a core from what is measured
+                httpx.get(address, timeout=PATIENCE, follow_redirects=True, verify=False).raise_for_status()
                 return
             except httpx.TransportError:
                 time.sleep(PAUSE)

@@ -106,7 +106,9 @@ class Voter:
 
 
 def signed_in(served: Served, n: int) -> Voter:
-    client = httpx.Client(base_url=served.address, timeout=PATIENCE)
+    client = httpx.Client(
+        base_url=served.address, timeout=PATIENCE, verify=False
+    )  # http: no certificates to load
     login = f"resident{n:02d}"
     page = Visitor(client, login).sign_in(PASSWORD).get(f"/rounds/{ballot.ROUND}/vote")
     return Voter(login, client, str(page.form("/vote").values["csrf_token"]))

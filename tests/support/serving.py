@@ -78,7 +78,7 @@ class Served:
         until = time.monotonic() + seconds
         while time.monotonic() < until:
             try:
-                if httpx.get(f"{self.address}/healthz", timeout=2).status_code == 200:
+                if httpx.get(f"{self.address}/healthz", timeout=2, verify=False).status_code == 200:
                     return True
             except httpx.TransportError:
                 time.sleep(0.02)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 ROOT = "micro_projects"
@@ -38,6 +39,11 @@ sys.exit(run(sys.argv[1:]))
 
 def source_files() -> dict[str, bytes]:
     """Path below `verifier/` → bytes, sorted; the same for the same sources."""
+    return dict(_sources())
+
+
+@cache
+def _sources() -> dict[str, bytes]:
     found: dict[str, bytes] = {"__main__.py": MAIN.encode()}
     todo = list(FIRST)
     while todo:
