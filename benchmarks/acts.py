@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import statistics
 import time
 from collections import defaultdict
@@ -13,6 +14,7 @@ from sqlalchemy import event
 from sqlalchemy.orm import Session
 
 from machine import show, table
+from micro_projects import packages
 from micro_projects.community.journal.models import DueWork, JournalEntry
 from micro_projects.web import acting
 from support import rundir, year
@@ -37,6 +39,8 @@ class Watch:
         )
         event.listen(DueWork, "before_insert", lambda mapper, connection, row: self._jobs.append(row.job))
         acting.write_transaction = self.write_transaction
+        list(packages.blueprints())
+        gc.freeze()  # as `serve` does with all that it has loaded
 
     @contextmanager
     def write_transaction(self, session: Session, *, shared: bool = False) -> Iterator[None]:

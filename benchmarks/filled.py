@@ -19,7 +19,7 @@ from typing import Any
 
 from copying import Copier, Copy
 from flask import Flask
-from pages import application
+from pages import application, relisted
 from roll import people
 from sqlalchemy import select, text
 
@@ -120,10 +120,8 @@ def in_bulk(home: Path) -> Iterator[sqlite3.Connection]:
         for kind, name, _ in asleep:
             connection.execute(f'DROP {kind} "{name}"')
         yield connection
-        for _, _, made in asleep:
-            connection.execute(made)
-        connection.commit()
-        connection.execute("ANALYZE")
+        for statement in (*relisted(), *(made for _, _, made in asleep)):
+            connection.execute(statement)
         connection.commit()
 
 

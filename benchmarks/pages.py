@@ -16,6 +16,7 @@ from machine import Times, table
 from micro_projects.app import create_app
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.proposals.listing.queries import derived
 from support import ballot, rundir, year
 from support.databases import Databases
 from support.founded import PASSWORD
@@ -91,9 +92,17 @@ def in_bulk(url: str, work: Callable[[Connection], None]) -> None:
         for name in names:
             connection.exec_driver_sql(f'DROP TRIGGER "{name}"')
         work(connection)
-        connection.exec_driver_sql("ANALYZE")
+        for statement in relisted():
+            connection.exec_driver_sql(statement)
         connection.commit()
     engine.dispose()
+
+
+def relisted() -> Iterator[str]:
+    """The statements that derive the lists of proposals, where the triggers slept."""
+    for model, query in derived().items():
+        yield f"DELETE FROM {model.__tablename__}"  # noqa: S608 - our own names
+        yield f"INSERT INTO {model.__tablename__} {query}"
 
 
 def bare(html: str) -> FlaskClient:

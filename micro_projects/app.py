@@ -35,6 +35,7 @@ TICK_MARK = "last_tick"
 STALE_SECONDS = 60
 CLOCK_MARK = "clock"
 """A file in HOME: the machine's clock beside one that only counts."""
+_FRAME = "micro_projects.frame"
 
 
 def create_app(settings: Settings | None = None, clock: Clock | None = None) -> Flask:
@@ -66,7 +67,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
         )
     if settings.database_url.startswith("sqlite:///"):
         Path(settings.database_url.removeprefix("sqlite:///")).parent.mkdir(parents=True, exist_ok=True)
-    app.url_rule_class = LazyRule
+    app.url_rule_class, app.jinja_environment = LazyRule, templating.Templates
     app.url_map.converters.update(numbers.CONVERTERS)
     packages.load_models()
     db.init_app(app)
@@ -132,6 +133,15 @@ def _unready(app: Flask) -> str:
 
 
 def _context() -> dict[str, Any]:
+    """The same for a page and its parts, unless somebody signs in between them, or one is printed in Chinese."""
+    whose = (language.language(), me_or_none())
+    kept: tuple[object, dict[str, Any]] | None = request.environ.get(_FRAME)
+    if kept is None or kept[0] != whose:
+        kept = request.environ[_FRAME] = (whose, _frame())
+    return kept[1]
+
+
+def _frame() -> dict[str, Any]:
     from micro_projects.front.frame import frame
 
     return {

@@ -59,6 +59,7 @@ def lots_without_number(actor: Actor) -> Sequence[Lot]:
         return []
     query = select(Lot).where(
         _below(Lot.path, paths),
+        Lot.drawn_at.is_(None),
         Lot.second_entered_by.is_(None),
         or_(Lot.first_entered_by.is_(None), Lot.first_entered_by != actor.person_id),
     )

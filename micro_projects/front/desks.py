@@ -78,6 +78,7 @@ def _coming(who: Actor, now: datetime) -> list[Any]:
     here = {r.path for r in who.rolls} | {h.path for h in who.holdings}
     mine = [p for p in places.communities() if any(p.path.startswith(path) for path in here)][:5]
     years = queries.newest_cycles([p.id for p in mine])
-    shown = queries.notices([y.cycle.id for y in years.values()], "", now) if years else []
-    _sessions, rounds = queries.meetings("", now)
+    cycle_ids = [y.cycle.id for y in years.values()]
+    shown = queries.notices(cycle_ids, "", now) if years else []
+    _sessions, rounds = queries.meetings("", now, cycle_ids)
     return [progress(p, years[p.id], shown, rounds, now) for p in mine if p.id in years]

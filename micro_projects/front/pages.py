@@ -67,14 +67,18 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
     """Every community with where its cycle stands; one's own first."""
     every, owed = places.communities(), proposal_pages.owed("", now)
     years = queries.newest_cycles([p.id for p in every])
-    newest = {y.cycle.id: y for y in years.values()}
-    shown = queries.notices(list(newest), "", now)
-    sessions, rounds = queries.meetings("", now, list(newest))
+    newest = [y.cycle.id for y in years.values()]
+    shown = queries.notices(newest, "", now)
+    sessions, rounds = queries.meetings("", now, newest)
     posted, votes = _by_cycle(shown, lambda s: s.notice.cycle_id), _by_cycle(rounds, lambda r: r.cycle_id)
     mine = {r.place_id for r in who.rolls} | {h.place_id for h in who.holdings} if who else set()
     known = {p.id: p for p in every}
-    lines = [progress(known[y.cycle.place_id], y, posted[key], votes[key], now) for key, y in newest.items()]
-    lines.sort(key=lambda line: (line.place.id not in mine, line.cycle.state != "open", line.place.code))
+    having = [place for place in every if place.id in years]
+    having.sort(key=lambda place: (place.id not in mine, years[place.id].cycle.state != "open", place.code))
+    lines = []
+    for n, place in enumerate(having):
+        key = years[place.id].cycle.id
+        lines.append(progress(place, years[place.id], posted[key], votes[key], now, dated=n <= SHOWN_IN_FULL))
     own = [line for line in lines if line.place.id in mine]
     first = own[0] if own else lines[0] if lines else None
     here = [s for s in sessions if first and s.place_id == first.place.id]

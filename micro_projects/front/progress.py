@@ -48,9 +48,18 @@ class Progress:
 
 
 def progress(
-    place: Place, year: Year, shown: Sequence[Shown], rounds: Sequence[Round], now: datetime
+    place: Place,
+    year: Year,
+    shown: Sequence[Shown],
+    rounds: Sequence[Round],
+    now: datetime,
+    *,
+    dated: bool = True,
 ) -> Progress:
-    """Where a cycle stands, from its notices and rounds (those of other cycles are left out)."""
+    """Where a cycle stands, from its notices and rounds (those of other cycles are left out).
+
+    Not `dated` it has no dates of its stations: for a list that says one sentence of each.
+    """
     cycle = year.cycle
     own = [s for s in shown if s.notice.cycle_id == cycle.id and s.notice.owner_code == cycle.code]
     newest = max((r for r in rounds if r.cycle_id == cycle.id), key=lambda r: r.id, default=None)
@@ -60,7 +69,7 @@ def progress(
         place,
         cycle,
         standing,
-        _dates(year, [s.posted for s in own], newest),
+        _dates(year, [s.posted for s in own], newest) if dated else [],
         station_rules.days_left(standing.until, now, ZONE),
         own,
         newest,

@@ -14,7 +14,6 @@ from sqlalchemy import (
     case,
     func,
     literal,
-    or_,
     select,
     union_all,
 )
@@ -23,6 +22,7 @@ from sqlalchemy.orm import contains_eager
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.station_rules import Posted, Window
 from micro_projects.deliberation.council.sessions.models import CouncilSession
@@ -33,7 +33,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import HOLDING
-from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.statements import built_once, starts_with
 from micro_projects.voting.rounds.models import Round
 
@@ -58,7 +58,7 @@ def _newest(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
     newest = (
         select(SubjectRow.place_id, func.max(rank).label("rank"))
         .join(Cycle, Cycle.id == SubjectRow.id)
-        .where(SubjectRow.place_id.in_(place_ids))
+        .where(SubjectRow.place_id.in_(place_ids), SubjectRow.kind == Cycle.KIND)
         .group_by(SubjectRow.place_id)
         .subquery()
     )
@@ -77,6 +77,7 @@ def _all_years(place_id: int) -> Select[Cycle, Phase]:
 
 def _with_phases() -> Select[Cycle, Phase]:
     query = select(Cycle, Phase).join(SubjectRow, SubjectRow.id == Cycle.id)
+    query = query.where(SubjectRow.kind == Cycle.KIND).options(contains_eager(Cycle.subject))
     return query.join(Phase, Phase.cycle_id == Cycle.id).order_by(Cycle.year.desc(), Cycle.id)
 
 
@@ -113,7 +114,8 @@ def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notic
     counted = (one.correlate(Notice).scalar_subquery() for one in (subjects, released, objections))
     gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
-    return select(Notice, *counted).where(or_(gates, running)).order_by(Notice.id)
+    either = union_all(select(Notice.id).where(gates), select(Notice.id).where(running))  # each by its index
+    return select(Notice, *counted).where(Notice.id.in_(either)).order_by(Notice.id)
 
 
 def _of_notice(what: Any, of: Any) -> Select[int]:
@@ -147,16 +149,16 @@ def _meetings_of(path: str, cycle_ids: Sequence[int]) -> Select[CouncilSession, 
 
 def _met(path: str, counts: ColumnElement[bool]) -> Select[CouncilSession, Round]:
     live = CouncilSession.state.in_(("convened", "checking_in", "open"))
+    below = select(Place.id).where(starts_with(Place.path, path))
+    of_rounds = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
+    of_rounds = of_rounds.where(SubjectRow.kind == Round.KIND, SubjectRow.place_id.in_(below), counts)
+    either = union_all(select(CouncilSession.id).where(live).correlate(None), of_rounds.correlate(None))
     return (
         select(CouncilSession, Round)
         .select_from(SubjectRow)
         .outerjoin(CouncilSession, CouncilSession.id == SubjectRow.id)
         .outerjoin(Round, Round.id == SubjectRow.id)
-        .where(
-            starts_with(SubjectRow.path, path),
-            SubjectRow.kind.in_(("session", "round")),
-            or_(live, counts),
-        )
+        .where(SubjectRow.id.in_(either), starts_with(SubjectRow.path, path))
         .order_by(CouncilSession.starts_at, SubjectRow.id)
         # A row is one or the other: the subject joined here is its own, never asked of the one that is missing.
         .options(contains_eager(CouncilSession.subject), contains_eager(Round.subject))
@@ -185,12 +187,6 @@ def at_hand(cycle_id: int, place_id: int) -> AtHand:
 @built_once
 def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     here = SubjectRow.place_id == place_id
-    proposals = (
-        select(Proposal.state.label("what"), func.count().label("n"))
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SubjectRow.cycle_id == cycle_id, Proposal.submitted_at.is_not(None))
-        .group_by(Proposal.state)
-    )
     roll = select(literal(".roll"), func.count()).where(
         RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )
@@ -199,10 +195,10 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     )
     matters = select(literal(".matters"), func.count(Matter.id)).join(SubjectRow, SubjectRow.id == Matter.id)
     return union_all(
-        proposals,
+        select_counts(cycle_id),
         roll,
-        projects.where(here, Project.state.not_in(PROJECT.finals)),
-        matters.where(here, Matter.state.in_(HOLDING)),
+        projects.where(here, SubjectRow.kind == Project.KIND, Project.state.not_in(PROJECT.finals)),
+        matters.where(here, SubjectRow.kind == Matter.KIND, Matter.state.in_(HOLDING)),
     )
 
 

@@ -13,6 +13,7 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.finding import Finding
+from micro_projects.proposals.listing import queries as listing
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import (
     Decision,
@@ -25,7 +26,7 @@ from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.proposals.similar.models import SimilarTerm
 
 SECONDS, TEXT, SILENCE = "1 seconds", "3 text", "11 silence"
-SIMILAR = "similar"
+SIMILAR, LISTED = "similar", "listed"
 BEHIND = {
     "proposal.begin": "D1",
     "proposal.ballot": "D2",
@@ -170,4 +171,16 @@ def similar_terms() -> Iterator[Finding]:
             )
 
 
-CHECKS = (seconds, gates, versions, texts, disclosed, silence, similar_terms)
+def listed() -> Iterator[Finding]:
+    """A cycle's list has every submitted proposal, and counts them as they stand."""
+    wrong: set[int] = set()
+    for model, query in listing.derived().items():
+        kept = {
+            row for row in db.session.execute(select(model.__table__)) if row[-1]
+        }  # a count may be nought
+        wrong |= {row.cycle_id for row in kept ^ set(db.session.execute(query))}
+    for code in db.session.scalars(select(SubjectRow.code).where(SubjectRow.id.in_(wrong))):
+        yield Finding(LISTED, f"cycle {code}: its list of proposals is not what was submitted")
+
+
+CHECKS = (seconds, gates, versions, texts, disclosed, silence, similar_terms, listed)

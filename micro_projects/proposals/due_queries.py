@@ -98,7 +98,7 @@ def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
     return (
         select(Cycle.id, Phase.ends_at, last)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
-        .where(Cycle.state == "open", Phase.ends_at <= now, ~pending, ~posted)
+        .where(Cycle.state == "open", Phase.ends_at <= now, ~posted, ~pending)
     )
 
 

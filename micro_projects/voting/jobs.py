@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from datetime import datetime
 
+from sqlalchemy import ColumnElement, and_
+
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.cycles import queries as cycles
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -48,10 +50,11 @@ def _job(
     step: Step,
     read: Callable[..., Sequence[Round]] = queries.in_states,
     ahead: Callable[[Round], object] | None = None,
+    only: Sequence[ColumnElement[bool]] = (),
 ) -> Job:
     """A job that takes `step` on every round that `read` finds in `states` once its `due_at` has come.
 
-    `ahead`: what may be found out before the lock is held, for `step`.
+    `ahead`: what may be found out before the lock is held, for `step`. `only`: what holds of each that is due.
     """
 
     def waiting(now: datetime) -> Iterator[Due]:
@@ -71,7 +74,7 @@ def _job(
             step(CLOCK_ACTOR, round_, now, *found)
 
     look = None if ahead is None else lambda due: ahead(of(due))
-    return Job(name, waiting, run, look, among=Round.state.in_(states))
+    return Job(name, waiting, run, look, among=and_(Round.state.in_(states), *only))
 
 
 def _to_open(round_: Round) -> datetime | None:
@@ -106,7 +109,14 @@ JOBS = (
     *keeper_jobs.JOBS,
     _job("round.open", ("frozen",), _to_open, actions.open_round),
     telling.JOB,
-    _job("round.close", ("open",), lambda r: r.closes_at, actions.close_round, ahead=roots.figure),
+    _job(
+        "round.close",
+        ("open",),
+        lambda r: r.closes_at,
+        actions.close_round,
+        ahead=roots.figure,
+        only=[Round.closes_at <= NOW],
+    ),
     _job("round.enter", ("closed",), lambda r: r.state_since, actions.enter),
     *reconcile_jobs.JOBS,
     _job("round.unseal", ("reconciled",), _to_unseal, count_actions.unseal, ahead=count_actions.ready),
@@ -118,6 +128,7 @@ JOBS = (
         count_actions.destroy_key,
         queries.with_key,
         ahead=count_actions.recounted,
+        only=[queries.HAS_KEY],
     ),
     _job(
         "round.result",
@@ -126,5 +137,6 @@ JOBS = (
         result_actions.post_result,
         queries.without_notice,
         ahead=round_files.attachments,
+        only=[queries.WITHOUT_NOTICE],
     ),
 )

@@ -11,7 +11,8 @@ from micro_projects import clockwork
 from micro_projects.extensions import db
 
 LARGE = {"person", "person_key", "person_secret", "roll_entry", "roll_clue", "letter", "journal", "log_entry"}
-"""Tables with a row for each resident or act."""
+LARGE |= {"notice", "lot", "minutes", "posting", "subject"}
+"""Tables with a row for each resident or act, or that grow with every year."""
 
 
 def test_the_clock_walks_through_no_large_table(inside: Flask) -> None:

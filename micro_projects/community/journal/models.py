@@ -15,7 +15,11 @@ class SubjectRow(Base):
     """One thing the procedure speaks about; the table of its kind shares the key."""
 
     __tablename__ = "subject"
-    __table_args__ = (UniqueConstraint("kind", "code"), Index("ix_subject_cycle_id_kind", "cycle_id", "kind"))
+    __table_args__ = (
+        UniqueConstraint("kind", "code"),
+        Index("ix_subject_cycle_id_kind", "cycle_id", "kind"),
+        Index("ix_subject_place_id_kind", "place_id", "kind"),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     kind: Mapped[str]

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import lru_cache
 from zoneinfo import ZoneInfo
 
-from sqlalchemy import Select, func, or_, select
+from sqlalchemy import Executable, Select, func, or_, select
 
 from micro_projects.community.places import calendar_rules, naming
 from micro_projects.community.places.calendar_file import Day, Standing
@@ -108,9 +108,12 @@ def below(paths: Sequence[str]) -> Sequence[Place]:
 
 def grids(community_id: int) -> Sequence[Place]:
     """The grids of a community."""
-    return db.session.scalars(
-        select(Place).where(Place.parent_id == community_id, Place.level == "grid").order_by(Place.code)
-    ).all()
+    return db.session.scalars(*_grids(community_id)).all()
+
+
+@built_once
+def _grids(community_id: int) -> Select[Place]:
+    return select(Place).where(Place.parent_id == community_id, Place.level == "grid").order_by(Place.code)
 
 
 def code_of(place_id: int) -> str:
@@ -120,10 +123,15 @@ def code_of(place_id: int) -> str:
 
 def calendar() -> Calendar:
     """The calendar in force. Editions never change, so each is read once per process."""
-    version = db.session.scalar(select(func.max(CalendarVersion.id)))
+    version = db.session.scalars(*_calendar()).first()
     if version is None:
         return Calendar({}, frozenset(), frozenset(), ZONE, "0")
     return _edition(str(db.engine.url), version)
+
+
+@built_once
+def _calendar() -> Executable:
+    return select(func.max(CalendarVersion.id))
 
 
 def due_after(start: datetime, days: int) -> datetime:

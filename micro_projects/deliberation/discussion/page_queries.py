@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, exists, func, literal, select, union_all
+from sqlalchemy import Executable, Integer, Select, cast, exists, func, literal, select, union_all
 
 from micro_projects.community.people.models import Person
 from micro_projects.deliberation.conduct import queries as conduct
@@ -23,6 +23,7 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rows import Row
 from micro_projects.proposals.conditions.rules import Line, Standing
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once
 
 
 class Summary(NamedTuple):
@@ -72,18 +73,9 @@ class Glance(NamedTuple):
 def glance(proposal: Proposal, now: datetime) -> Glance:
     """All of it: one statement."""
     assert proposal.cycle_id is not None
-    ids = [proposal.id]
-    query = union_all(
-        _summary(proposal.id),
-        _opinions(proposal.id),
-        condition_rows.risks(ids),
-        condition_rows.promises(ids),
-        _first_d2(proposal.id, proposal.cycle_id),
-        *_visits(proposal.id, now),
-    )
     summary, opinions, known, first = Summary(0, 0, 0, None), {}, {}, None
     visits = Visits()
-    for row in (Row(*one) for one in db.session.execute(query)):
+    for row in (Row(*one) for one in db.session.execute(*_glance(now, proposal.id, proposal.cycle_id))):
         what, _, kind = row.kind.partition("/")
         if what == "said":
             summary = Summary(*(row.version, row.score, row.worst, row.note or None), row.amount, row.at)
@@ -100,6 +92,19 @@ def glance(proposal: Proposal, now: datetime) -> Glance:
         else:
             known[what] = condition_rows.standing(row)
     return Glance(summary, opinions, condition_rules.lines(known, proposal.version), first, visits)
+
+
+@built_once
+def _glance(now: datetime, proposal_id: int, cycle_id: int) -> Executable:
+    ids = [proposal_id]
+    return union_all(
+        _summary(proposal_id),
+        _opinions(proposal_id),
+        condition_rows.risks(ids),
+        condition_rows.promises(ids),
+        _first_d2(proposal_id, cycle_id),
+        *_visits(proposal_id, now),
+    )
 
 
 def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
@@ -158,14 +163,14 @@ def _opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
 
 def _first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
     first = func.min(Notice.posted_at)
-    return select(*condition_rows.columns(literal(proposal_id), literal("D2"), at=first)).where(
+    return select(*condition_rows.columns(cast(proposal_id, Integer), literal("D2"), at=first)).where(
         Notice.cycle_id == cycle_id, Notice.kind == "D2"
     )
 
 
 def _visits(proposal_id: int, now: datetime) -> list[Select[*tuple[Any, ...]]]:
     def row(kind: str, **given: Any) -> Select[*tuple[Any, ...]]:
-        what = condition_rows.columns(literal(proposal_id), literal(f"visit/{kind}"), **given)
+        what = condition_rows.columns(cast(proposal_id, Integer), literal(f"visit/{kind}"), **given)
         return select(*what).where(SiteVisit.proposal_id == proposal_id)
 
     unreported, begun = visit_queries.open_visits(), SiteVisit.starts_at <= now

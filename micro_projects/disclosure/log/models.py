@@ -116,10 +116,10 @@ class Notice(Base):
     log_id: Mapped[int]
     log_index: Mapped[int]
     posted_at: Mapped[datetime]
-    ends_at: Mapped[datetime | None]
+    ends_at: Mapped[datetime | None] = mapped_column(index=True)
     """24:00 local of the last day (half-open); None: nothing waits for it."""
     gate_confirmed_at: Mapped[datetime | None]
-    gate_unconfirmed_at: Mapped[datetime | None]
+    gate_unconfirmed_at: Mapped[datetime | None] = mapped_column(index=True)
     provisional: Mapped[bool]
     """The calendar of a year it rests on is not announced yet."""
     calendar_version: Mapped[str]
@@ -176,7 +176,7 @@ class Lot(Base):
     first_number: Mapped[str | None]
     second_entered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     seed: Mapped[bytes | None]
-    drawn_at: Mapped[datetime | None]
+    drawn_at: Mapped[datetime | None] = mapped_column(index=True)
 
     __table_args__ = (
         CheckConstraint(

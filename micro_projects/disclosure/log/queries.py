@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Select, case, exists, func, or_, select
+from sqlalchemy import Executable, Select, case, exists, func, or_, select
 from sqlalchemy.orm import aliased
 from sqlalchemy.sql.elements import ColumnElement
 
@@ -26,6 +26,7 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
+from micro_projects.statements import built_once
 
 
 def notice(code: str) -> Notice:
@@ -132,19 +133,25 @@ class InNotice(NamedTuple):
 
 def subjects(notice_id: int) -> Sequence[InNotice]:
     """What a notice speaks of, with the open objections that hold each."""
+    return [
+        InNotice(Subject(r[0], r[1]), r[2], r[3], r[4]) for r in db.session.execute(*_subjects(notice_id))
+    ]
+
+
+@built_once
+def _subjects(notice_id: int) -> Executable:
     held = (
         select(func.count())
         .where(Objection.notice_id == notice_id, Objection.holds(NoticeSubject.subject_id))
         .correlate(NoticeSubject)
         .scalar_subquery()
     )
-    query = (
+    return (
         select(SubjectRow.kind, SubjectRow.id, SubjectRow.code, NoticeSubject.released_at, held)
         .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
         .where(NoticeSubject.notice_id == notice_id)
         .order_by(SubjectRow.code)
     )
-    return [InNotice(Subject(r[0], r[1]), r[2], r[3], r[4]) for r in db.session.execute(query)]
 
 
 def of_cycle(cycle_id: int) -> Sequence[Notice]:

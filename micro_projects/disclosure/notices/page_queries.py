@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple, TypeVar
 
-from sqlalchemy import String, and_, case, cast, false, func, or_, select
+from sqlalchemy import Executable, Select, String, and_, case, cast, false, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
@@ -36,6 +36,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.kernel.tlog import merkle
+from micro_projects.statements import built_once
 
 Made = TypeVar("Made")
 
@@ -61,6 +62,12 @@ class Posted(NamedTuple):
 
 def posted(code: str) -> Posted:
     """The notice of that code; refused (404) when there is none."""
+    row = found(db.session.execute(*_posted(code)).first(), NO_NOTICE_FOUND)
+    return Posted(*row)
+
+
+@built_once
+def _posted(code: str) -> Executable:
     size = cast(func.coalesce(func.length(NoticeSheet.pdf), 0), String)
     made = (
         select(func.aggregate_strings(NoticeSheet.form + ":" + size, ","))
@@ -68,7 +75,7 @@ def posted(code: str) -> Posted:
         .correlate(Notice)
         .scalar_subquery()
     )
-    query = (
+    return (
         select(Notice, LogEntry, Log, Place, made, Cycle)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
         .join(Log, Log.id == Notice.log_id)
@@ -76,14 +83,17 @@ def posted(code: str) -> Posted:
         .join(Cycle, Cycle.id == Notice.cycle_id)
         .where(Notice.code == code)
     )
-    row = found(db.session.execute(query).first(), NO_NOTICE_FOUND)
-    return Posted(*row)
 
 
 def parts(entry: LogEntry) -> dict[str, ContentPart]:
     """What a leaf disclosed, by name."""
-    query = select(ContentPart).where(ContentPart.log_id == entry.log_id, ContentPart.index == entry.index)
-    return {part.name: part for part in db.session.scalars(query.order_by(ContentPart.name))}
+    return {part.name: part for part in db.session.scalars(*_parts(entry.log_id, entry.index))}
+
+
+@built_once
+def _parts(log_id: int, index: int) -> Select[ContentPart]:
+    query = select(ContentPart).where(ContentPart.log_id == log_id, ContentPart.index == index)
+    return query.order_by(ContentPart.name)
 
 
 def facts_of(disclosed: dict[str, ContentPart]) -> dict[str, Any] | None:
@@ -124,6 +134,11 @@ class Report(NamedTuple):
 
 def reports(notice_id: int) -> Sequence[Report]:
     """Where and when the sheet was hung, oldest first."""
+    return [Report(*row) for row in db.session.execute(*_reports(notice_id))]
+
+
+@built_once
+def _reports(notice_id: int) -> Executable:
     query = (
         select(PostingReport, File, Person.public_name, SheetDown, down_queries.unlooked())
         .join(Person, Person.id == PostingReport.by_id)
@@ -131,7 +146,7 @@ def reports(notice_id: int) -> Sequence[Report]:
         .outerjoin(SheetDown, (SheetDown.report_id == PostingReport.id) & SheetDown.found.is_(True))
         .where(PostingReport.notice_id == notice_id)
     )
-    return [Report(*row) for row in db.session.execute(query.order_by(PostingReport.id))]
+    return query.order_by(PostingReport.id)
 
 
 class Sibling(NamedTuple):
@@ -146,13 +161,17 @@ class Sibling(NamedTuple):
 
 def siblings(notice: Notice) -> Sequence[Sibling]:
     """All notices of the same kind under the same owner, with what each corrects, oldest first."""
-    query = (
+    return [Sibling(*row) for row in db.session.execute(*_siblings(notice.owner_code, notice.kind))]
+
+
+@built_once
+def _siblings(owner_code: str, kind: str) -> Executable:
+    return (
         select(Notice.code, Notice.number, Notice.posted_at, Notice.log_index, LogEntry.supersedes)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
-        .where(Notice.owner_code == notice.owner_code, Notice.kind == notice.kind)
+        .where(Notice.owner_code == owner_code, Notice.kind == kind)
         .order_by(Notice.number)
     )
-    return [Sibling(*row) for row in db.session.execute(query)]
 
 
 class Listed(NamedTuple):

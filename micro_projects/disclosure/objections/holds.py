@@ -8,13 +8,14 @@ from typing import Any, NamedTuple
 
 from flask import render_template
 from markupsafe import Markup
-from sqlalchemy import and_, or_, select
+from sqlalchemy import Executable, and_, or_, select
 
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.statements import built_once
 from micro_projects.web.sentence import Sentence, say
 
 
@@ -27,21 +28,25 @@ class Held(NamedTuple):
 
 def of_subject(subject_id: int) -> Held:
     """Both in one statement."""
+    notices: dict[int, Notice] = {}
+    objections: list[Objection] = []
+    for notice, objection in db.session.execute(*_of_subject(subject_id)):
+        notices.setdefault(notice.id, notice)
+        if objection is not None:
+            objections.append(objection)
+    return Held(list(notices.values()), objections)
+
+
+@built_once
+def _of_subject(subject_id: int) -> Executable:
     holds = and_(Objection.notice_id == Notice.id, Objection.holds(subject_id))
-    query = (
+    return (
         select(Notice, Objection)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .outerjoin(Objection, holds)
         .where(NoticeSubject.subject_id == subject_id)
         .order_by(Notice.id, Objection.number)
     )
-    notices: dict[int, Notice] = {}
-    objections: list[Objection] = []
-    for notice, objection in db.session.execute(query):
-        notices.setdefault(notice.id, notice)
-        if objection is not None:
-            objections.append(objection)
-    return Held(list(notices.values()), objections)
 
 
 def at(subject_id: int, kind: str, then: datetime) -> Sequence[Objection]:

@@ -7,7 +7,7 @@ from collections.abc import Set as AbstractSet
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, case, exists, func, or_, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, case, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
@@ -300,12 +300,13 @@ def lots(objection: Objection) -> Sequence[Lot]:
 
 def of_notice(notice_id: int) -> Sequence[tuple[Objection, SubjectRow | None]]:
     """A notice's objections with what each is against, oldest first."""
-    query = (
-        select(Objection, SubjectRow)
-        .outerjoin(SubjectRow, SubjectRow.id == Objection.subject_id)
-        .where(Objection.notice_id == notice_id)
-    )
-    return [(row[0], row[1]) for row in db.session.execute(query.order_by(Objection.number))]
+    return [(row[0], row[1]) for row in db.session.execute(*_of_notice(notice_id))]
+
+
+@built_once
+def _of_notice(notice_id: int) -> Executable:
+    query = select(Objection, SubjectRow).outerjoin(SubjectRow, SubjectRow.id == Objection.subject_id)
+    return query.where(Objection.notice_id == notice_id).order_by(Objection.number)
 
 
 def moved_on(notice_id: int, subject_id: int | None) -> bool:

@@ -17,12 +17,18 @@ from micro_projects.disclosure.periods import rules
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import UtcDateTime, db
+from micro_projects.statements import built_once
 
 
 def of_notice(notice_id: int) -> Sequence[NoticeExtension]:
     """Each time a notice's period was made longer, oldest first."""
+    return db.session.scalars(*_of_notice(notice_id)).all()
+
+
+@built_once
+def _of_notice(notice_id: int) -> Select[NoticeExtension]:
     query = select(NoticeExtension).where(NoticeExtension.notice_id == notice_id)
-    return db.session.scalars(query.order_by(NoticeExtension.id)).all()
+    return query.order_by(NoticeExtension.id)
 
 
 class Owed(NamedTuple):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
+from functools import lru_cache
 
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.bank.differences import actions as reconcile_actions
@@ -11,7 +12,8 @@ from micro_projects.execution.bank.differences import queries as difference_quer
 from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.rules import RECONCILED_AFTER
 from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.funds.months import months_over
+from micro_projects.execution.funds.months import CYCLES, between
+from micro_projects.execution.funds.months import of as month_of
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
 
@@ -21,16 +23,20 @@ def months(now: datetime) -> Iterator[Due]:
     compared = difference_queries.compared_cycles()
     if not compared:
         return
-    done = difference_queries.disclosed_months()
+    done, until = difference_queries.disclosed_months(), month_of(now - RECONCILED_AFTER)[0]
     moved = {cycle_id: (first, last) for cycle_id, first, last in ledger.months(now)}
     for cycle_id, opened, matched in compared:
         if cycle_id not in moved:
             continue
         first, last = moved[cycle_id]
-        for start, end in months_over(max(first, opened), now - RECONCILED_AFTER):
-            key = f"{cycle_id}:{end.isoformat()}"
-            if start <= max(last, matched or last) and key not in done:
-                yield Due(key, end + RECONCILED_AFTER)
+        every = _months(cycle_id, max(first, opened), max(last, matched or last), until)
+        yield from (due for due in every if due.key not in done)
+
+
+@lru_cache(maxsize=CYCLES)
+def _months(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
+    ends = (end for _start, end in between(first, last) if end <= until)
+    return tuple(Due(f"{cycle_id}:{end.isoformat()}", end + RECONCILED_AFTER) for end in ends)
 
 
 def reconcile(due: Due, now: datetime) -> None:

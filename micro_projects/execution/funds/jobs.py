@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date, datetime
+from functools import lru_cache
 
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.funds import actions, queries
 from micro_projects.execution.funds.models import LedgerAccount
-from micro_projects.execution.funds.months import months_over
+from micro_projects.execution.funds.months import CYCLES, between
+from micro_projects.execution.funds.months import of as month_of
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import midnight
@@ -30,12 +32,14 @@ def release_rest(due: Due, now: datetime) -> None:
 
 def months(now: datetime) -> Iterator[Due]:
     """Months of cycles with money that are over."""
-    done = queries.disclosed_months()
+    done, until = queries.disclosed_months(), month_of(now)[0]
     for cycle_id, first, last in queries.months(now):
-        for start, end in months_over(first, now):
-            key = f"{cycle_id}:{start:%Y-%m}"
-            if start <= last and key not in done:
-                yield Due(key, end)
+        yield from (due for due in _months(cycle_id, first, last, until) if due.key not in done)
+
+
+@lru_cache(maxsize=CYCLES)
+def _months(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
+    return tuple(Due(f"{cycle_id}:{start:%Y-%m}", end) for start, end in between(first, last) if end <= until)
 
 
 def disclose_month(due: Due, now: datetime) -> None:

@@ -54,6 +54,7 @@ class Posting(Base):
     __table_args__ = (
         UniqueConstraint("cycle_id", "number"),
         UniqueConstraint("act", "voucher_id", "debit_id", "credit_id"),
+        Index("ix_posting_cycle_id_at", "cycle_id", "at"),
         Index("ix_posting_subject_id_id", "subject_id", "id"),
         CheckConstraint("amount > 0", name="amount"),
         CheckConstraint("debit_id <> credit_id", name="two_accounts"),

@@ -8,6 +8,9 @@ from datetime import date, datetime
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.show import ZONE
 
+CYCLES = 4096
+"""Of how many the clock keeps the months in mind: it goes through all years of all communities at every tick."""
+
 
 def of(local: datetime) -> tuple[datetime, datetime]:
     """The local month an instant lies in, half-open."""

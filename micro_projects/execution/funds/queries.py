@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, Select, func, literal, or_, select, union_
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
+from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.funds.models import LedgerAccount, Posting
@@ -162,8 +163,11 @@ def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
 
 @built_once
 def _months(now: datetime) -> Select[int, datetime, datetime]:
-    query = select(Posting.cycle_id, func.min(Posting.at), func.max(Posting.at)).where(Posting.at < now)
-    return query.group_by(Posting.cycle_id)
+    first, last = (
+        select(end(Posting.at)).where(Posting.cycle_id == Cycle.id, Posting.at < now).scalar_subquery()
+        for end in (func.min, func.max)
+    )
+    return select(Cycle.id, first, last).where(first.is_not(None)).order_by(Cycle.id)
 
 
 class Rest(NamedTuple):

@@ -7,7 +7,7 @@ from dataclasses import dataclass, fields
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, exists, func, select
+from sqlalchemy import Executable, Select, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
@@ -211,6 +211,11 @@ def milestones(contract_id: int | None) -> Sequence[MilestoneLine]:
     """A contract's milestones with their newest photo: one statement."""
     if contract_id is None:
         return []
+    return [MilestoneLine(*row) for row in db.session.execute(*_milestones(contract_id))]
+
+
+@built_once
+def _milestones(contract_id: int) -> Executable:
     picture = aliased(File)
     newest = (
         select(func.max(EvidenceFile.file_id))
@@ -223,13 +228,12 @@ def milestones(contract_id: int | None) -> Sequence[MilestoneLine]:
         .correlate(Milestone)
         .scalar_subquery()
     )
-    query = (
+    return (
         select(Milestone, File)
         .outerjoin(File, File.id == newest)
         .where(Milestone.contract_id == contract_id)
         .order_by(Milestone.number)
     )
-    return [MilestoneLine(*row) for row in db.session.execute(query)]
 
 
 class PaymentLine(NamedTuple):
@@ -262,11 +266,16 @@ def payments(project_id: int, after: int, limit: int) -> Sequence[PaymentLine]:
 
 def open_payments(project_id: int) -> Sequence[PaymentRequest]:
     """The requests that wait to be checked, paid, or seen to have come back: one statement."""
+    return db.session.scalars(*_open_payments(project_id)).all()
+
+
+@built_once
+def _open_payments(project_id: int) -> Select[PaymentRequest]:
     reversing = exists().where(Reversal.request_id == PaymentRequest.id, Reversal.decided_at.is_(None))
     query = select(PaymentRequest).where(
         PaymentRequest.project_id == project_id, PaymentRequest.state.in_(OPEN_PAYMENTS) | reversing
     )
-    return db.session.scalars(query.order_by(PaymentRequest.number)).all()
+    return query.order_by(PaymentRequest.number)
 
 
 def payment(project_id: int, number: int) -> PaymentLine:

@@ -187,9 +187,12 @@ def variations(project_id: int) -> Sequence[Variation]:
 
 def open_variation(project_id: int) -> Variation | None:
     """The variation being dealt with."""
-    return db.session.scalar(
-        select(Variation).where(Variation.project_id == project_id, Variation.state.in_(OPEN_VARIATIONS))
-    )
+    return db.session.scalars(*_open_variation(project_id)).first()
+
+
+@built_once
+def _open_variation(project_id: int) -> Select[Variation]:
+    return select(Variation).where(Variation.project_id == project_id, Variation.state.in_(OPEN_VARIATIONS))
 
 
 def effective(contract_id: int) -> Sequence[Variation]:
@@ -327,8 +330,13 @@ def newest_contract(project_id: int) -> Contract | None:
 
 def waits(project_id: int) -> Sequence[Wait]:
     """What a project waits for now, most urgent first."""
+    return db.session.scalars(*_waits(project_id)).all()
+
+
+@built_once
+def _waits(project_id: int) -> Select[Wait]:
     query = select(Wait).where(Wait.project_id == project_id, Wait.met_at.is_(None))
-    return db.session.scalars(query.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id)).all()
+    return query.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id)
 
 
 def late(project_id: int, now: datetime) -> Sequence[Wait]:

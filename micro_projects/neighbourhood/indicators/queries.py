@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date, datetime
+from functools import cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, ScalarSelect, Select, and_, case, func, or_, select
@@ -96,6 +97,7 @@ _HERE = aliased(SubjectRow)
 """The cycle's own row."""
 
 
+@cache
 def _counts() -> dict[str, ScalarSelect[Any]]:
     """What is counted, as questions about the cycle at hand."""
     period = and_(Notice.cycle_id == Cycle.id, Notice.ends_at.is_not(None))

@@ -29,6 +29,8 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
+from micro_projects.proposals.listing.models import ProposalNumber
+from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.life import STEPS
@@ -121,20 +123,7 @@ def listing(
     cycle_id: int, states: Sequence[str], kind: str, words: str, after: int, limit: int
 ) -> list[Line]:
     """A cycle's submitted proposals by number, after one: one statement."""
-    query = (
-        select(
-            Proposal.number,
-            SubjectRow.code,
-            Proposal.title,
-            Proposal.kind,
-            Proposal.estimate,
-            Proposal.seconds,
-            Proposal.state,
-            photos.first(Proposal.id),
-        )
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "proposal", Proposal.number > after)
-    )
+    query, given = _listing(cycle_id, after, limit)
     if states:
         query = query.where(Proposal.state.in_(states))
     if kind:
@@ -142,15 +131,29 @@ def listing(
     if words:
         found = Proposal.title.contains(words, autoescape=True)
         query = query.where(or_(found, SubjectRow.code == words.upper()))
-    rows = db.session.execute(query.order_by(Proposal.number).limit(limit))
-    return [Line(*cast(tuple[Any, ...], row)) for row in rows]
+    return [Line(*row) for row in db.session.execute(query, given)]
+
+
+@built_once
+def _listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any, ...]]:
+    shown = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
+    return (
+        select(ProposalNumber.number, SubjectRow.code, *shown, photos.first(Proposal.id))
+        .select_from(ProposalNumber)
+        .join(Proposal, Proposal.id == ProposalNumber.proposal_id)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(ProposalNumber.cycle_id == cycle_id, ProposalNumber.number > after)
+        .order_by(ProposalNumber.number)
+        .limit(limit)
+    )
 
 
 def counts(cycle_id: int) -> dict[str, int]:
     """How many submitted proposals of a cycle are in each state: one statement."""
-    query = select(Proposal.state, func.count()).join(SubjectRow, SubjectRow.id == Proposal.id)
-    query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.number.is_not(None))
-    return {row[0]: row[1] for row in db.session.execute(query.group_by(Proposal.state))}
+    return {row[0]: row[1] for row in db.session.execute(*_counts(cycle_id))}
+
+
+_counts = built_once(select_counts)
 
 
 class Sheet(NamedTuple):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import Executable, func, select
+from sqlalchemy import Executable, Select, func, select
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
@@ -16,6 +16,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import (
     Decision,
@@ -55,9 +56,12 @@ def titles(codes: Sequence[str]) -> dict[str, str]:
 
 def by_ids(ids: Sequence[int]) -> Sequence[Proposal]:
     """Several, by number."""
-    return db.session.scalars(
-        select(Proposal).where(Proposal.id.in_(ids)).order_by(Proposal.number, Proposal.id)
-    ).all()
+    return db.session.scalars(*_by_ids(ids)).all()
+
+
+@built_once
+def _by_ids(ids: Sequence[int]) -> Select[Proposal]:
+    return select(Proposal).where(Proposal.id.in_(ids)).order_by(Proposal.number, Proposal.id)
 
 
 def cycle_of(proposal: Proposal) -> Cycle:
@@ -110,8 +114,8 @@ def submitted_by(author_id: int, cycle_id: int) -> int:
 
 def next_number(cycle_id: int) -> int:
     """The number the next submitted proposal of a cycle gets, from 1."""
-    query = select(func.max(Proposal.number)).join(SubjectRow, SubjectRow.id == Proposal.id)
-    return (db.session.scalar(query.where(SubjectRow.cycle_id == cycle_id)) or 0) + 1
+    query = select(func.max(ProposalNumber.number)).where(ProposalNumber.cycle_id == cycle_id)
+    return (db.session.scalar(query) or 0) + 1
 
 
 def draft(proposal_id: int) -> ProposalDraft:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date, datetime, time, timedelta
 
-from sqlalchemy import ColumnElement, or_, select
+from sqlalchemy import ColumnElement, Executable, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
@@ -13,6 +13,7 @@ from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.project.closing import ASKED_OF
 from micro_projects.execution.project.models import Evaluation, Project, Wait
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw
 from micro_projects.web.show import ZONE
@@ -23,8 +24,19 @@ OVER = ("closed", "closed_with_reservations")
 
 def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
     """Projects whose population is to be frozen: (project, which asking, when they are asked)."""
+    found = []
+    for project_id, second, in_use_on, cycle in db.session.execute(*_to_draw()):
+        number = 2 if second else 1
+        asks_at = _asks_at(in_use_on, cycle, number)
+        if asks_at - rules.LEAD <= now:
+            found.append((project_id, number, asks_at))
+    return found
+
+
+@built_once
+def _to_draw() -> Executable:
     again = Project.state.in_(OVER)
-    query = (
+    return (
         select(Project.id, again, Project.in_use_on, Cycle)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
@@ -34,13 +46,6 @@ def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
         )
         .order_by(Project.id)
     )
-    found = []
-    for project_id, second, in_use_on, cycle in db.session.execute(query):
-        number = 2 if second else 1
-        asks_at = _asks_at(in_use_on, cycle, number)
-        if asks_at - rules.LEAD <= now:
-            found.append((project_id, number, asks_at))
-    return found
 
 
 def _asks_at(in_use_on: date | None, cycle: Cycle, number: int) -> datetime:
@@ -66,7 +71,16 @@ def _begun() -> ColumnElement[bool]:
 
 def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
     """Draws whose day has come and whose number is known, with the later of both."""
-    query = (
+    found = [  # an upheld objection may have put off since when it is in use
+        (draw, max(_asks_at(in_use_on, cycle, draw.number), at or now))
+        for draw, at, in_use_on, cycle in db.session.execute(*_to_begin(now))
+    ]
+    return [(draw, since) for draw, since in found if since <= now]
+
+
+@built_once
+def _to_begin(now: datetime) -> Executable:
+    return (
         select(EvaluationDraw, Lot.drawn_at, Project.in_use_on, Cycle)
         .join(Lot, Lot.id == EvaluationDraw.lot_id)
         .join(Project, Project.id == EvaluationDraw.project_id)
@@ -80,15 +94,15 @@ def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
         )
         .order_by(EvaluationDraw.asks_at, EvaluationDraw.project_id)
     )
-    found = [  # an upheld objection may have put off since when it is in use
-        (draw, max(_asks_at(in_use_on, cycle, draw.number), at or now))
-        for draw, at, in_use_on, cycle in db.session.execute(query)
-    ]
-    return [(draw, since) for draw, since in found if since <= now]
 
 
 def without_number(now: datetime) -> Sequence[EvaluationDraw]:
     """Draws whose day has come while nobody entered the lottery's number, which is known by now."""
+    return db.session.scalars(*_without_number(now)).all()
+
+
+@built_once
+def _without_number(now: datetime) -> Executable:
     said = select(Wait.id).where(
         Wait.project_id == EvaluationDraw.project_id,
         Wait.what == "draw_evaluation",
@@ -101,12 +115,13 @@ def without_number(now: datetime) -> Sequence[EvaluationDraw]:
         .where(
             EvaluationDraw.asks_at <= now,
             Lot.number_due_at <= now,
+            Lot.drawn_at.is_(None),
             Lot.second_entered_by.is_(None),
             Project.state.in_(ASKED_OF),
             ~said.correlate(EvaluationDraw).exists(),
         )
     )
-    return db.session.scalars(query.order_by(EvaluationDraw.asks_at)).all()
+    return query.order_by(EvaluationDraw.asks_at)
 
 
 def to_remind(now: datetime) -> Sequence[Evaluation]:

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import and_, select
+from sqlalchemy import Executable, and_, select
 
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal.models import ProposalVersion
+from micro_projects.statements import built_once
 from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.models import Round, RoundProject
 
@@ -46,7 +47,16 @@ _SAME_TEXT = and_(
 
 def lines(round_id: int) -> Sequence[BallotLine]:
     """What may be chosen, in the frozen order. One statement."""
-    query = (
+    once = {
+        row[1]: BallotLine(*row[:5], *(value or "" for value in row[5:]))
+        for row in db.session.execute(*_lines(round_id))
+    }
+    return list(once.values())
+
+
+@built_once
+def _lines(round_id: int) -> Executable:
+    return (
         select(
             RoundProject.place,
             RoundProject.code,
@@ -61,10 +71,6 @@ def lines(round_id: int) -> Sequence[BallotLine]:
         .where(RoundProject.round_id == round_id, ~RoundProject.withdrawn)
         .order_by(RoundProject.place)
     )
-    once = {
-        row[1]: BallotLine(*row[:5], *(value or "" for value in row[5:])) for row in db.session.execute(query)
-    }
-    return list(once.values())
 
 
 def told(round_id: int, codes: Sequence[str]) -> dict[str, Told]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import or_, select
+from sqlalchemy import exists, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
@@ -23,7 +23,7 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
     paths = [held.path for held in actor.holdings if held.role in _ROLES]
     if not paths:
         return []
-    handed_in = select(RollMark.round_id).where(RollMark.channel == "paper")
+    handed_in = exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper")
     finished = select(PaperFinish.round_id)
     query = (
         select(Round, PaperRun.number)
@@ -38,7 +38,7 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
         .where(or_(*(SubjectRow.path.startswith(path, autoescape=True) for path in paths)))
         .where(
             (Round.state.in_(("frozen", "open")) & PaperRun.id.is_not(None))
-            | ((Round.state == "entering") & Round.id.in_(handed_in) & Round.id.not_in(finished))
+            | ((Round.state == "entering") & handed_in & Round.id.not_in(finished))
         )
         .order_by(Round.id, PaperRun.number)
     )

@@ -41,7 +41,7 @@ def select_without_round(before: Moment) -> Select[int, datetime, int]:
         select(func.count())
         .select_from(Round)
         .join(SubjectRow, SubjectRow.id == Round.id)
-        .where(SubjectRow.cycle_id == Cycle.id)
+        .where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == Round.KIND)
         .correlate(Cycle)
     )
     busy = taken.where(Round.state.in_((*RUNNING, "adopted"))).scalar_subquery()

@@ -6,7 +6,18 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, and_, bindparam, exists, func, literal, select, union_all
+from sqlalchemy import (
+    ColumnElement,
+    Executable,
+    Select,
+    and_,
+    bindparam,
+    exists,
+    func,
+    literal,
+    select,
+    union_all,
+)
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
@@ -15,6 +26,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 from micro_projects.voting.rounds.casting_queries import (
     HALF_IMPORTED,
     NOBODY,
@@ -68,24 +80,23 @@ def in_states(*states: str) -> Sequence[Round]:
     return db.session.scalars(query.order_by(Round.id)).all()
 
 
+HAS_KEY = Round.public_key.is_not(None) & Round.key_destroyed_at.is_(None)
+WITHOUT_NOTICE = Round.imported.is_(False) & ~(
+    exists()
+    .where(NoticeSubject.subject_id == Round.id, Notice.id == NoticeSubject.notice_id, Notice.kind == "D3")
+    .correlate(Round)
+)
+
+
 def with_key(*states: str) -> Sequence[Round]:
     """Those of them whose private key is not destroyed yet."""
-    query = select(Round).where(
-        Round.state.in_(states), Round.public_key.is_not(None), Round.key_destroyed_at.is_(None)
-    )
+    query = select(Round).where(Round.state.in_(states), HAS_KEY)
     return db.session.scalars(query.order_by(Round.id)).all()
 
 
 def without_notice(*states: str) -> Sequence[Round]:
     """Those of ours without a D3 yet."""
-    posted = (
-        exists()
-        .where(
-            NoticeSubject.subject_id == Round.id, Notice.id == NoticeSubject.notice_id, Notice.kind == "D3"
-        )
-        .correlate(Round)
-    )
-    query = select(Round).where(Round.state.in_(states), Round.imported.is_(False), ~posted)
+    query = select(Round).where(Round.state.in_(states), WITHOUT_NOTICE)
     return db.session.scalars(query.order_by(Round.id)).all()
 
 
@@ -133,8 +144,13 @@ def projects(round_id: int) -> Sequence[RoundProject]:
 
 def turnout(round_id: int) -> dict[str, int]:
     """How many have voted, by channel. Public at any time; a choice is not in it."""
+    return {row[0]: row[1] for row in db.session.execute(*_turnout(round_id))}
+
+
+@built_once
+def _turnout(round_id: int) -> Executable:
     query = select(RollMark.channel, func.count()).where(RollMark.round_id == round_id)
-    return {row[0]: row[1] for row in db.session.execute(query.group_by(RollMark.channel))}
+    return query.group_by(RollMark.channel)
 
 
 def marks_for_root(round_id: int) -> Sequence[tuple[str, str, bytes]]:
@@ -179,14 +195,18 @@ class Line(NamedTuple):
 
 def result(round_id: int) -> Sequence[Line]:
     """Every project with its tally and allocation, in the order of the rule."""
-    query = (
+    return [Line(*row) for row in db.session.execute(*_result(round_id))]
+
+
+@built_once
+def _result(round_id: int) -> Executable:
+    return (
         select(RoundProject, Tally, Allocation)
         .outerjoin(Tally, Tally.project_id == RoundProject.id)
         .outerjoin(Allocation, Allocation.project_id == RoundProject.id)
         .where(RoundProject.round_id == round_id)
         .order_by(Allocation.place, RoundProject.place)
     )
-    return [Line(*row) for row in db.session.execute(query)]
 
 
 def listed(place_id: int, year: int) -> Sequence[Round]:
@@ -226,6 +246,12 @@ def resolved(proposal_id: int) -> tuple[RoundProject, Allocation] | None:
 
 def on_ballot_of(proposal_id: int) -> tuple[Line, Round] | None:
     """A proposal's line in the newest round that it is or was on the ballot of: one statement."""
+    row = db.session.execute(*_on_ballot_of(proposal_id)).first()
+    return (Line(row[0], row[1], row[2]), row[3]) if row else None
+
+
+@built_once
+def _on_ballot_of(proposal_id: int) -> Executable:
     query = (
         select(RoundProject, Tally, Allocation, Round)
         .join(Round, Round.id == RoundProject.round_id)
@@ -234,15 +260,19 @@ def on_ballot_of(proposal_id: int) -> tuple[Line, Round] | None:
         .where(RoundProject.proposal_id == proposal_id)
         .order_by(Round.id.desc())
     )
-    row = db.session.execute(query.limit(1)).first()
-    return (Line(row[0], row[1], row[2]), row[3]) if row else None
+    return query.limit(1)
 
 
 def notice_of(round_id: int) -> Notice | None:
     """The newest D3 that speaks of the round."""
+    return db.session.scalars(*_notice_of(round_id)).first()
+
+
+@built_once
+def _notice_of(round_id: int) -> Select[Notice]:
     query = select(Notice).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
     query = query.where(NoticeSubject.subject_id == round_id, Notice.kind == "D3")
-    return db.session.scalar(query.order_by(Notice.id.desc()).limit(1))
+    return query.order_by(Notice.id.desc()).limit(1)
 
 
 def tie_lot(round_id: int) -> Lot | None:
@@ -281,6 +311,11 @@ def void_requests(place_id: int) -> Sequence[tuple[VoidRequest, Round]]:
 
 def to_vote(entry_ids: Sequence[int], now: datetime) -> Sequence[Round]:
     """Open rounds in which one of these entries may vote and has not, soonest end first."""
+    return db.session.scalars(*_to_vote(entry_ids, now)).all()
+
+
+@built_once
+def _to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
     marked = exists().where(RollMark.round_id == Round.id, RollMark.entry_id == RoundVoter.entry_id)
     query = (
         select(Round)
@@ -291,7 +326,7 @@ def to_vote(entry_ids: Sequence[int], now: datetime) -> Sequence[Round]:
         )
         .where(Round.state == "open", Round.closes_at > now, ~marked)
     )
-    return db.session.scalars(query.order_by(Round.closes_at)).all()
+    return query.order_by(Round.closes_at)
 
 
 def for_desk(paths: Sequence[str]) -> Sequence[tuple[Round, VoidRequest | None]]:

@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 
 from micro_projects.community.delivery import actions as delivery
 from micro_projects.community.delivery.queries import announced
+from micro_projects.community.journal.waiting import NOW
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.due import Due, Job
@@ -65,4 +66,4 @@ def tell(due: Due, now: datetime) -> None:
     delivery.announce(place, round_.ref, _ends(round_), sentence, url, round_.closes_at, now, VOTERS)
 
 
-JOB = Job("round.remind", ending, tell, among=Round.state == "open")
+JOB = Job("round.remind", ending, tell, among=(Round.state == "open") & (Round.closes_at <= NOW + A_DAY))

@@ -23,7 +23,7 @@ class Minutes(Base):
     """1, and 2 once the signers were redrawn."""
     due_at: Mapped[datetime]
     lot_id: Mapped[int | None] = mapped_column(ForeignKey("lot.id"))
-    stood_at: Mapped[datetime | None]
+    stood_at: Mapped[datetime | None] = mapped_column(index=True)
     reservation: Mapped[bool]
     """They stand although a signature was missing at the second deadline."""
 

@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import and_, false, func, select
+from sqlalchemy import Executable, and_, false, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
@@ -22,6 +22,7 @@ from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once
 
 
 class Shown(NamedTuple):
@@ -57,6 +58,16 @@ class OnPage(NamedTuple):
 
 def on_page(proposal_id: int) -> OnPage:
     """Both in one statement: a proposal's page has a budget."""
+    found: list[Any] = list(db.session.execute(*_on_page(proposal_id)))
+    code, question = (found[0][0], found[0][1]) if found else (None, None)
+    return OnPage(
+        [Shown(row[2], row[3], row[4], None) for row in found if row[2] is not None],
+        (code, question) if code and question else None,
+    )
+
+
+@built_once
+def _on_page(proposal_id: int) -> Executable:
     newest = (
         select(Conversation.id)
         .where(Conversation.proposal_id == proposal_id)
@@ -64,7 +75,7 @@ def on_page(proposal_id: int) -> OnPage:
         .limit(1)
     )
     shown = and_(Argument.proposal_id == proposal_id, Argument.id.not_in(conduct.hidden_ids("argument")))
-    query = (
+    return (
         select(SubjectRow.code, Conversation.question, Argument, Person.public_name, ArgumentRank)
         .select_from(Proposal)
         .outerjoin(Conversation, Conversation.id == newest.scalar_subquery())
@@ -74,12 +85,6 @@ def on_page(proposal_id: int) -> OnPage:
         .outerjoin(ArgumentRank, ArgumentRank.argument_id == Argument.id)
         .where(Proposal.id == proposal_id)
         .order_by(ArgumentRank.place, Argument.number)
-    )
-    found: list[Any] = list(db.session.execute(query))
-    code, question = (found[0][0], found[0][1]) if found else (None, None)
-    return OnPage(
-        [Shown(row[2], row[3], row[4], None) for row in found if row[2] is not None],
-        (code, question) if code and question else None,
     )
 
 

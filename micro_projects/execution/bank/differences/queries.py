@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import and_, case, func, select
+from sqlalchemy import Executable, and_, case, func, select
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.community.people import queries as people
@@ -18,6 +18,7 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.execution.bank.statements.rules import Covered, gap_after
 from micro_projects.execution.funds.models import Posting
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 
@@ -91,15 +92,22 @@ def disclosed_months() -> frozenset[str]:
 
 def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
     """Cycles whose place has a paying account: since when, and when a line was last matched to their ledger."""
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_compared_cycles())]
+
+
+@built_once
+def _compared_cycles() -> Executable:
     last = (
-        select(func.max(BankMatch.at))
+        select(Posting.cycle_id, func.max(BankMatch.at).label("at"))
+        .select_from(BankMatch)
         .join(Posting, Posting.id == BankMatch.posting_id)
-        .where(Posting.cycle_id == SubjectRow.id)
-        .correlate(SubjectRow)
-        .scalar_subquery()
+        .group_by(Posting.cycle_id)
+        .subquery()
     )
-    query = (
-        select(SubjectRow.id, func.min(PayingAccount.opened_at), last)
+    return (
+        select(SubjectRow.id, func.min(PayingAccount.opened_at), func.max(last.c.at))
+        .select_from(SubjectRow)
+        .outerjoin(last, last.c.cycle_id == SubjectRow.id)
         .join(
             PayingAccount,
             func.substr(SubjectRow.path, 1, func.length(PayingAccount.path)) == PayingAccount.path,
@@ -107,4 +115,3 @@ def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
         .where(SubjectRow.kind == "cycle")
         .group_by(SubjectRow.id)
     )
-    return [(row[0], row[1], row[2]) for row in db.session.execute(query)]

@@ -6,12 +6,13 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, func, or_, select
+from sqlalchemy import ColumnElement, Executable, func, or_, select
 
 from micro_projects.community.people.models import Person
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.models import Inspection, Supervisor, SupervisorReport
 
@@ -36,15 +37,20 @@ def seat(project_id: int, person_id: int) -> Supervisor:
 
 def to_ask() -> Sequence[tuple[Supervisor, datetime]]:
     """Whose time has come and whom nobody asked yet, with since when."""
+    return [
+        (one, one.state_since if one.state == "ended" else since)
+        for one, since in db.session.execute(*_to_ask())
+    ]
+
+
+@built_once
+def _to_ask() -> Executable:
     query = (
         select(Supervisor, Project.state_since)
         .join(Project, Project.id == Supervisor.project_id)
         .where(_served(), _over(), Supervisor.asked_at.is_(None), _nothing_written())
     )
-    return [
-        (one, one.state_since if one.state == "ended" else since)
-        for one, since in db.session.execute(query.order_by(Supervisor.id))
-    ]
+    return query.order_by(Supervisor.id)
 
 
 def to_remind(now: datetime) -> Sequence[Supervisor]:

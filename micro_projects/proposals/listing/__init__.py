@@ -1,0 +1,1 @@
+"""A cycle's submitted proposals by number, and how many stand where."""

@@ -1,0 +1,43 @@
+"""A cycle's list and its counts follow every step of a proposal, and doctor sees when they do not."""
+
+import pytest
+import sqlalchemy as sa
+
+from micro_projects.extensions import db
+from micro_projects.proposals import checks
+from micro_projects.proposals.proposal import page_queries
+from micro_projects.web.acting import act
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+
+
+def listed(story, states=(), after=0, limit=10):
+    return [line.code for line in page_queries.listing(story.cycle_id, states, "", "", after, limit)]
+
+
+def test_what_is_submitted_is_listed_and_counted_as_it_stands(story):
+    story.draft(who="resident03")
+    assert (listed(story), page_queries.counts(story.cycle_id)) == ([], {})
+    first = story.seconded().code
+    assert page_queries.counts(story.cycle_id) == {"seconded": 1}
+    second = story.submitted(who="resident02").code
+    assert page_queries.counts(story.cycle_id) == {"seconded": 1, "submitted": 1}
+    assert listed(story) == [first, second]
+    assert listed(story, limit=1) == [first]
+    assert listed(story, after=1) == listed(story, ["submitted"]) == [second]
+    assert list(checks.listed()) == []
+
+
+@pytest.mark.parametrize(
+    "forged",
+    [
+        "DELETE FROM proposal_number",
+        "UPDATE proposal_count SET proposals = 0",
+        "UPDATE proposal_count SET proposals = 2",
+    ],
+)
+def test_doctor_names_a_list_that_was_changed(story, forged):
+    story.submitted()
+    with act():
+        db.session.execute(sa.text(forged))
+    assert [one.check for one in checks.listed()] == [checks.LISTED]
