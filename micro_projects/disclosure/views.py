@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import json
+from datetime import datetime
 from typing import Any
 
 from flask import jsonify, redirect, render_template, url_for
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.files.forms import drop
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.boards import queries as down_queries
@@ -29,6 +29,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.numbers import whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -121,17 +122,18 @@ def report_form(code: str) -> Any:
 def report(code: str) -> Any:
     """The sheet hangs on a board."""
     one, form = queries.notice(code), ReportPosted()
-    if not form.validate():
-        drop(form)
-        return _report_page(one, form), 422
-    try:
-        with publish() as at:
-            file_id = _kept(form, one, at)
-            actions.report_posted(me(), one, form.board.data, file_id, at)
-    except Refused as refused:
-        drop(form)
-        return _report_page(one, form, refused), refused.refusal.status
-    return redirect(url_for("notices.notice", code=code), 303)
+
+    def do(at: datetime) -> None:
+        file_id = _kept(form, one, at)
+        actions.report_posted(me(), one, form.board.data, file_id, at)
+
+    return handle_form(
+        form,
+        do,
+        lambda refused: _report_page(one, form, refused),
+        url_for("notices.notice", code=code),
+        within=publish,
+    )
 
 
 def _kept(form: ReportPosted, one: Any, at: Any) -> int | None:

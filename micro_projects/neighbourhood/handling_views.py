@@ -8,7 +8,6 @@ from typing import Any
 
 from flask import redirect, render_template, url_for
 
-from micro_projects.community.files.forms import drop
 from micro_projects.neighbourhood import handling_actions as actions
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.blueprint import bp
@@ -18,7 +17,9 @@ from micro_projects.neighbourhood.pages import matter_page
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, now, pressed
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 
 @bp.post("/matters/<code>/answer")
@@ -65,25 +66,17 @@ def step(
     code: str, name: str, form: Any, do: Callable[[Matter, datetime], None], *, public: bool = True
 ) -> Any:
     """One step of a matter: the form checked, what would be `public` shown, refusals beside what was typed."""
-    if not form.validate():
-        drop(form)
-        return _page(code, 422, **{name: form})
-
-    def take() -> None:
-        with publish() if public else pressed() as at:
-            do(queries.matter(code), at)
-
-    extra, status = attempt(take)
-    if extra:
-        drop(form)
-        return _page(code, status, **{name: form}, extra=extra)
-    return redirect(url_for("neighbourhood.matter", code=code), 303)
+    return handle_form(
+        form,
+        lambda at: do(queries.matter(code), at),
+        lambda refused: _page(code, **{name: form}, extra=lines(refused)),
+        url_for("neighbourhood.matter", code=code),
+        within=publish if public else pressed,
+    )
 
 
-def _page(code: str, status: int = 200, **sent: Any) -> Any:
-    return render_template(
-        "neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent)
-    ), status
+def _page(code: str, **sent: Any) -> Any:
+    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent))
 
 
 @bp.post("/matters/<code>/show")
@@ -106,4 +99,4 @@ def reveal(code: str) -> Any:
             told.append(actions.reveal(me(), queries.matter(code), at))
 
     extra, status = attempt(do)
-    return _page(code, status, contact=told[0] if told else None, extra=extra)
+    return _page(code, contact=told[0] if told else None, extra=extra), status

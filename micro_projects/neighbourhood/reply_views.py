@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -11,9 +12,9 @@ from micro_projects.neighbourhood import page_queries, queries, reply_actions, r
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.forms import Follow
 from micro_projects.neighbourhood.pages import matter_page, reply_form, speaker
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
 
@@ -54,26 +55,24 @@ def leave() -> Any:
 def reply(code: str) -> Any:
     """Solved, or not, with what is still wrong."""
     form = reply_form(queries.matter(code))
-    if not form.validate():
-        return _page(code, 422, reply=form)
 
-    def do() -> None:
-        with act() as at:
-            matter = queries.matter(code)
-            by, helper = speaker(matter)
-            by = found(by, rules.NOT_REPORTER)
-            if form.yes:
-                reply_actions.confirm(by, matter, at, helper=helper)
-            else:
-                reply_actions.deny(by, matter, form.text.data or "", at, helper=helper)
+    def do(at: datetime) -> None:
+        matter = queries.matter(code)
+        by, helper = speaker(matter)
+        by = found(by, rules.NOT_REPORTER)
+        if form.yes:
+            reply_actions.confirm(by, matter, at, helper=helper)
+        else:
+            reply_actions.deny(by, matter, form.text.data or "", at, helper=helper)
 
-    extra, status = attempt(do)
-    if extra:
-        return _page(code, status, reply=form, extra=extra)
-    return redirect(url_for("neighbourhood.matter", code=code), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _page(code, reply=form, extra=lines(refused)),
+        url_for("neighbourhood.matter", code=code),
+        within=act,
+    )
 
 
-def _page(code: str, status: int, **sent: Any) -> Any:
-    return render_template(
-        "neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent)
-    ), status
+def _page(code: str, **sent: Any) -> Any:
+    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent))

@@ -6,7 +6,6 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.files.forms import drop
 from micro_projects.community.people.roll.helped import helped
 from micro_projects.community.places import queries as places
 from micro_projects.execution.project import queries as projects
@@ -93,7 +92,6 @@ def report_post() -> Any:
         return _report_page(about, _form(about), extra), status
     form = _form(about)
     if not form.validate():
-        drop(form)
         return _report_page(about, form), 422
     return _send(about.code, form)
 
@@ -123,7 +121,6 @@ def _send(about: str, form: forms.Report) -> Any:
 
     extra, status = attempt(do)
     if extra:
-        drop(form)
         return _report_page(projects.project(about), form, extra), status
     return redirect(url_for("neighbourhood.matter", code=made[0].code, sent=1), 303)
 

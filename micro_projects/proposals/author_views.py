@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -23,7 +24,9 @@ from micro_projects.proposals.similar import showing as similar_showing
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, adding, me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 
 @bp.before_request
@@ -260,18 +263,14 @@ def second_for(code: str) -> Any:
 def second_for_post(code: str) -> Any:
     """Enter a second for a resident (P3, 代办)."""
     form, proposal = SecondForm(), queries.by_code(code)
-    if not form.validate():
-        return _second_page(form, code), 422
 
-    def do() -> None:
-        with act() as at:
-            entry = queries.entry_typed(form.resident.data, proposal.place_id)
-            actions.second(me(), proposal, at, entry=entry)
+    def do(at: datetime) -> None:
+        entry = queries.entry_typed(form.resident.data, proposal.place_id)
+        actions.second(me(), proposal, at, entry=entry)
 
-    extra, status = showing.attempt(do)
-    if extra:
-        return _second_page(form, code, extra), status
-    return redirect(address(code), 303)
+    return handle_form(
+        form, do, lambda refused: _second_page(form, code, lines(refused)), address(code), within=act
+    )
 
 
 def _second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
@@ -313,17 +312,13 @@ def appealing(code: str) -> Any:
 def appeal(code: str) -> Any:
     """Appeal (P4)."""
     form, proposal = AppealForm(), queries.by_code(code)
-    if not form.validate():
-        return _appeal_page(form, code), 422
-
-    def do() -> None:
-        with publish() as at:
-            screening_actions.appeal(me(), proposal, form.text.data, at)
-
-    extra, status = showing.attempt(do)
-    if extra:
-        return _appeal_page(form, code, extra), status
-    return redirect(address(code), 303)
+    return handle_form(
+        form,
+        lambda at: screening_actions.appeal(me(), proposal, form.text.data, at),
+        lambda refused: _appeal_page(form, code, lines(refused)),
+        address(code),
+        within=publish,
+    )
 
 
 def _appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:

@@ -28,7 +28,8 @@ def handle_form(
 
     `page` shows the form, with why it was refused; `then` is the address one goes on to (303), or asks what was done
     for it; the same form sent again leads there too. Who publishes passes ``within=publish``. A form that is only
-    asked for (GET) is shown.
+    asked for (GET) is shown. Its files stay when it is refused: shown again it carries them, and the clock sweeps away
+    those that no act kept.
     """
     if request.method in ("GET", "HEAD"):
         return page(None)

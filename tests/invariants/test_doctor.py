@@ -136,9 +136,9 @@ def examined(inside: Flask, monkeypatch: pytest.MonkeyPatch) -> Callable[[], dic
 
 
 def guards_off() -> None:
-    """As somebody with the file would: every trigger dropped, no check asked."""
+    """As somebody with the file would: every guard dropped, no check asked."""
     db.session.execute(sa.text("PRAGMA ignore_check_constraints = ON"))
-    for name in TRIGGERS:
+    for name in TRIGGERS.keys() - {"proposal_listed", "proposal_listed_anew"}:  # these refuse nothing
         db.session.execute(sa.text(f"DROP TRIGGER IF EXISTS {name}"))
     db.session.commit()
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime, timedelta
+from hashlib import sha256
 from io import BytesIO
 
 import pytest
@@ -13,9 +14,12 @@ from sqlalchemy.exc import DatabaseError
 
 from makers import conditions
 from makers.proposals import TEXT, Story
+from micro_projects.community.files import queries as files
+from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.demo.pictures import picture
+from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -269,3 +273,16 @@ def test_pages(story: Story, client: Client) -> None:
     assert "列入投票还差什么" in client.get(here).text
     assert client.get("/c/FT-LH/2026/conditions").status_code == 200
     assert client.post(f"{here}/conditions/consent", data=filled).status_code == 403
+
+
+def test_a_document_that_a_refused_form_says_it_has_is_still_there(story: Story, client: Client) -> None:
+    here = f"/proposals/{story.deliberating().code}/conditions/consent"
+    sign_in(client, "worker1")
+    filled = {"party": "committee", "who": "三号院业委会", "site": "三号楼前", "signed_by": "王某某"}
+    document = {"document": (BytesIO(picture(here, 1)), "a.jpg")}
+    refused = client.post(here, data={**filled, **document, "signed_on": "2027-01-05"})
+    assert "已经收到，不用再选一次" in refused.text
+    again = Page(here, refused.status_code, refused.text).form("/consent").values
+    assert client.post(here, data={**again, "signed_on": "2026-01-05"}).status_code == 303
+    kept = files.named()[-1]
+    assert sha256(storage.read(kept.token, kept.part)).digest() == kept.sha256

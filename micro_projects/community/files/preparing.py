@@ -116,7 +116,7 @@ def discard(*prepared: Prepared | None) -> None:
 
 @contextmanager
 def taken(*prepared: Prepared | None) -> Iterator[None]:
-    """Around the act that keeps them: when it is not done, their bytes go."""
+    """Around the act that keeps them: when it is not done, their bytes go. Not for a form that is shown again."""
     try:
         yield
     except Unseen:  # shown first, kept for the second press

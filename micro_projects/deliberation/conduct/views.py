@@ -6,7 +6,7 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any
 
-from flask import jsonify, redirect, render_template, url_for
+from flask import jsonify, make_response, redirect, render_template, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import public_queries, rules
@@ -27,7 +27,9 @@ from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 # -- reporting -------------------------------------------------------------------------------------------
 
@@ -44,18 +46,18 @@ def report(token: str) -> Any:
 def report_post(token: str) -> Any:
     """Report them."""
     form = ReportForm()
-    if not form.validate():
-        return _report_page(token, form), 422
 
-    def do() -> None:
-        with act() as at:
-            words = queries.words(token)[0]
-            actions.report(me(), words, form.ground.data or "", form.text.data or "", at)
+    def do(at: datetime) -> None:
+        words = queries.words(token)[0]
+        actions.report(me(), words, form.ground.data or "", form.text.data or "", at)
 
-    extra, status = attempt(do)
-    if extra:
-        return _report_page(token, form, extra), status
-    return redirect(url_for("conduct.report", token=token), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _report_page(token, form, lines(refused)),
+        url_for("conduct.report", token=token),
+        within=act,
+    )
 
 
 def _report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
@@ -190,18 +192,13 @@ def decide_appeal(token: str) -> Any:
 def read_hidden(token: str) -> Any:
     """Look at hidden words: journalled and counted."""
     form, row = ReadForm(), queries.review(token)
-    if not form.validate():
-        return _review_page(row, read=form), 422
-    opened: list[str] = []
-
-    def do() -> None:
-        with act() as at:
-            opened.append(actions.read_hidden(me(), row, form.reason.data or "", at))
-
-    extra, status = attempt(do)
-    if extra:
-        return _review_page(queries.review(token), extra, read=form), status
-    return _review_page(queries.review(token), words=opened[0])
+    return handle_form(
+        form,
+        lambda at: actions.read_hidden(me(), row, form.reason.data or "", at),
+        lambda refused: _review_page(row, lines(refused), read=form),
+        lambda words: make_response(_review_page(queries.review(token), words=words)),
+        within=act,
+    )
 
 
 # -- for everybody ---------------------------------------------------------------------------------------

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import render_template, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.discussion import actions, queries, rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.forms import AgendaForm
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 
 @bp.get("/c/<place>/<int:year>/agenda-opinion")
@@ -29,17 +30,13 @@ def agenda_opinion(place: str, year: int) -> Any:
 def agenda_opinion_post(place: str, year: int) -> Any:
     """The committee's opinion on the agenda (P7)."""
     form, cycle = AgendaForm(), cycles.cycle(place, year)
-    if not form.validate():
-        return _agenda_page(place, year, form), 422
-
-    def do() -> None:
-        with publish() as at:
-            actions.opine_on_agenda(me(), cycle, form.text.data, at)
-
-    extra, status = attempt(do)
-    if extra:
-        return _agenda_page(place, year, form, extra), status
-    return redirect(url_for("deliberation.agenda_opinion", place=place, year=year), 303)
+    return handle_form(
+        form,
+        lambda at: actions.opine_on_agenda(me(), cycle, form.text.data, at),
+        lambda refused: _agenda_page(place, year, form, lines(refused)),
+        url_for("deliberation.agenda_opinion", place=place, year=year),
+        within=publish,
+    )
 
 
 def _agenda_page(place: str, year: int, form: AgendaForm, extra: Any = ()) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -15,11 +16,12 @@ from micro_projects.deliberation.viewpoints.views import listed, standing
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.moving import is_worker
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.numbers import whole
+from micro_projects.web.refusals import lines
 
 MOST_SKIPPED = 60
 
@@ -83,19 +85,19 @@ def saying(code: str) -> Any:
 def say(code: str) -> Any:
     """Add it."""
     form = StatementForm()
-    if not form.validate():
-        return _saying_page(code, form), 422
 
-    def do() -> None:
-        with act() as at:
-            c = queries.conversation(code)
-            entry = resident(form.resident.data, c.place_id)
-            actions.say(me(), c, form.text.data, at, entry=entry)
+    def do(at: datetime) -> None:
+        c = queries.conversation(code)
+        entry = resident(form.resident.data, c.place_id)
+        actions.say(me(), c, form.text.data, at, entry=entry)
 
-    extra, status = attempt(do)
-    if extra:
-        return _saying_page(code, form, extra), status
-    return redirect(url_for("viewpoints.conversation", code=code, _anchor="statements"), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _saying_page(code, form, lines(refused)),
+        url_for("viewpoints.conversation", code=code, _anchor="statements"),
+        within=act,
+    )
 
 
 def resident(typed: str | None, place_id: int) -> RollEntry | None:
@@ -133,19 +135,19 @@ def counter(code: str) -> Any:
 def counter_post(code: str) -> Any:
     """Enter what the resident says."""
     form = CounterForm()
-    if not form.validate():
-        return _counter_page(code, form), 422
 
-    def do() -> None:
-        with act() as at:
-            c = queries.conversation(code)
-            entry = proposals.entry_typed(form.resident.data, c.place_id)
-            actions.answer_for(me(), c, entry, _ticked(), at)
+    def do(at: datetime) -> None:
+        c = queries.conversation(code)
+        entry = proposals.entry_typed(form.resident.data, c.place_id)
+        actions.answer_for(me(), c, entry, _ticked(), at)
 
-    extra, status = attempt(do)
-    if extra:
-        return _counter_page(code, form, extra), status
-    return redirect(url_for("viewpoints.counter", code=code, kept=1), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _counter_page(code, form, lines(refused)),
+        url_for("viewpoints.counter", code=code, kept=1),
+        within=act,
+    )
 
 
 def _ticked() -> dict[int, str]:

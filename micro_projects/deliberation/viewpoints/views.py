@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, time, timedelta
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as places
@@ -19,10 +19,11 @@ from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import adding, me, me_or_none, now
+from micro_projects.web.answering import handle_form
+from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
 
 
@@ -53,31 +54,24 @@ def opening(place: str) -> Any:
 def opening_post(place: str) -> Any:
     """Open one."""
     form, community = ConversationForm(), places.place(place)
-    if not form.validate():
-        return _opening_page(place, form), 422
-    made: list[str] = []
 
-    def do() -> None:
-        with adding() as at:
-            typed = form.proposal.data
-            about = proposals.by_code(typed) if typed else None
-            seeds = [seed for seed in (form.seeds.data or "").split("\n") if seed.strip()]
-            row = actions.open_conversation(
-                me(),
-                community,
-                form.question.data,
-                form.about.data or "",
-                period(form.opens_on.data, form.closes_on.data, at),
-                seeds,
-                at,
-                proposal=about,
-            )
-            made.append(row.code)
+    def do(at: datetime) -> str:
+        about = proposals.by_code(form.proposal.data) if form.proposal.data else None
+        seeds = [seed for seed in (form.seeds.data or "").split("\n") if seed.strip()]
+        asked = (
+            form.question.data,
+            form.about.data or "",
+            period(form.opens_on.data, form.closes_on.data, at),
+        )
+        return actions.open_conversation(me(), community, *asked, seeds, at, proposal=about).code
 
-    extra, status = attempt(do)
-    if extra:
-        return _opening_page(place, form, extra), status
-    return redirect(url_for("viewpoints.conversation", code=made[0]), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _opening_page(place, form, lines(refused)),
+        lambda code: url_for("viewpoints.conversation", code=code),
+        within=adding,
+    )
 
 
 def period(opens_on: Any, closes_on: Any, at: datetime) -> tuple[datetime, datetime]:

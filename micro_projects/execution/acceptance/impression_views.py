@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
-from flask import redirect, url_for
+from flask import url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.files.forms import drop
 from micro_projects.execution.acceptance import impression_actions as actions
 from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.acceptance.forms import AnswerForm, ImpressionForm
@@ -16,9 +16,10 @@ from micro_projects.execution.blueprint import bp
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
+from micro_projects.web.answering import handle_form
+from micro_projects.web.refusals import lines
 
 
 @bp.post("/projects/<code>/impressions")
@@ -26,22 +27,20 @@ from micro_projects.web.acting import act, me
 def say_impression(code: str) -> Any:
     """Said."""
     project, form = queries.project(code), ImpressionForm()
-    if not form.validate():
-        drop(form)
-        return acceptance_page(code, form), 422
 
-    def do() -> None:
-        with act() as at:
-            typed = form.resident.data
-            entry = proposals.entry_typed(typed, project.place_id) if typed else None
-            photo = keep(project, form.photo.prepared, form.alt.data or "", at)
-            actions.say_impression(me(), project, form.text.data, form.fault.data, photo, at, entry=entry)
+    def do(at: datetime) -> None:
+        typed = form.resident.data
+        entry = proposals.entry_typed(typed, project.place_id) if typed else None
+        photo = keep(project, form.photo.prepared, form.alt.data or "", at)
+        actions.say_impression(me(), project, form.text.data, form.fault.data, photo, at, entry=entry)
 
-    extra, status = attempt(do)
-    if extra:
-        drop(form)
-        return acceptance_page(code, form, extra), status
-    return redirect(url_for("projects.acceptance", code=code, _anchor="impressions"), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: acceptance_page(code, form, lines(refused)),
+        url_for("projects.acceptance", code=code, _anchor="impressions"),
+        within=act,
+    )
 
 
 @bp.route("/projects/<code>/impressions/<token>/answer", methods=["GET", "POST"])

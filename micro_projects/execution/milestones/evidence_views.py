@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.files.forms import drop
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
@@ -18,6 +18,7 @@ from micro_projects.execution.project.forms import Deliver, EvidenceForm
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, adding, me
+from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
 
@@ -52,30 +53,22 @@ def add_file(code: str, number: int) -> Any:
     one = queries.milestone(project.id, number)
     require(may(me(), "project.deliver", project.place_id, project.path), NOT_ALLOWED)
 
-    def page(extra: list[str] | None = None) -> str:
+    def page(refused: Refused | None) -> str:
         return render_template(
             "execution/milestones/add_file.html",
             project=project,
             code=code,
             milestone=one,
             form=form,
-            extra=extra,
+            extra=lines(refused),
         )
 
-    if not form.is_submitted():
-        return page()
-    if not form.validate():
-        drop(form)
-        return page(), 422
-    try:
-        with adding() as at:
-            assert form.file.prepared is not None  # the field is required
-            added = (form.alt.data or "", form.file.told, form.spot.data)
-            milestone_evidence_actions.add(me(), project, one, form.file.prepared, *added, at)
-    except Refused as refused:
-        drop(form)
-        return page(lines(refused)), refused.refusal.status
-    return redirect(url_for("projects.deliver", code=code, number=number), 303)
+    def do(at: datetime) -> None:
+        assert form.file.prepared is not None  # the field is required
+        added = (form.alt.data or "", form.file.told, form.spot.data)
+        milestone_evidence_actions.add(me(), project, one, form.file.prepared, *added, at)
+
+    return handle_form(form, do, page, url_for("projects.deliver", code=code, number=number), within=adding)
 
 
 @bp.post("/projects/<code>/milestones/<int:number>/files/<token>/withdraw")

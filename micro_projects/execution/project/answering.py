@@ -6,10 +6,9 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, request, url_for
+from flask import render_template, url_for
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.files.forms import drop
 from micro_projects.community.files.preparing import Prepared
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
@@ -17,8 +16,9 @@ from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, may
 from micro_projects.web.acting import me
+from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.preview import Unseen, publish
+from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
 
@@ -44,28 +44,12 @@ def answer(
     require(not step or MACHINE.can(project.state, step), WRONG_STATE)
     require(not states or project.state in states, WRONG_STATE)
 
-    def page(extra: list[str] | None = None) -> str:
+    def page(refused: Refused | None) -> str:
         return render_template(
-            template, project=project, form=form, title=title, code=code, extra=extra, **context
+            template, project=project, form=form, title=title, code=code, extra=lines(refused), **context
         )
 
-    if request.method == "GET":
-        return page()
-    if not form.validate():
-        drop(form)
-        return page(), 422
-    try:
-        with publish() as now:
-            do(now)
-    except Refused as refused:
-        drop(form)
-        return page(lines(refused)), refused.refusal.status
-    except Unseen:  # shown first, its files kept for the second press
-        raise
-    except BaseException:
-        drop(form)
-        raise
-    return redirect(back or url_for("projects.project", code=code), 303)
+    return handle_form(form, do, page, back or url_for("projects.project", code=code), within=publish)
 
 
 def keep(

@@ -7,7 +7,6 @@ from typing import Any
 
 from flask import make_response, redirect, render_template, request, url_for
 
-from micro_projects.community.files.forms import drop
 from micro_projects.community.people.roll.helped import helped
 from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as places
@@ -45,7 +44,6 @@ def trouble_post(place: str) -> Any:
     if extra:
         return _page(here, form, extra), status
     if not form.validate():
-        drop(form)
         return _page(here, form), 422
     return _send(here, form)
 
@@ -84,7 +82,6 @@ def _send(here: Place, form: Trouble) -> Any:
 
     extra, status = attempt(do)
     if extra:
-        drop(form)
         return _page(here, form, extra), status
     if stranger is not None and known is None:
         visiting.follow(made[0].reporter_id)

@@ -5,11 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.files.forms import drop
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.kernel.refusal import require
@@ -26,7 +25,9 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.views import WORDS
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 SHOWN = {
     "condition_names": condition_rules.CONDITIONS,
@@ -122,17 +123,13 @@ def assessing(code: str) -> Any:
 def assess(code: str) -> Any:
     """Assess the risk of the version in force."""
     form, proposal = RiskForm(), queries.by_code(code)
-    if not form.validate():
-        return _assess_page(code, form), 422
-
-    def do() -> None:
-        with publish() as at:
-            risk_actions.assess_risk(me(), proposal, form.who.data, form.aspects(), at)
-
-    extra, status = showing.attempt(do)
-    if extra:
-        return _assess_page(code, form, extra), status
-    return redirect(url_for("proposals.risk", code=code), 303)
+    return handle_form(
+        form,
+        lambda at: risk_actions.assess_risk(me(), proposal, form.who.data, form.aspects(), at),
+        lambda refused: _assess_page(code, form, lines(refused)),
+        url_for("proposals.risk", code=code),
+        within=publish,
+    )
 
 
 @bp.post("/proposals/<code>/risk/confirm")
@@ -141,14 +138,13 @@ def confirm_risk(code: str) -> Any:
     """The newest assessment is still true."""
     proposal = queries.by_code(code)
 
-    def do() -> None:
-        with publish() as at:
-            risk_actions.confirm_risk(me(), proposal, at)
-
-    extra, status = showing.attempt(do)
-    if extra:
-        return _risk_page(code, extra), status
-    return redirect(url_for("proposals.risk", code=code), 303)
+    return handle_form(
+        None,
+        lambda at: risk_actions.confirm_risk(me(), proposal, at),
+        lambda refused: _risk_page(code, lines(refused)),
+        url_for("proposals.risk", code=code),
+        within=publish,
+    )
 
 
 def _assess_page(code: str, form: Any, extra: Any = ()) -> str:
@@ -169,18 +165,15 @@ def promise_post(code: str, promise_kind: str) -> Any:
     """Record it."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form, proposal = PROMISES[promise_kind](), queries.by_code(code)
-    if not form.validate():
-        drop(form)
-        return _promise_page(code, promise_kind, form), 422
-
-    def do() -> None:
-        with file_actions.taken(form.document.prepared), publish() as at:
-            condition_actions.record_promise(me(), proposal, _promise(promise_kind, form, proposal, at), at)
-
-    extra, status = showing.attempt(do)
-    if extra:
-        return _promise_page(code, promise_kind, form, extra), status
-    return redirect(url_for("proposals.conditions", code=code), 303)
+    return handle_form(
+        form,
+        lambda at: condition_actions.record_promise(
+            me(), proposal, _promise(promise_kind, form, proposal, at), at
+        ),
+        lambda refused: _promise_page(code, promise_kind, form, lines(refused)),
+        url_for("proposals.conditions", code=code),
+        within=publish,
+    )
 
 
 def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
@@ -232,20 +225,20 @@ def take_back(code: str, promise_kind: str) -> Any:
     """Take one back."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form, proposal = TakeBackForm(), queries.by_code(code)
-    if not form.validate():
-        return _take_back_page(code, promise_kind, form), 422
 
-    def do() -> None:
-        with publish() as at:
-            row = condition_queries.promise(proposal.id, promise_kind)
-            require(row is not None, condition_rules.NO_CONDITION)
-            assert row is not None
-            condition_actions.withdraw_promise(me(), proposal, row, form.reason.data, at)
+    def do(at: datetime) -> None:
+        row = condition_queries.promise(proposal.id, promise_kind)
+        require(row is not None, condition_rules.NO_CONDITION)
+        assert row is not None
+        condition_actions.withdraw_promise(me(), proposal, row, form.reason.data, at)
 
-    extra, status = showing.attempt(do)
-    if extra:
-        return _take_back_page(code, promise_kind, form, extra), status
-    return redirect(url_for("proposals.conditions", code=code), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _take_back_page(code, promise_kind, form, lines(refused)),
+        url_for("proposals.conditions", code=code),
+        within=publish,
+    )
 
 
 def _take_back_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template
+from flask import render_template
 from flask_babel import gettext as _
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.files.forms import drop
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.proposal import page_queries, queries, rules, showing
@@ -19,7 +19,9 @@ from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 
 @bp.get("/proposals/<code>/screening")
@@ -34,17 +36,13 @@ def screening(code: str) -> Any:
 def prepare(code: str) -> Any:
     """The worker's preparation."""
     form, proposal = PrepareForm(), queries.by_code(code)
-    if not form.validate():
-        return _screening_page(code, form, ScreenForm(formdata=None)), 422
-
-    def do() -> None:
-        with act() as at:
-            screening_actions.prepare_screening(me(), proposal, form.ground.data, form.note.data, at)
-
-    extra, status = showing.attempt(do)
-    if extra:
-        return _screening_page(code, form, ScreenForm(formdata=None), extra), status
-    return redirect(address(code), 303)
+    return handle_form(
+        form,
+        lambda at: screening_actions.prepare_screening(me(), proposal, form.ground.data, form.note.data, at),
+        lambda refused: _screening_page(code, form, ScreenForm(formdata=None), lines(refused)),
+        address(code),
+        within=act,
+    )
 
 
 @bp.post("/proposals/<code>/screening")
@@ -52,18 +50,18 @@ def prepare(code: str) -> Any:
 def screen(code: str) -> Any:
     """The officer's decision (P4)."""
     form, proposal = ScreenForm(), queries.by_code(code)
-    if not form.validate():
-        return _screening_page(code, PrepareForm(formdata=None), form), 422
 
-    def do() -> None:
-        with publish() as at:
-            passed = form.passed.data == "yes"
-            screening_actions.screen(me(), proposal, passed, form.ground.data, form.reason.data, at)
+    def do(at: datetime) -> None:
+        passed = form.passed.data == "yes"
+        screening_actions.screen(me(), proposal, passed, form.ground.data, form.reason.data, at)
 
-    extra, status = showing.attempt(do)
-    if extra:
-        return _screening_page(code, PrepareForm(formdata=None), form, extra), status
-    return redirect(address(code), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _screening_page(code, PrepareForm(formdata=None), form, lines(refused)),
+        address(code),
+        within=publish,
+    )
 
 
 def _screening_page(code: str, preparing: Any, deciding: Any, extra: Any = ()) -> str:
@@ -95,21 +93,16 @@ def decision(code: str) -> Any:
 def decide(code: str) -> Any:
     """Approve or refuse what was resolved (P14)."""
     form, proposal = DecisionForm(), queries.by_code(code)
-    if not form.validate():
-        drop(form)
-        return _decision_page(code, form), 422
     final = proposal.state == "reconsidering"
     take = decision_actions.decide_finally if final else decision_actions.decide
 
-    def do() -> None:
-        with file_actions.taken(form.document.prepared), publish() as at:
-            kept = _keep(form, proposal, at)
-            take(me(), proposal, _ruling(form, kept), at)
+    def do(at: datetime) -> None:
+        kept = _keep(form, proposal, at)
+        take(me(), proposal, _ruling(form, kept), at)
 
-    extra, status = showing.attempt(do)
-    if extra:
-        return _decision_page(code, form, extra), status
-    return redirect(address(code), 303)
+    return handle_form(
+        form, do, lambda refused: _decision_page(code, form, lines(refused)), address(code), within=publish
+    )
 
 
 def _ruling(form: DecisionForm, file_id: int | None) -> Ruling:

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import redirect, render_template, request, url_for
+from flask import render_template, request, url_for
 
-from micro_projects.community.files import forms as file_forms
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.supervision.audits import forms, queries, rules, sample_actions
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import adding, me
+from micro_projects.web.answering import handle_form
 from micro_projects.web.numbers import whole
 from micro_projects.web.refusals import lines
 
@@ -33,7 +33,7 @@ def _paper_form() -> forms.Paper:
     return forms.ItemPaper() if _item() else forms.Paper()
 
 
-def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None, status: int = 200) -> Any:
+def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None) -> str:
     found(one if may(me(), "audit.sample", one.place_id, one.path) else None, rules.NOT_IN_SCOPE)
     asked = _item()
     drawn = [i for i in queries.items(one.id, asked[0]) if i.rank == asked[1]] if asked else []
@@ -41,7 +41,7 @@ def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None, status
     if item and request.method == "GET":
         form.title.data = item.title if item.title == item.code else f"{item.code} {item.title}"
     earlier = [p for p in queries.papers(one.id) if asked and (p.sample, p.rank) == asked]
-    page = render_template(
+    return render_template(
         "supervision/audits/paper.html",
         audit=one,
         form=form,
@@ -50,7 +50,6 @@ def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None, status
         rules=rules,
         extra=lines(refused),
     )
-    return page, status
 
 
 @bp.post("/audits/<code>/papers/new")
@@ -59,25 +58,22 @@ def write_paper(code: str) -> Any:
     """Write one."""
     form = _paper_form()
     one = queries.audit(code)
-    if not form.validate():
-        file_forms.drop(form)
-        return _paper(one, form, status=422)
-    try:
-        with adding() as at:
-            sample_actions.write_paper(
-                me(),
-                one,
-                form.title.data,
-                form.text.data,
-                at,
-                item=_item(),
-                outcome=form.outcome.data if isinstance(form, forms.ItemPaper) else None,
-                document=form.document.prepared,
-            )
-    except Refused as refused:
-        file_forms.drop(form)
-        return _paper(queries.audit(code), form, refused, refused.refusal.status)
-    return redirect(url_for("audits.audit", code=code, _anchor="papers"), 303)
+    return handle_form(
+        form,
+        lambda at: sample_actions.write_paper(
+            me(),
+            one,
+            form.title.data,
+            form.text.data,
+            at,
+            item=_item(),
+            outcome=form.outcome.data if isinstance(form, forms.ItemPaper) else None,
+            document=form.document.prepared,
+        ),
+        lambda refused: _paper(queries.audit(code), form, refused),
+        url_for("audits.audit", code=code, _anchor="papers"),
+        within=adding,
+    )
 
 
 @bp.get("/audits/<code>/papers")

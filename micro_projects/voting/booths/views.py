@@ -26,6 +26,7 @@ from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import act, me, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.handed import hand, handed
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -69,16 +70,15 @@ def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status
 def open_booth(code: str) -> Any:
     """Announce a booth."""
     round_, form, by = _mine(code), OpenShift(), me()
-    if not form.validate():
-        return _list(round_, form, status=422)
-    try:
-        with publish() as at:
-            shift = booth_actions.open_shift(
-                by, round_, form.venue.data, _local(form.starts.data), _local(form.ends.data), at
-            )
-    except Refused as refused:
-        return _list(round_, form, refused)
-    return redirect(url_for("voting.booth_shift", code=code, number=shift.number), 303)
+    return handle_form(
+        form,
+        lambda at: booth_actions.open_shift(
+            by, round_, form.venue.data, _local(form.starts.data), _local(form.ends.data), at
+        ),
+        lambda refused: _list(round_, form, refused),
+        lambda shift: url_for("voting.booth_shift", code=code, number=shift.number),
+        within=publish,
+    )
 
 
 def _local(typed: datetime) -> datetime:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, request, url_for
@@ -150,15 +151,18 @@ def paper_out(code: str) -> Any:
     """A stack goes out."""
     round_, form = round_for(code, "paper.hand_out"), StackForm()
     form.to.choices = list(paper_sheet_queries.workers(round_, now()).items())
-    if not form.validate():
-        return _stacks(round_, {"stack": form}, None), 422
-    try:
+
+    def do(at: datetime) -> None:
         first, last = (paper_numbers.read_stub(f.data, round_.code) for f in (form.first, form.last))
-        with act() as at:
-            paper_actions.hand_out(me(), round_, first, last, form.purpose.data, form.to.data, at)
-    except Refused as refused:
-        return _stacks(round_, {"stack": form}, refused), refused.refusal.status
-    return redirect(url_for("voting.paper_stacks", code=code, done="out"), 303)
+        paper_actions.hand_out(me(), round_, first, last, form.purpose.data, form.to.data, at)
+
+    return handle_form(
+        form,
+        do,
+        lambda refused: _stacks(round_, {"stack": form}, refused),
+        url_for("voting.paper_stacks", code=code, done="out"),
+        within=act,
+    )
 
 
 @bp.post("/rounds/<code>/paper/stacks/back")
@@ -166,17 +170,20 @@ def paper_out(code: str) -> Any:
 def paper_back(code: str) -> Any:
     """Unused sheets come back."""
     round_, form = round_for(code, "paper.account"), BackForm()
-    if not form.validate():
-        return _stacks(round_, {"back": form}, None), 422
-    try:
+
+    def do(at: datetime) -> None:
         first, last = (
             paper_numbers.read_stub(f.data, round_.code) for f in (form.first_back, form.last_back)
         )
-        with act() as at:
-            paper_actions.take_back(me(), round_, first, last, at)
-    except Refused as refused:
-        return _stacks(round_, {"back": form}, refused), refused.refusal.status
-    return redirect(url_for("voting.paper_stacks", code=code, done="back"), 303)
+        paper_actions.take_back(me(), round_, first, last, at)
+
+    return handle_form(
+        form,
+        do,
+        lambda refused: _stacks(round_, {"back": form}, refused),
+        url_for("voting.paper_stacks", code=code, done="back"),
+        within=act,
+    )
 
 
 @bp.post("/rounds/<code>/paper/stacks/spoiled")
@@ -184,12 +191,15 @@ def paper_back(code: str) -> Any:
 def paper_spoiled(code: str) -> Any:
     """One sheet is spoiled."""
     round_, form = round_for(code, "paper.account"), SpoiledForm()
-    if not form.validate():
-        return _stacks(round_, {"spoiled": form}, None), 422
-    try:
+
+    def do(at: datetime) -> None:
         number = paper_numbers.read_stub(form.stub.data, round_.code)
-        with act() as at:
-            paper_actions.spoil(me(), round_, number, form.serial.data or "", at)
-    except Refused as refused:
-        return _stacks(round_, {"spoiled": form}, refused), refused.refusal.status
-    return redirect(url_for("voting.paper_stacks", code=code, done="spoiled"), 303)
+        paper_actions.spoil(me(), round_, number, form.serial.data or "", at)
+
+    return handle_form(
+        form,
+        do,
+        lambda refused: _stacks(round_, {"spoiled": form}, refused),
+        url_for("voting.paper_stacks", code=code, done="spoiled"),
+        within=act,
+    )

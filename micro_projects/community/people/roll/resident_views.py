@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -23,6 +24,7 @@ from micro_projects.kernel import text
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
+from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
 __all__ = ["helped"]
@@ -57,14 +59,13 @@ def add_resident_post(place: str) -> Any:
         return _adding(community, AddResident(formdata=None, **{field: typed}))
     form = AddResident()
     _grids(form, community)
-    if not form.validate():
-        return _adding(community, form), 422
-    try:
-        with act() as at:
-            entry = resident_actions.add_resident(me(), community, form.details(), at)
-    except Refused as refused:
-        return _adding(community, form, lines(refused)), refused.refusal.status
-    return redirect(url_for("counter.person", place=community.code, code=entry.code, done="added"), 303)
+    return handle_form(
+        form,
+        lambda at: resident_actions.add_resident(me(), community, form.details(), at),
+        lambda refused: _adding(community, form, lines(refused)),
+        lambda entry: url_for("counter.person", place=community.code, code=entry.code, done="added"),
+        within=act,
+    )
 
 
 def _grids(form: AddResident | MendResident, community: Place) -> None:
@@ -112,16 +113,18 @@ def mend_resident(place: str, code: str) -> Any:
     community, form = kept_by_me(place), MendResident()
     entry = queries.listed(code, community.id).entry
     _grids(form, community)
-    if not form.validate():
-        return _entry_page(community, code, mending=form), 422
-    try:
-        with act() as at:
-            said, why = form.details(), form.why.data or ""
-            resident_actions.mend_resident(me(), community, entry, said, at, why=why)
-    except Refused as refused:
-        page = _entry_page(community, code, mending=form, mending_extra=lines(refused))
-        return page, refused.refusal.status
-    return redirect(url_for("people.roll_entry", place=community.code, code=code, done="mended"), 303)
+
+    def do(at: datetime) -> None:
+        said, why = form.details(), form.why.data or ""
+        resident_actions.mend_resident(me(), community, entry, said, at, why=why)
+
+    return handle_form(
+        form,
+        do,
+        lambda refused: _entry_page(community, code, mending=form, mending_extra=lines(refused)),
+        url_for("people.roll_entry", place=community.code, code=code, done="mended"),
+        within=act,
+    )
 
 
 @bp.post("/c/<place>/roll/<code>/remove")

@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.sessions import actions, queries, rules
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions.forms import Move, MoveSession, Reason, Recuse
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, now
 from micro_projects.web.answering import handle_form
@@ -255,12 +255,10 @@ def move_session(code: str) -> Any:
 def cancel(code: str) -> Any:
     """Call it off before its time."""
     session, form = queries.session(code), Reason()
-    if not form.validate():
-        return session_page(code, cancel=form), 422
-    try:
-        with publish() as at:
-            convening_actions.cancel(me(), session, form.reason.data, at)
-    except Refused as refused:
-        extra = lines(refused)
-        return session_page(code, cancel=form, extra=extra), refused.refusal.status
-    return redirect(url_for("council.session", code=code), 303)
+    return handle_form(
+        form,
+        lambda at: convening_actions.cancel(me(), session, form.reason.data, at),
+        lambda refused: session_page(code, cancel=form, extra=lines(refused)),
+        url_for("council.session", code=code),
+        within=publish,
+    )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import redirect, request, url_for
+from flask import request, url_for
 
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.pages import session_page
@@ -142,12 +142,12 @@ def decide_in_office(code: str, number: int) -> Any:
     """The sub-district decides what was passed on to it."""
     session, form = queries.session(code), OfficeDecision()
     motion, choice = queries.motion(session.id, number), chosen("choice", ("grant", "deny"))
-    if not form.validate():
-        return session_page(code, office=form), 422
-    try:
-        with publish() as at:
-            vote_effects.decide_in_office(me(), session, motion, choice == "grant", form.reason.data, at)
-    except Refused as refused:
-        extra = lines(refused)
-        return session_page(code, office=form, extra=extra), refused.refusal.status
-    return redirect(url_for("council.session", code=code), 303)
+    return handle_form(
+        form,
+        lambda at: vote_effects.decide_in_office(
+            me(), session, motion, choice == "grant", form.reason.data, at
+        ),
+        lambda refused: session_page(code, office=form, extra=lines(refused)),
+        url_for("council.session", code=code),
+        within=publish,
+    )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import render_template, url_for
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import queries as people
@@ -126,16 +126,15 @@ def end_member(place: str, token: str) -> Any:
     _require("council.end_member", community)
     listed = queries.members(community.id, today())
     member = found(next((m for m in listed if m.token == token), None), refusals.NO_SUCH_MEMBER)
-    if form.validate_on_submit():
-        try:
-            with publish() as at:
-                member_actions.end_member(
-                    me(), community, member.person_id, form.on.data, at, why=form.why.data
-                )
-        except Refused as refused:
-            return _page("end_member", community, form, refused, member=member), refused.refusal.status
-        return redirect(url_for("council.members", place=place), 303)
-    return _page("end_member", community, form, member=member), 422 if form.errors else 200
+    return handle_form(
+        form,
+        lambda at: member_actions.end_member(
+            me(), community, member.person_id, form.on.data, at, why=form.why.data
+        ),
+        lambda refused: _page("end_member", community, form, refused, member=member),
+        url_for("council.members", place=place),
+        within=publish,
+    )
 
 
 @bp.route("/c/<place>/council/resign", methods=["GET", "POST"])
@@ -144,11 +143,10 @@ def resign(place: str) -> Any:
     """A member gives the seat up."""
     community, form = places.community(place), Resign()
     _require("council.resign", community)
-    if form.validate_on_submit():
-        try:
-            with publish() as at:
-                member_actions.resign(me(), community, form.on.data, at)
-        except Refused as refused:
-            return _page("resign", community, form, refused), refused.refusal.status
-        return redirect(url_for("council.members", place=place), 303)
-    return _page("resign", community, form), 422 if form.errors else 200
+    return handle_form(
+        form,
+        lambda at: member_actions.resign(me(), community, form.on.data, at),
+        lambda refused: _page("resign", community, form, refused),
+        url_for("council.members", place=place),
+        within=publish,
+    )

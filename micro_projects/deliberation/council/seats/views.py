@@ -94,31 +94,21 @@ def announce(place: str, number: int) -> Any:
     community, form = places.community(place), Announce()
     require(may(me(), "seat.announce", community.id, community.path), NOT_ALLOWED)
     seat = seat_queries.seat(community.id, number)
-    extra, status = None, 422 if form.errors else 200
-    if form.validate_on_submit():
-        try:
-            with publish() as at:
-                seat_election_actions.announce(
-                    me(),
-                    community,
-                    seat,
-                    form.how.data,
-                    form.held_on.data,
-                    form.venue.data,
-                    form.until_on.data,
-                    form.logins(),
-                    at,
-                )
-        except Refused as refused:
-            extra, status = lines(refused), refused.refusal.status
-        else:
-            return _back(place, number)
-    elif form.errors:
-        status = 422
-    page = render_template(
-        "deliberation/council/seats/by_election.html", place=community, seat=seat, form=form, extra=extra
-    )
-    return page, status
+
+    def do(at: datetime) -> None:
+        said = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, form.logins())
+        seat_election_actions.announce(me(), community, seat, *said, at)
+
+    def page(refused: Refused | None) -> str:
+        return render_template(
+            "deliberation/council/seats/by_election.html",
+            place=community,
+            seat=seat,
+            form=form,
+            extra=lines(refused),
+        )
+
+    return handle_form(form, do, page, lambda _done: _back(place, number), within=publish)
 
 
 def _back(place: str, number: int) -> Any:

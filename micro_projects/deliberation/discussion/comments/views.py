@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, request, url_for
+from flask import render_template, request, url_for
 from flask_babel import gettext as _
 
-from micro_projects.community.files import forms as file_forms
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.comments import actions, queries
@@ -34,10 +34,11 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.page_queries import Sheet
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, adding, me, me_or_none, now
+from micro_projects.web.answering import handle_form
+from micro_projects.web.refusals import lines
 
 NO_STANCE = "none"
 """What the address calls comments without a stance."""
@@ -65,26 +66,24 @@ def comment(code: str) -> Any:
 def say(code: str, form: SayingForm) -> Any:
     """What the one box brought is said, or put to whom it asks."""
     proposal = proposals.by_code(code)
-    if not form.validate():
-        file_forms.drop(form)
-        return discussion_page(code, form), 422
 
-    def do() -> None:
-        with adding() as at:
-            more: Any = {
-                "entry": resident(form.resident.data, proposal.place_id),
-                "photo": form.photo.prepared,
-            }
-            if form.asks:
-                asking.ask(me(), proposal, form.asks, form.text.data, at, **more)
-            else:
-                actions.comment(me(), proposal, form.stance.data or "", form.text.data, at, **more)
+    def do(at: datetime) -> None:
+        more: Any = {
+            "entry": resident(form.resident.data, proposal.place_id),
+            "photo": form.photo.prepared,
+        }
+        if form.asks:
+            asking.ask(me(), proposal, form.asks, form.text.data, at, **more)
+        else:
+            actions.comment(me(), proposal, form.stance.data or "", form.text.data, at, **more)
 
-    extra, status = attempt(do)
-    if extra:
-        file_forms.drop(form)
-        return discussion_page(code, form, extra), status
-    return redirect(f"{address(code)}#{'questions' if form.asks else 'comments'}", 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: discussion_page(code, form, lines(refused)),
+        lambda _done: f"{address(code)}#{('questions' if form.asks else 'comments')}",
+        within=adding,
+    )
 
 
 def resident(typed: str | None, place_id: int) -> Any:
@@ -168,19 +167,19 @@ def thread(code: str, token: str) -> Any:
 def reply(code: str, token: str) -> Any:
     """Reply to a comment."""
     form, proposal = ReplyForm(), proposals.by_code(code)
-    if not form.validate():
-        return _thread_page(code, token, form), 422
 
-    def do() -> None:
-        with adding() as at:
-            entry = resident(form.resident.data, proposal.place_id)
-            parent = queries.by_token(token, proposal.id)
-            actions.reply(me(), proposal, parent, form.text.data, at, entry=entry)
+    def do(at: datetime) -> None:
+        entry = resident(form.resident.data, proposal.place_id)
+        parent = queries.by_token(token, proposal.id)
+        actions.reply(me(), proposal, parent, form.text.data, at, entry=entry)
 
-    extra, status = attempt(do)
-    if extra:
-        return _thread_page(code, token, form, extra), status
-    return redirect(url_for("deliberation.thread", code=code, token=token), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _thread_page(code, token, form, lines(refused)),
+        url_for("deliberation.thread", code=code, token=token),
+        within=adding,
+    )
 
 
 def _thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any:
@@ -217,18 +216,18 @@ def revise_post(code: str, token: str) -> Any:
     form, sheet = RevisionForm(), _open_sheet(code)
     comment = queries.by_token(token, sheet.proposal.id)
     require(comment.author_id == me().person_id, own_rules.NOT_OWN)
-    if not form.validate():
-        return _revise_page(sheet, comment, token, form), 422
 
-    def do() -> None:
+    def do(at: datetime) -> None:
         correcting = request.form.get("correcting") == "yes"
-        with act() as at:
-            actions.revise(me(), sheet.proposal, comment, form.text.data, at, correcting=correcting)
+        actions.revise(me(), sheet.proposal, comment, form.text.data, at, correcting=correcting)
 
-    extra, status = attempt(do)
-    if extra:
-        return _revise_page(sheet, comment, token, form, extra), status
-    return redirect(address(code), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _revise_page(sheet, comment, token, form, lines(refused)),
+        address(code),
+        within=act,
+    )
 
 
 def _revise_page(sheet: Sheet, comment: Comment, token: str, form: RevisionForm, extra: Any = ()) -> str:

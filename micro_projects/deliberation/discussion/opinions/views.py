@@ -5,11 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.files.forms import drop
 from micro_projects.cycles.pack import KINDS
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.blueprint import bp
@@ -24,10 +23,11 @@ from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 
 @bp.get("/proposals/<code>/opinion")
@@ -98,18 +98,13 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     proposal = proposals.by_code(code)
     form = _form(opinion_kind, proposal)
-    if not form.validate():
-        drop(form)
-        return _opinion_page(code, opinion_kind, form), 422
-
-    def do() -> None:
-        with file_actions.taken(form.document.prepared), publish() as at:
-            opinion_actions.give_opinion(me(), proposal, _given(opinion_kind, form, proposal, at), at)
-
-    extra, status = attempt(do)
-    if extra:
-        return _opinion_page(code, opinion_kind, form, extra), status
-    return redirect(url_for("deliberation.opinions", code=code), 303)
+    return handle_form(
+        form,
+        lambda at: opinion_actions.give_opinion(me(), proposal, _given(opinion_kind, form, proposal, at), at),
+        lambda refused: _opinion_page(code, opinion_kind, form, lines(refused)),
+        url_for("deliberation.opinions", code=code),
+        within=publish,
+    )
 
 
 def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
@@ -149,18 +144,18 @@ def quotation(code: str) -> Any:
 def quotation_post(code: str) -> Any:
     """Record a commissioned quotation when the opinions are overdue (P7)."""
     form, proposal = QuotationForm(), proposals.by_code(code)
-    if not form.validate():
-        return _quotation_page(code, form), 422
 
-    def do() -> None:
-        with publish() as at:
-            who, items, text = form.who.data, form.items.items, form.text.data or ""
-            opinion_actions.commission_quotation(me(), proposal, who, items, text, at)
+    def do(at: datetime) -> None:
+        who, items, text = form.who.data, form.items.items, form.text.data or ""
+        opinion_actions.commission_quotation(me(), proposal, who, items, text, at)
 
-    extra, status = attempt(do)
-    if extra:
-        return _quotation_page(code, form, extra), status
-    return redirect(url_for("deliberation.opinions", code=code), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _quotation_page(code, form, lines(refused)),
+        url_for("deliberation.opinions", code=code),
+        within=publish,
+    )
 
 
 def _quotation_page(code: str, form: Any, extra: Any = ()) -> str:

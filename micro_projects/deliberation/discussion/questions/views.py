@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import redirect, render_template, request
+from flask import render_template, request
 from werkzeug.datastructures import MultiDict
 
 from micro_projects.community.places import queries as places
@@ -18,10 +18,11 @@ from micro_projects.deliberation.discussion.questions import actions, queries
 from micro_projects.deliberation.discussion.questions import rules as own_rules
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import page_queries as proposal_pages
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, me_or_none, now
+from micro_projects.web.answering import handle_form
+from micro_projects.web.refusals import lines
 
 
 @bp.post("/proposals/<code>/questions")
@@ -46,17 +47,13 @@ def answer(token: str) -> Any:
 def answer_post(token: str) -> Any:
     """Answer a question, publicly."""
     form, (question, proposal) = AnswerForm(), queries.question(token)
-    if not form.validate():
-        return _answer_page(token, form), 422
-
-    def do() -> None:
-        with act() as at:
-            actions.answer(me(), question, proposal, form.text.data, at)
-
-    extra, status = attempt(do)
-    if extra:
-        return _answer_page(token, form, extra), status
-    return redirect(address(proposal.code), 303)
+    return handle_form(
+        form,
+        lambda at: actions.answer(me(), question, proposal, form.text.data, at),
+        lambda refused: _answer_page(token, form, lines(refused)),
+        address(proposal.code),
+        within=act,
+    )
 
 
 def _answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:

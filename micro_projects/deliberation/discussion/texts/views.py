@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, url_for
@@ -24,7 +25,9 @@ from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, me_or_none
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 
 @bp.get("/proposals/<code>/amend")
@@ -128,19 +131,19 @@ def merge_post(token: str) -> Any:
     """Agree or decline (P7)."""
     form, offer = AnswerMergeForm(), queries.merge(token)
     proposal = proposals.by_code(form.proposal.data or "")
-    if not form.validate():
-        return _merge_page(token, form), 422
 
-    def do() -> None:
-        with publish() as at:
-            reason, answer = form.reason.data or "", form.agreed.data
-            require(answer in ("yes", "no"), rules.UNKNOWN_CHOICE)
-            text_actions.answer_merge(me(), offer, proposal, answer == "yes", at, reason=reason)
+    def do(at: datetime) -> None:
+        reason, answer = form.reason.data or "", form.agreed.data
+        require(answer in ("yes", "no"), rules.UNKNOWN_CHOICE)
+        text_actions.answer_merge(me(), offer, proposal, answer == "yes", at, reason=reason)
 
-    extra, status = attempt(do)
-    if extra:
-        return _merge_page(token, form, extra), status
-    return redirect(url_for("deliberation.merge", token=token), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _merge_page(token, form, lines(refused)),
+        url_for("deliberation.merge", token=token),
+        within=publish,
+    )
 
 
 def _merge_page(token: str, form: Any = None, extra: Any = ()) -> str:

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from contextlib import AbstractContextManager
 from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.files import forms as file_forms
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.comments.views import resident
@@ -23,11 +20,12 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow
 from micro_projects.web.acting import act, adding, me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 
 def _address(code: str) -> str:
@@ -70,18 +68,14 @@ def new_visit(code: str) -> Any:
 def plan_visit(code: str) -> Any:
     """Announce one."""
     form, proposal = PlanForm(), proposals.by_code(code)
-    if not form.validate():
-        return _plan_page(code, form), 422
-    what = actions.Plan(form.when(), form.meeting.data, form.leader.data, form.look_at.data or "")
-    extra, status = attempt(lambda: _within(adding, lambda at: actions.plan(me(), proposal, what, at)))
-    if extra:
-        return _plan_page(code, form, extra), status
-    return redirect(_address(code), 303)
 
+    def do(at: datetime) -> None:
+        what = actions.Plan(form.when(), form.meeting.data, form.leader.data, form.look_at.data or "")
+        actions.plan(me(), proposal, what, at)
 
-def _within(door: Callable[[], AbstractContextManager[datetime]], do: Callable[[datetime], object]) -> None:
-    with door() as at:
-        do(at)
+    return handle_form(
+        form, do, lambda refused: _plan_page(code, form, lines(refused)), _address(code), within=adding
+    )
 
 
 def _plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
@@ -114,17 +108,15 @@ def join_visit(token: str) -> Any:
         with act() as at:
             actions.join(me(), visit, proposal, at)
         return redirect(_address(proposal.code), 303)
-    if not form.validate():
-        return _join_page(token, form), 422
-
-    def do(at: datetime) -> None:
-        entry = resident(form.resident.data, proposal.place_id)
-        actions.join(me(), visit, proposal, at, entry=entry)
-
-    extra, status = attempt(lambda: _within(act, do))
-    if extra:
-        return _join_page(token, form, extra), status
-    return redirect(_address(proposal.code), 303)
+    return handle_form(
+        form,
+        lambda at: actions.join(
+            me(), visit, proposal, at, entry=resident(form.resident.data, proposal.place_id)
+        ),
+        lambda refused: _join_page(token, form, lines(refused)),
+        _address(proposal.code),
+        within=act,
+    )
 
 
 def _join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
@@ -156,15 +148,15 @@ def cancel_visit(token: str) -> Any:
     """Call it off."""
     form = CancelForm()
     visit, proposal = queries.visit(token)
-    if not form.validate():
-        return _own_page("deliberation/discussion/visits/visit_cancel.html", token, form), 422
-    reason = form.reason.data
-    extra, status = attempt(
-        lambda: _within(act, lambda at: actions.cancel(me(), visit, proposal, reason, at))
+    return handle_form(
+        form,
+        lambda at: actions.cancel(me(), visit, proposal, form.reason.data, at),
+        lambda refused: _own_page(
+            "deliberation/discussion/visits/visit_cancel.html", token, form, lines(refused)
+        ),
+        _address(proposal.code),
+        within=act,
     )
-    if extra:
-        return _own_page("deliberation/discussion/visits/visit_cancel.html", token, form, extra), status
-    return redirect(_address(proposal.code), 303)
 
 
 @bp.get("/visits/<token>/report")
@@ -181,20 +173,20 @@ def report_visit(token: str) -> Any:
     """Say what was found; photos are decoded before the act."""
     visit, proposal = queries.visit(token)
     form = _report_form(visit)
-    if not form.validate():
-        file_forms.drop(form)
-        return _own_page("deliberation/discussion/visits/visit_report.html", token, form), 422
-    what = actions.Found(form.found.data, form.who_came(), form.names(), form.photos())
 
-    def do() -> None:
-        with publish() as at:
-            actions.report(me(), visit, proposal, what, at)
+    def do(at: datetime) -> None:
+        what = actions.Found(form.found.data, form.who_came(), form.names(), form.photos())
+        actions.report(me(), visit, proposal, what, at)
 
-    extra, status = attempt(do)
-    if extra:
-        file_forms.drop(form)
-        return _own_page("deliberation/discussion/visits/visit_report.html", token, form, extra), status
-    return redirect(_address(proposal.code), 303)
+    return handle_form(
+        form,
+        do,
+        lambda refused: _own_page(
+            "deliberation/discussion/visits/visit_report.html", token, form, lines(refused)
+        ),
+        _address(proposal.code),
+        within=publish,
+    )
 
 
 def _report_form(visit: SiteVisit) -> ReportForm:

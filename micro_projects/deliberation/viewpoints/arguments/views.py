@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -21,10 +22,11 @@ from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.moving import is_worker
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, me_or_none
+from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
+from micro_projects.web.refusals import lines
 
 
 def address(code: str) -> str:
@@ -44,19 +46,15 @@ def arguments(code: str) -> Any:
 def write(code: str) -> Any:
     """Write one."""
     form = ArgumentForm()
-    if not form.validate():
-        return _arguments_page(code, form), 422
 
-    def do() -> None:
-        with act() as at:
-            proposal = proposals.by_code(code)
-            entry = resident(form.resident.data, proposal.place_id)
-            argument_actions.write(me(), proposal, form.side.data, form.text.data, at, entry=entry)
+    def do(at: datetime) -> None:
+        proposal = proposals.by_code(code)
+        entry = resident(form.resident.data, proposal.place_id)
+        argument_actions.write(me(), proposal, form.side.data, form.text.data, at, entry=entry)
 
-    extra, status = attempt(do)
-    if extra:
-        return _arguments_page(code, form, extra), status
-    return redirect(address(code), 303)
+    return handle_form(
+        form, do, lambda refused: _arguments_page(code, form, lines(refused)), address(code), within=act
+    )
 
 
 def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
@@ -114,19 +112,15 @@ def picking(code: str, token: str) -> Any:
 def pick(code: str, token: str) -> Any:
     """Put it on the card."""
     form = PickForm()
-    if not form.validate():
-        return _picking_page(code, token, form), 422
 
-    def do() -> None:
-        with act() as at:
-            proposal = proposals.by_code(code)
-            comment = comment_queries.by_token(token, proposal.id)
-            argument_actions.pick(me(), proposal, comment, form.side.data, form.text.data, at)
+    def do(at: datetime) -> None:
+        proposal = proposals.by_code(code)
+        comment = comment_queries.by_token(token, proposal.id)
+        argument_actions.pick(me(), proposal, comment, form.side.data, form.text.data, at)
 
-    extra, status = attempt(do)
-    if extra:
-        return _picking_page(code, token, form, extra), status
-    return redirect(address(code), 303)
+    return handle_form(
+        form, do, lambda refused: _picking_page(code, token, form, lines(refused)), address(code), within=act
+    )
 
 
 def _picking_page(code: str, token: str, form: PickForm | None, extra: Any = ()) -> str:

@@ -8,7 +8,6 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.files import forms as file_forms
 from micro_projects.community.files.queries import by_ids
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.queries import names
@@ -25,6 +24,7 @@ from micro_projects.supervision.oversight.models import Finding
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -46,17 +46,14 @@ def _raise_form(about: SubjectRow) -> forms.Raise:
     return forms.Raise(severities=("note", "defect", "serious"), holds=about.kind == "project")
 
 
-def _raise_page(
-    about: SubjectRow, form: forms.Raise, refused: Refused | None = None, status: int = 200
-) -> Any:
-    page = render_template(
+def _raise_page(about: SubjectRow, form: forms.Raise, refused: Refused | None = None) -> str:
+    return render_template(
         "supervision/oversight/raise.html",
         about=about,
         described=_described(about.kind, about.id, about.code),
         form=form,
         extra=lines(refused),
     )
-    return page, status
 
 
 @bp.post("/findings/new/<kind>/<code>")
@@ -65,17 +62,13 @@ def raise_finding(kind: str, code: str) -> Any:
     """Raise it, with a hold when a supervisor ticked it."""
     about = findings.about(kind, code)
     form = _raise_form(about)
-    if not form.validate():
-        file_forms.drop(form)
-        return _raise_page(about, form, status=422)
-    try:
-        with publish() as at:
-            made = _raise(about, form, at)
-            made_code = made.code
-    except Refused as refused:
-        file_forms.drop(form)
-        return _raise_page(findings.about(kind, code), form, refused, refused.refusal.status)
-    return redirect(url_for("oversight.finding", code=made_code), 303)
+    return handle_form(
+        form,
+        lambda at: _raise(about, form, at).code,
+        lambda refused: _raise_page(findings.about(kind, code), form, refused),
+        lambda made_code: url_for("oversight.finding", code=made_code),
+        within=publish,
+    )
 
 
 def _raise(about: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
@@ -104,12 +97,12 @@ def finding(code: str) -> Any:
     return _page(findings.finding(code))
 
 
-def _page(one: Finding, *, form: Any = None, refused: Refused | None = None, status: int = 200) -> Any:
+def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
     who = me_or_none()
     said = findings.words(one.id)
     review = actions.may_review(who, one, now())
     serves = who is not None and one.about_kind == "project" and who.id in queries.serving(one.about_id)
-    page = render_template(
+    return render_template(
         "supervision/oversight/finding.html",
         finding=one,
         described=_described(one.about_kind, one.about_id, one.about_code),
@@ -127,7 +120,6 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None, sta
         states=FINDING_STATES,
         tones=FINDING_TONES,
     )
-    return page, status
 
 
 def _own(typed: Any, kind: type[Any]) -> Any:
@@ -178,16 +170,13 @@ def hold(code: str) -> Any:
 
 def _written(code: str, form: Any, write: Callable[[Finding, datetime], None]) -> Any:
     one = findings.finding(code)
-    if not form.validate():
-        file_forms.drop(form)
-        return _page(one, form=form, status=422)
-    try:
-        with publish() as at:
-            write(one, at)
-    except Refused as refused:
-        file_forms.drop(form)
-        return _page(findings.finding(code), form=form, refused=refused, status=refused.refusal.status)
-    return redirect(url_for("oversight.finding", code=code), 303)
+    return handle_form(
+        form,
+        lambda at: write(one, at),
+        lambda refused: _page(findings.finding(code), form=form, refused=refused),
+        url_for("oversight.finding", code=code),
+        within=publish,
+    )
 
 
 @bp.get("/c/<place>/oversight")

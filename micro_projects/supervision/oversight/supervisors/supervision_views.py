@@ -7,7 +7,6 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.files import forms as file_forms
 from micro_projects.community.letters.queries import follows
 from micro_projects.community.people.queries import names
 from micro_projects.execution.project import queries as projects
@@ -24,6 +23,7 @@ from micro_projects.supervision.oversight.visits import actions as inspection_ac
 from micro_projects.supervision.oversight.visits import guide_words, report_queries
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import act, me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
@@ -76,9 +76,9 @@ def call(code: str) -> Any:
     return _call(projects.project(code), forms.Consent())
 
 
-def _call(about: Project, form: forms.Consent, refused: Refused | None = None, status: int = 200) -> Any:
+def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -> str:
     who = me_or_none()
-    page = render_template(
+    return render_template(
         "supervision/oversight/supervisors/call.html",
         project=about,
         call=queries.supervision(about.id),
@@ -91,7 +91,6 @@ def _call(about: Project, form: forms.Consent, refused: Refused | None = None, s
         seats=rules.SEATS,
         hours=guide_words.HOURS,
     )
-    return page, status
 
 
 def _why_not(about: Project) -> str:
@@ -111,14 +110,13 @@ def _why_not(about: Project) -> str:
 def consent(code: str) -> Any:
     """Put oneself forward."""
     about, form = projects.project(code), forms.Consent()
-    if not form.validate():
-        return _call(about, form, status=422)
-    try:
-        with act() as at:
-            actions.consent(me(), about, at)
-    except Refused as refused:
-        return _call(projects.project(code), form, refused, refused.refusal.status)
-    return redirect(url_for("oversight.call", code=code), 303)
+    return handle_form(
+        form,
+        lambda at: actions.consent(me(), about, at),
+        lambda refused: _call(projects.project(code), form, refused),
+        url_for("oversight.call", code=code),
+        within=act,
+    )
 
 
 @bp.post("/projects/<code>/supervise/withdraw")
@@ -175,8 +173,8 @@ def visit_form(code: str) -> Any:
     return redirect(url_for("oversight.phone_visit", code=code))
 
 
-def _visit_page(about: Project, form: forms.Visit, refused: Refused | None = None, status: int = 422) -> Any:
-    page = render_template(
+def _visit_page(about: Project, form: forms.Visit, refused: Refused | None = None) -> str:
+    return render_template(
         "supervision/oversight/visit_form.html",
         project=about,
         form=form,
@@ -184,7 +182,6 @@ def _visit_page(about: Project, form: forms.Visit, refused: Refused | None = Non
         extra=lines(refused),
         scripts=(),
     )
-    return page, status
 
 
 @bp.post("/projects/<code>/visits/new")
@@ -192,18 +189,15 @@ def _visit_page(about: Project, form: forms.Visit, refused: Refused | None = Non
 def record_visit(code: str) -> Any:
     """Keep a visit; its photos are decoded before the act."""
     about, form = projects.project(code), forms.Visit()
-    if not form.validate():
-        file_forms.drop(form)
-        return _visit_page(about, form)
-    try:
-        with publish() as at:
-            made = inspection_actions.record(
-                me(), about, form.visited_on.data, form.found(), form.text.data or "", form.photos(), at
-            )
-    except Refused as refused:
-        file_forms.drop(form)
-        return _visit_page(projects.project(code), form, refused, refused.refusal.status)
-    return redirect(url_for("oversight.visit", code=made.code), 303)
+    return handle_form(
+        form,
+        lambda at: inspection_actions.record(
+            me(), about, form.visited_on.data, form.found(), form.text.data or "", form.photos(), at
+        ),
+        lambda refused: _visit_page(projects.project(code), form, refused),
+        lambda made: url_for("oversight.visit", code=made.code),
+        within=publish,
+    )
 
 
 @bp.get("/inspections/<code>")
