@@ -14,7 +14,7 @@ from micro_projects.counter import queries, rules, ways
 from micro_projects.counter.blueprint import bp
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, found
-from micro_projects.proposals.proposal import actions as proposals
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.voting.codes import ticket as code_ticket
 from micro_projects.voting.codes import typing as code_typing
@@ -134,7 +134,7 @@ def second(place: str, code: str) -> Any:
     proposal = proposal_queries.by_code(request.form.get("proposal", ""))
     try:
         with act() as at:
-            proposals.second(me(), proposal, at, entry=who.entry)
+            proposal_actions.second(me(), proposal, at, entry=who.entry)
     except Refused as refused:
         return _person(place, code, refused)
     return redirect(url_for("counter.person", place=place, code=code, seconded=proposal.code), 303)

@@ -1,6 +1,6 @@
 """The founding: a district, its calendar and log, two communities, and everybody's account — by the usual acts.
 
-Two communities, so that every test can try the other one's doors. All are fictional.
+Two communities, so that every test can try the other one's pages. All are fictional.
 """
 
 from __future__ import annotations

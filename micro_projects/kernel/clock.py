@@ -1,4 +1,4 @@
-"""What time it is. Read only at the door and by the clockwork; everything else is told.
+"""What time it is. Read only where a request or an act begins, and by the clockwork; everything else is told.
 
 `MICRO_PROJECTS_CLOCK` names a demo clock: an ISO instant to start from (then it runs), or an offset
 such as ``+40d``. Production refuses any.

@@ -128,7 +128,7 @@ def proposal(code: str) -> Any:
     reader = actor is not None and (p.author_id == actor.person_id or is_worker(actor, p.path))
     require(p.number is not None or reader, rules.NO_PROPOSAL)
     until = showing.deadline(sheet)
-    doors = showing.doors(sheet, actor, until, at)
+    open_acts = showing.open_acts(sheet, actor, until, at)
     life = showing.life(p)
     point = point_queries.newest(p.id)
     held = holds.Held((), ()) if p.state in FREE else holds.of_subject(p.id)
@@ -141,8 +141,8 @@ def proposal(code: str) -> Any:
         until=until,
         first=showing.held_sentence(sheet, held) or showing.first_sentence(sheet, until, at, life),
         told=showing.told(life),
-        doors=doors,
-        again=late.again(p, sheet.cycle.year, at) if doors.own and showing.unsent(sheet, at) else None,
+        open_acts=open_acts,
+        again=late.again(p, sheet.cycle.year, at) if open_acts.own and showing.unsent(sheet, at) else None,
         life=life,
         appeal_until=queries.appeal_until(p) if sheet.appeal else None,
         at=at,

@@ -1,1 +1,1 @@
-"""The door: one write transaction per act, access refused by default, refusals as pages, paging, language."""
+"""For every view: a transaction per act, access refused by default, refusals as pages, paging, language."""

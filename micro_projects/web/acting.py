@@ -1,4 +1,4 @@
-"""The door around every act: one short write transaction, and the time read once its lock is held."""
+"""Around every act: one short write transaction, and the time read once its lock is held."""
 
 from __future__ import annotations
 

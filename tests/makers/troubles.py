@@ -17,7 +17,7 @@ from micro_projects.neighbourhood.lists.table import Entry
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.troubles import actions, proposing_actions
 from micro_projects.neighbourhood.troubles.rules import Spot
-from micro_projects.proposals.proposal import actions as proposals
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.web.acting import act
@@ -101,7 +101,7 @@ class Neighbourhood(Works):
         with act() as now:
             made = proposing_actions.propose(self.as_(who), queries.matter(self.matter_code), now)
         with act() as now:
-            proposals.edit(self.as_(who), made, words, now)
+            proposal_actions.edit(self.as_(who), made, words, now)
         return made
 
 

@@ -109,8 +109,8 @@ def publishing() -> set[tuple[str, str]]:
         reached |= more
 
 
-def doors(door: str) -> set[str]:
-    """Functions of views that open this door around something that publishes."""
+def views_within(transaction: str) -> set[str]:
+    """Functions of views that open this transaction around something that publishes."""
     found = set()
     for name, tree in modules().items():
         if not name.endswith(("views", "answering")):
@@ -119,19 +119,19 @@ def doors(door: str) -> set[str]:
         for node in tree.body:
             if (
                 isinstance(node, ast.FunctionDef)
-                and _opens(node, door)
+                and _opens(node, transaction)
                 and set(_named(node, name, known)) & publishing()
             ):
                 found.add(f"{name.removeprefix('micro_projects.')}.{node.name}")
     return found
 
 
-def _opens(node: ast.FunctionDef, door: str) -> bool:
+def _opens(node: ast.FunctionDef, transaction: str) -> bool:
     """Whether it is opened here, or handed to what opens it; `handle_form` opens `act` when it is told nothing."""
     return any(
-        (isinstance(one, ast.Name) and one.id == door and isinstance(one.ctx, ast.Load))
+        (isinstance(one, ast.Name) and one.id == transaction and isinstance(one.ctx, ast.Load))
         or (
-            door == "act"
+            transaction == "act"
             and isinstance(one, ast.Call)
             and isinstance(one.func, ast.Name)
             and one.func.id == "handle_form"
@@ -142,12 +142,12 @@ def _opens(node: ast.FunctionDef, door: str) -> bool:
 
 
 def test_what_is_published_by_hand_is_shown_first() -> None:
-    unshown = {view for view in doors("act") if view not in UNSHOWN and not view.startswith(LIVE)}
+    unshown = {view for view in views_within("act") if view not in UNSHOWN and not view.startswith(LIVE)}
     assert not unshown, "use web.preview.publish, or name it with why"
 
 
-def test_the_doors_are_found() -> None:
-    shown = doors("publish")
+def test_the_transactions_are_found() -> None:
+    shown = views_within("publish")
     for view in (
         "disclosure.views.report",
         "supervision.oversight.findings.views.raise_finding",

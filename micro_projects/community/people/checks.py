@@ -42,7 +42,7 @@ class Step(NamedTuple):
     target: str
 
 
-class _Held(NamedTuple):
+class _Term(NamedTuple):
     """A role, or a place on the roll (``resident``), held from a day and before another."""
 
     role: str
@@ -53,7 +53,7 @@ class _Held(NamedTuple):
 
 def holders() -> Iterator[Finding]:
     """No step by somebody who held none of its roles there and then. Three statements."""
-    steps, held = list(_steps()), _held()
+    steps, held = list(_steps()), _terms()
     causes = {(s.person, s.at) for s in steps if s.act in CAUSES}
     by_of = {(f"{m.kind}.{s.act}", s.source, s.target): s.by for m in MACHINES.values() for s in m.steps}
     for step in steps:
@@ -69,7 +69,7 @@ def holders() -> Iterator[Finding]:
             )
 
 
-def _holds(held: list[_Held], by: frozenset[str], step: Step) -> bool:
+def _holds(held: list[_Term], by: frozenset[str], step: Step) -> bool:
     roles = by.union(*(STANDS_FOR.get(role, ()) for role in by))
     day = step.at.astimezone(ZONE).date()
     return any(
@@ -115,14 +115,14 @@ def _taken() -> tuple[ColumnElement[bool], ...]:
     )
 
 
-def _held() -> dict[int, list[_Held]]:
+def _terms() -> dict[int, list[_Term]]:
     """By person; of the roll only those who took a step: it may be a million people."""
-    found: dict[int, list[_Held]] = defaultdict(list)
+    found: dict[int, list[_Term]] = defaultdict(list)
     roles = select(
         RoleHolding.person_id, RoleHolding.role, Place.path, RoleHolding.from_on, RoleHolding.until_on
     ).join(Place, Place.id == RoleHolding.place_id)
     for person, role, path, since, until in db.session.execute(roles):
-        found[person].append(_Held(role, path, since, until))
+        found[person].append(_Term(role, path, since, until))
     rolls = (
         select(RollEntry.person_id, Place.path, RollEntry.added_at, RollEntry.removed_at)
         .join(Place, Place.id == RollEntry.place_id)
@@ -130,7 +130,7 @@ def _held() -> dict[int, list[_Held]]:
     )
     for person, path, added, removed in db.session.execute(rolls):
         until = removed.astimezone(ZONE).date() if removed else None
-        found[person].append(_Held("resident", path, added.astimezone(ZONE).date(), until))
+        found[person].append(_Term("resident", path, added.astimezone(ZONE).date(), until))
     return found
 
 

@@ -264,7 +264,7 @@ def open_holding(person_id: int, role: str, place_id: int, on: date) -> RoleHold
     return db.session.scalar(query.limit(1))
 
 
-class Held(NamedTuple):
+class RoleTerm(NamedTuple):
     """A term in a place as its administrator sees it, with the account."""
 
     id: int
@@ -276,7 +276,7 @@ class Held(NamedTuple):
     until_on: date | None
 
 
-def held_in(place_id: int, now: datetime) -> list[Held]:
+def held_in(place_id: int, now: datetime) -> list[RoleTerm]:
     """Terms in a place itself that run or are to come."""
     today = now.astimezone(ZONE).date()
     query = (
@@ -296,7 +296,7 @@ def held_in(place_id: int, now: datetime) -> list[Held]:
         .order_by(RoleHolding.role, RoleHolding.id)
         .limit(500)
     )
-    return [Held(*row) for row in db.session.execute(query)]
+    return [RoleTerm(*row) for row in db.session.execute(query)]
 
 
 def holding(holding_id: int) -> RoleHolding:
@@ -375,3 +375,7 @@ def rolls_of(person_ids: Sequence[int]) -> dict[int, tuple[int, str]]:
         )
         there |= {row[0]: (row[1], row[2]) for row in db.session.execute(query)}
     return there
+
+
+Held = RoleTerm
+"""Its name in the first release."""

@@ -143,7 +143,7 @@ def reset_password(place: str) -> Any:
     return _back(found_place)
 
 
-def _choices(held: list[queries.Held]) -> list[SelectChoice]:
+def _choices(held: list[queries.RoleTerm]) -> list[SelectChoice]:
     return [SelectChoice(h.id, f"{_(rules.ROLES[h.role])} · {h.name} · {day(h.from_on)}") for h in held]
 
 

@@ -49,7 +49,7 @@ def interested(subject_id: int) -> set[int]:
 
 
 def panel_members(place_id: int, now: datetime | None = None) -> list[int]:
-    """Council members in office: who may be drawn into a panel. `now` defaults to the door's time."""
+    """Council members in office: who may be drawn into a panel. `now` defaults to the clock's time."""
     today = (now or door_now()).astimezone(ZONE).date()
     return [m.person_id for m in queries.members(place_id, today)]
 

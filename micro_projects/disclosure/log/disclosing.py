@@ -1,6 +1,6 @@
 """Appending to the public log: the one function through which everything disclosed goes.
 
-Runs inside the act's own transaction (door: acts are serial), so no act without its entry and no entry
+Runs inside the act's own transaction (acts are serial), so no act without its entry and no entry
 without its act. RFC 6962 hashing (merkle), RFC 8785 canonical JSON (kernel.canonical).
 """
 

@@ -61,7 +61,7 @@ def balances(owner_id: int) -> dict[str, Money]:
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
-def held(cycle_id: int) -> dict[str, Money]:
+def balances_by_kind(cycle_id: int) -> dict[str, Money]:
     """What a cycle's accounts hold by kind, its projects' added."""
     query = select(LedgerAccount.kind, func.sum(LedgerAccount.balance)).where(
         LedgerAccount.cycle_id == cycle_id
@@ -269,3 +269,7 @@ def all_of(subject_id: int) -> Sequence[Line]:
         Line(*row)
         for row in db.session.execute(_lines().where(Posting.subject_id == subject_id).order_by(Posting.id))
     ]
+
+
+held = balances_by_kind
+"""Its name in the first release."""

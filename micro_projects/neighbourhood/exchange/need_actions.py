@@ -20,7 +20,7 @@ from micro_projects.kernel.text import line, prose
 from micro_projects.neighbourhood.exchange import letters, queries, rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.neighbourhood.exchange.rules import NEED
-from micro_projects.proposals.proposal import actions as proposals
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web.access import NOT_ON_ROLL, permit
@@ -165,9 +165,9 @@ def propose(by: Actor, need: Need, now: datetime) -> Proposal:
     behalf = _speaks_for(by, need)
     NEED.target(need.state, "propose")
     cycle = found(cycles.current(need.place_id), rules.NO_CYCLE)
-    proposals.require_time_left(cycle, now)
+    proposal_actions.require_time_left(cycle, now)
     entry = people.entry_of(need.person_id) if behalf else None
-    made = proposals.draft(by, cycle, _text(need), now, entry=entry)
+    made = proposal_actions.draft(by, cycle, _text(need), now, entry=entry)
     need.proposal_id = made.id
     _step(by, need, "propose", now, None, behalf=behalf)
     return made

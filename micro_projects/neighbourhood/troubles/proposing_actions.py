@@ -20,7 +20,7 @@ from micro_projects.neighbourhood.dispatching import assign, handles, note
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import ABOVE, ASK_AGAIN, MACHINE
 from micro_projects.neighbourhood.troubles import rules
-from micro_projects.proposals.proposal import actions as proposals
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
@@ -51,11 +51,11 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
     permit(by, "matter.propose", matter.place_id, matter.path)
     MACHINE.target(matter.state, "propose")
     cycle = found(cycles.current(matter.place_id), rules.NO_CYCLE)
-    proposals.require_time_left(cycle, now)
+    proposal_actions.require_time_left(cycle, now)
     entry = None
     if by.roll_entry(matter.place_id) is None and is_worker(by, matter.home):
         entry = found(proposal_queries.entry_of(matter.reporter_id, matter.place_id), rules.NOT_LISTED)
-    made = proposals.draft(by, cycle, words(matter), now, entry=entry)
+    made = proposal_actions.draft(by, cycle, words(matter), now, entry=entry)
     note(matter, "propose", by, now)
     matter.proposal_id, made.copied_from_id = made.id, matter.id
     move(matter, MACHINE, "propose", by=by, at=now, proposal=made.id)

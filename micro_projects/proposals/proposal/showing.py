@@ -81,7 +81,7 @@ def told(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
 
 
 @dataclass(frozen=True, slots=True)
-class Doors:
+class OpenActs:
     """What the reader may do here now."""
 
     second: bool = False
@@ -99,11 +99,11 @@ class Doors:
     decision: bool = False
 
 
-def doors(sheet: Sheet, actor: Actor | None, until: datetime | None, now: datetime) -> Doors:
+def open_acts(sheet: Sheet, actor: Actor | None, until: datetime | None, now: datetime) -> OpenActs:
     """Which acts stand open for somebody, by role and by rule."""
     p = sheet.proposal
     if actor is None:
-        return Doors()
+        return OpenActs()
 
     def can(act: str) -> bool:
         return may(actor, act, p.place_id, p.path)
@@ -114,7 +114,7 @@ def doors(sheet: Sheet, actor: Actor | None, until: datetime | None, now: dateti
     own = actor.person_id == p.author_id
     decider = {"selected": "proposal.decide", "reconsidering": "proposal.decide_finally"}
     appealing = p.state == "screened_out" and sheet.appeal is None
-    return Doors(
+    return OpenActs(
         second=seconding and listed and not own and not sheet.seconded,
         second_for=seconding and worker,
         own=own,
@@ -194,3 +194,7 @@ def first_sentence(
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}
     return said(Sentence(text, needed))
+
+
+Doors, doors = OpenActs, open_acts
+"""Their names in the first release."""

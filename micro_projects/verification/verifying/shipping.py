@@ -13,7 +13,7 @@ from functools import cache
 from pathlib import Path
 
 ROOT = "micro_projects"
-HOUSE = Path(__file__).resolve().parents[2]
+PACKAGE = Path(__file__).resolve().parents[2]
 _BESIDE = re.compile(rb"""Path\(__file__\)\.with_name\("([a-z_]+\.toml)"\)""")
 """A table that a module reads from beside itself."""
 FIRST = (f"{ROOT}.verification.verifying", f"{ROOT}.verification.verifying.__main__")
@@ -64,7 +64,7 @@ def _sources() -> dict[str, bytes]:
 
 def _file(name: str) -> Path | None:
     """Where a module of ours lies; None for a name that is none."""
-    below = HOUSE.joinpath(*name.split(".")[1:])
+    below = PACKAGE.joinpath(*name.split(".")[1:])
     for path in (below / "__init__.py", below.with_name(f"{below.name}.py")):
         if path.is_file():
             return path
@@ -86,3 +86,7 @@ def _imported(source: bytes, name: str) -> Iterator[str]:
             assert node.module is not None
             yield node.module
             yield from (f"{node.module}.{one.name}" for one in node.names)
+
+
+HOUSE = PACKAGE
+"""Its name in the first release."""

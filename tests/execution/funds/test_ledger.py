@@ -41,7 +41,7 @@ def frozen(works: Works) -> SimpleNamespace:
 
 
 def test_opening_a_cycle_brings_the_money_and_sets_both_reserves_apart(works: Works) -> None:
-    held = queries.held(works.cycle_id)
+    held = queries.balances_by_kind(works.cycle_id)
     assert held == {
         "grant": Money(-POOL.fen),
         "pool": POOL - VARIATION - URGENT,
@@ -97,7 +97,7 @@ def test_the_rest_goes_back_once_d3_is_over_and_nobody_waits(works: Works) -> No
 def test_when_a_cycle_ends_everything_returns(works: Works) -> None:
     with act() as now:
         closing_actions.end_year(works.cycle, works.as_("officer"), now)
-    held = queries.held(works.cycle_id)
+    held = queries.balances_by_kind(works.cycle_id)
     assert held["returned"] == POOL
     assert sum(money.fen for money in held.values()) == 0
 
@@ -122,7 +122,7 @@ def test_the_statement_is_the_sum_by_hand(works: Works, client: Client) -> None:
         "paid": 4_000_00 + 2_910_00,
         "retention": 90_00,
     }
-    assert {k: m.fen for k, m in queries.held(works.cycle_id).items()} == by_hand
+    assert {k: m.fen for k, m in queries.balances_by_kind(works.cycle_id).items()} == by_hand
     assert sum(by_hand.values()) == 0
     page = client.get("/c/FT-LH/2026/money/statement").get_data(as_text=True)
     for fen in by_hand.values():

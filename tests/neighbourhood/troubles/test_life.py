@@ -13,7 +13,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.models import Matter
-from micro_projects.proposals.proposal import actions as proposals
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.queries import by_code
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
@@ -70,7 +70,7 @@ def test_the_draft_holds_what_was_said(here: Neighbourhood, client) -> None:
     with act() as now:  # thought better of it
         code = sent.headers["Location"].split("/")[-2]
         assert by_code(code).id == draft
-        proposals.withdraw(here.as_("resident05"), by_code(code), now)
+        proposal_actions.withdraw(here.as_("resident05"), by_code(code), now)
     matter = here.read(matter)
     assert (matter.state, matter.office) == ("dispatched", "officer")
 

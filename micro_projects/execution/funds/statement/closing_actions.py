@@ -60,7 +60,7 @@ def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, no
     """Every posting of a month, once more in one entry, with what each account holds. `since` is local."""
     permit(by, "funds.disclose_month", cycle.place_id, cycle.path)
     lines = queries.between(cycle.id, since, until)
-    held = queries.held(cycle.id)
+    held = queries.balances_by_kind(cycle.id)
     sums = {"pool": held.get("pool", ZERO), "paid": held.get("paid", ZERO)}
     facts = {
         "balances_at": now.isoformat(),

@@ -29,7 +29,7 @@ def _read(place: str, year: int) -> dict[str, Any]:
     community, cycle = places.place(place), cycles.cycle(place, year)
     closed = next((one for one in queries.closings(cycle.id) if one.closing.kind == "year"), None)
     before, after = queries.moved_until(cycle.id, closed.closing.ends_at if closed else None)
-    held = {kind: money.fen for kind, money in ledger.held(cycle.id).items()}
+    held = {kind: money.fen for kind, money in ledger.balances_by_kind(cycle.id).items()}
     return {
         "place": community,
         "cycle": cycle,

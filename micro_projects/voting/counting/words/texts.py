@@ -1,7 +1,7 @@
 """An explanation in sentences a neighbour reads: who, what, how much first.
 
 The words are Chinese message ids with named places; `translate` is injected, so the package needs no
-translation library and speaks whatever language the door chose.
+translation library and speaks whatever language its caller chose.
 """
 
 from __future__ import annotations
