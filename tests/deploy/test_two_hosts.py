@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import shutil
+import sys
 import threading
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from datetime import datetime
-from functools import partial
 from io import BytesIO
 from pathlib import Path
 from typing import Any
@@ -19,7 +19,7 @@ from sqlalchemy import inspect, select
 
 from makers.pictures import picture
 from makers.troubles import DUTIES
-from micro_projects import migrating, schema
+from micro_projects import migrating
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import again
 from micro_projects.demo.visitor import Stuck, Visitor
@@ -32,10 +32,9 @@ from micro_projects.neighbourhood.models import MatterTurn
 from micro_projects.web.acting import act
 from support import ballot
 from support.bucket import Storage
-from support.forked import Forked, command
 from support.founded import PASSWORD
 from support.proxy import Proxy, proxy
-from support.serving import PATIENCE, Served
+from support.serving import COMMAND, PATIENCE, Served
 
 pytestmark = [pytest.mark.founded, pytest.mark.postgres, pytest.mark.xdist_group("storage")]
 NOTICED = 2.5
@@ -57,6 +56,12 @@ def upgrade():
 def downgrade():
     op.drop_column("matter", "of_a_later_release")
 '''
+RELEASE = """
+from pathlib import Path
+from micro_projects import migrating, schema
+migrating.FOLDER = Path({folder!r})
+schema.MIGRATIONS = migrating.FOLDER / "versions"
+"""
 
 
 class Host(Served):
@@ -70,13 +75,10 @@ class Host(Served):
         self.environment["MICRO_PROJECTS_BASE_URL"] = environment["MICRO_PROJECTS_BASE_URL"]
         self.port = int(self.environment["MICRO_PROJECTS_PORT"])
 
-    def _forked(self) -> Forked:
-        return Forked(partial(_serve, self.release), self.environment, log=self.log, leads=True)
-
-
-def _serve(release: Path) -> None:
-    migrating.FOLDER, schema.MIGRATIONS = release, release / "versions"
-    command("serve")
+    @property
+    def command(self) -> tuple[str, ...]:
+        """Started anew: a machine has nothing of the test's process, neither its connections nor its threads."""
+        return sys.executable, "-c", RELEASE.format(folder=str(self.release)) + COMMAND
 
 
 class Clicking:
