@@ -142,6 +142,7 @@ def test_one_project_at_a_time_for_the_elderly(page: Page, ballot: Callable[[str
     page.get_by_role("button", name="下一步：核对").click()
     assert sorted(page.locator(".cast-list li strong").all_inner_texts()) == ["健身角", "雨棚"]
     page.get_by_role("button", name="投出选票").click()
+    page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
     page.get_by_role("link", name="首页").click()
     assert "您的选票已经收到" in page.locator(".easy-acts").inner_text()
     assert page.locator(".easy-acts a").count() <= 5

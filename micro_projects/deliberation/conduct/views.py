@@ -6,7 +6,7 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any
 
-from flask import jsonify, make_response, redirect, render_template, url_for
+from flask import jsonify, redirect, render_template, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import public_queries, rules
@@ -192,13 +192,18 @@ def decide_appeal(token: str) -> Any:
 def read_hidden(token: str) -> Any:
     """Look at hidden words: journalled and counted."""
     form, row = ReadForm(), queries.review(token)
-    return handle_form(
-        form,
-        lambda at: actions.read_hidden(me(), row, form.reason.data or "", at),
-        lambda refused: _review_page(row, lines(refused), read=form),
-        lambda words: make_response(_review_page(queries.review(token), words=words)),
-        within=act,
-    )
+    if not form.validate():
+        return _review_page(row, read=form), 422
+    opened: list[str] = []
+
+    def do() -> None:
+        with act() as at:
+            opened.append(actions.read_hidden(me(), row, form.reason.data or "", at))
+
+    extra, status = attempt(do)
+    if extra:
+        return _review_page(queries.review(token), extra, read=form), status
+    return _review_page(queries.review(token), words=opened[0])
 
 
 # -- for everybody ---------------------------------------------------------------------------------------
