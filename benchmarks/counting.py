@@ -127,6 +127,8 @@ def _peer(mine: Winners, theirs: Winners, ballots: int) -> list[object]:
     """Its times, how many times quicker ours is in the same turns, and whether it funds the same."""
     if not _has("pabutools"):
         return ["", "missing", ""]
+    if ballots > SLOW and "--quick" in sys.argv:
+        return ["", "not run", ""]
     told: dict[str, set[str]] = {}
     runs, warm_up = (1, 0) if ballots >= SLOW else (RUNS, 1)
     here, there = beside(

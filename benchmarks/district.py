@@ -52,13 +52,14 @@ PUBLIC = {
     "home": "/",
     "community": f"/c/{COMMUNITY}",
     "cycle": f"/c/{COMMUNITY}/2026",
-    "proposals": f"/c/{COMMUNITY}/2026/proposals",
+    "list of proposals": f"/c/{COMMUNITY}/2026/proposals",
     "proposal": f"/proposals/{COMMUNITY}-2026-001",
     "result of last year": f"/rounds/{COMMUNITY}-2025-R1/result",
     "project": f"/projects/{COMMUNITY}-2025-001",
     "search": "/search?q=路灯",
     "what projects cost": "/library",
     "public log": "/log/QH",
+    "open data": "/open-data",
 }
 INSIDE = {
     READER: {"ballot": f"/rounds/{ballot.ROUND}/vote"},

@@ -43,8 +43,8 @@ YEAR = 1_000_000
 """Ids of one community's year."""
 KEPT = ("role_holding", "contractor", "firm_mark", "payee_account", "paying_account")
 """What the year added to what stands whatever the year."""
-AFTERWARDS = ("ix_person_secret_kind_blind_index", "ix_person_secret_kind_blind_index")
-"""Indexes of random values: made at once they take a tenth of the time."""
+AFTERWARDS = "ix_person_secret_kind_blind_index"
+"""An index of random values: made at once it takes a tenth of the time."""
 STAYS = """
 CREATE TEMP TABLE stays (of TEXT, id INTEGER, PRIMARY KEY (of, id)) WITHOUT ROWID;
 INSERT INTO stays SELECT 'place', id FROM model.place WHERE path NOT LIKE 'QH/FT/FT-LH/%';
@@ -115,7 +115,7 @@ def in_bulk(home: Path) -> Iterator[sqlite3.Connection]:
         for told in ("journal_mode=OFF", "synchronous=OFF", "cache_size=-500000", "temp_store=MEMORY"):
             connection.execute(f"PRAGMA {told}")
         asleep = connection.execute(
-            "SELECT type, name, sql FROM sqlite_master WHERE type = 'trigger' OR name IN (?, ?)", AFTERWARDS
+            "SELECT type, name, sql FROM sqlite_master WHERE type = 'trigger' OR name = ?", (AFTERWARDS,)
         ).fetchall()
         for kind, name, _ in asleep:
             connection.execute(f'DROP {kind} "{name}"')

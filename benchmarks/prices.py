@@ -10,7 +10,7 @@ import time
 
 from conftest import START
 from similar import RUNS, application, in_bulk, words
-from sqlalchemy import insert, select, text
+from sqlalchemy import insert, select
 
 from machine import table
 from micro_projects.community.journal.models import SubjectRow
@@ -65,8 +65,6 @@ def fill() -> str:
                 terms += [{"term": term, "kind": one, "project_id": key} for one in (kind, "")]
         for model, rows in ((SubjectRow, subjects), (PastProject, entries), (PastTerm, terms)):
             connection.execute(insert(model), rows)
-    db.session.commit()
-    db.session.execute(text("ANALYZE"))
     db.session.commit()
     return str(where["path"])
 

@@ -8,6 +8,7 @@ Then somebody found among 50,000, half typed: statements and CPU. Target: at mos
 from __future__ import annotations
 
 import random
+import sys
 import time
 from dataclasses import replace
 from datetime import date, timedelta
@@ -99,6 +100,8 @@ def main() -> None:
             times = measure(lambda typed=typed: search.search(place.id, typed), clock=time.process_time)
             found.append([typed, len(hits.hits), len(asked), times])
         print(table(["typed", "found", "statements", "CPU"], found), "\n")
+        if "--quick" in sys.argv:
+            return
         large = [replace(x, national_id=f"LARGE{x.line:09d}") for x in people(MOST, 1_000_000)]
         print(table(COLUMNS, [["new", f"{MOST:,}", *bring(places.community("FT-LH"), large)]]))
 

@@ -115,8 +115,9 @@ def fill() -> int:
         for model, rows in _some(draw, first, *where, range(start, start + 2_000)):
             connection.execute(insert(model), rows)
     db.session.commit()
-    db.session.execute(text("ANALYZE"))
-    db.session.commit()
+    if db.engine.dialect.name == "postgresql":  # as its autovacuum would
+        db.session.execute(text("ANALYZE"))
+        db.session.commit()
     return where[0]
 
 

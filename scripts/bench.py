@@ -1,7 +1,7 @@
 """Run every benchmark in turn, or those named, and write their sections of benchmarks/results.md.
 
 All of them take less than 20 minutes on two cores: the year that several stand on is played once, and long ones are
-shorter, or ended. One that is named runs whole, or with the numbers that follow its name.
+shorter. One that is named runs whole, or with the numbers that follow its name.
 """
 
 from __future__ import annotations
@@ -11,13 +11,11 @@ import os
 import re
 import runpy
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
 from collections.abc import Iterable
 from pathlib import Path
-from threading import Timer
 from time import perf_counter, strftime
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -30,13 +28,10 @@ SHORTER = {
     "district": ("5",),
     "explaining": ("3000", "60"),
     "log": ("200000",),
+    "roll": ("--quick",),
     "watchers": ("15",),
 }
 """Arguments with which long ones still mean something."""
-MOST, WHOLE = 120, 17 * 60
-"""Seconds that one may take among all, and after which no other begins."""
-FIRST = "acts"
-"""It plays the year for the others, and is not ended."""
 PLAYED = ("sqlite-template_*", "template_*", "voting-opens*", "ballot-*", "year-*", "stations", "founded-*")
 """What `tests/support` keeps of the year in a run's folder."""
 
@@ -55,13 +50,10 @@ def main(wanted: list[str]) -> None:
         for path in paths:
             if wanted and path.stem not in wanted:
                 continue
-            if not wanted and perf_counter() - began > WHOLE:
-                print(f"\n== {path.stem}: no time left; make bench ONLY={path.stem}")
-                continue
             given = numbers if wanted else SHORTER.get(path.stem, ())
-            section = _section(path, played, given, whole=bool(wanted))
+            section = _section(path, played, given)
             known[path.stem] = "\n\n".join(
-                [*section, f"*{path.stem}.py, {strftime('%Y-%m-%d')}: {describe()}*"]
+                [*section, f"*{' '.join((path.name, *given))}, {strftime('%Y-%m-%d')}: {describe()}*"]
             )
     print(f"\nAll of it: {(perf_counter() - began) / 60:.1f} minutes.")
     parts = ["# Results", "Made by `make bench`; how to read them: [README.md](README.md)."]
@@ -72,15 +64,15 @@ def main(wanted: list[str]) -> None:
 def _known(text: str) -> dict[str, str]:
     """The sections that stand, by the benchmark that each ends with."""
     sections = (f"## {section.strip()}" for section in text.split("\n## ")[1:])
-    return {found[1]: one for one in sections if (found := re.search(r"^\*(\w+)\.py, ", one, re.MULTILINE))}
+    return {found[1]: one for one in sections if (found := re.search(r"^\*(\w+)\.py\b", one, re.MULTILINE))}
 
 
-def _section(path: Path, played: str, given: tuple[str, ...], *, whole: bool) -> list[str]:
+def _section(path: Path, played: str, given: tuple[str, ...]) -> list[str]:
     """Its heading and what it said."""
     told = ast.get_docstring(ast.parse(path.read_text(encoding="utf-8"))) or path.stem
     print(f"\n== {path.stem}", flush=True)
     paths = os.pathsep.join(map(str, (ROOT, FOLDER, ROOT / "tests")))
-    limited, began = not whole and path.stem != FIRST, perf_counter()
+    began = perf_counter()
     with subprocess.Popen(
         [sys.executable, __file__, "--one", played, path, *given],
         cwd=ROOT,
@@ -88,18 +80,12 @@ def _section(path: Path, played: str, given: tuple[str, ...], *, whole: bool) ->
         stdout=subprocess.PIPE,
         text=True,
     ) as run:
-        end = Timer(MOST, run.send_signal, (signal.SIGINT,))  # it clears away what it made
-        if limited:
-            end.start()
         said = []
         for line in run.stdout or ():
             print(line, end="", flush=True)
             said.append(line)
-        end.cancel()
     print(f"({perf_counter() - began:.0f} s)", flush=True)
-    if run.returncode and limited and perf_counter() - began > MOST:
-        said.append(f"\nEnded after {MOST} s among the others; `make bench ONLY={path.stem}` runs it whole.")
-    elif run.returncode:
+    if run.returncode:
         said.append(f"\nIt broke: exit {run.returncode}.")
     return [f"## {told.splitlines()[0]}", "".join(said).strip()]
 
@@ -121,11 +107,7 @@ def one(played: Path, path: str) -> None:
         remove(folder)
 
     rundir.make, rundir.remove = furnished, cleared
-    signal.signal(signal.SIGINT, signal.default_int_handler)  # what a shell starts aside ignores it
-    try:
-        runpy.run_path(path, run_name="__main__")
-    except KeyboardInterrupt:
-        sys.exit(130)
+    runpy.run_path(path, run_name="__main__")
 
 
 def _copy(paths: Iterable[Path], folder: Path) -> None:
