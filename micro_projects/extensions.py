@@ -83,6 +83,12 @@ class Base(DeclarativeBase):
 db = SQLAlchemy(model_class=Base, session_options={"expire_on_commit": False})
 
 
+def index_of_given(name: str, *columns: str) -> sa.Index:
+    """An index of the rows in which the first of `columns` is not NULL."""
+    given = sa.text(f"{columns[0]} IS NOT NULL")
+    return sa.Index(name, *columns, sqlite_where=given, postgresql_where=given)
+
+
 # -- one writer at a time -----------------------------------------------------------------------------
 
 

@@ -38,6 +38,11 @@ BEFORE = {
 LATER: list[tuple[str, str, str, list[str], list[str]]] = [
 
 ]
+OF_GIVEN = [
+    ("ix_journal_person_id", "journal", ["person_id", "subject_id"]),
+    ("ix_journal_on_behalf_of", "journal", ["on_behalf_of"]),
+    ("ix_log_entry_supersedes", "log_entry", ["supersedes", "log_id"]),
+]
 
 
 def upgrade() -> None:
@@ -80,6 +85,10 @@ def upgrade() -> None:
     if op.get_context().dialect.name != "sqlite":
         for name, table, referred, columns, keys in LATER:
             op.create_foreign_key(name, table, referred, columns, keys)
+    op.create_index("ix_log_entry_kind_log_id_index", "log_entry", ["kind", "log_id", "index"])
+    for name, table, columns in OF_GIVEN:
+        given = sa.text(f"{columns[0]} IS NOT NULL")
+        op.create_index(name, table, columns, sqlite_where=given, postgresql_where=given)
     make(GUARDS)
     submitted = "FROM proposal p JOIN subject s ON s.id = p.id WHERE p.number IS NOT NULL AND s.cycle_id IS NOT NULL"
     op.execute(f"INSERT INTO proposal_number SELECT s.cycle_id, p.number, p.id {submitted}")
@@ -112,6 +121,9 @@ def downgrade() -> None:
     op.drop_table('proposal_number')
     op.drop_table('proposal_count')
     # ### end Alembic commands ###
+    for name, table, _ in OF_GIVEN:
+        op.drop_index(name, table)
+    op.drop_index("ix_log_entry_kind_log_id_index", "log_entry")
     make(BEFORE)
 
 

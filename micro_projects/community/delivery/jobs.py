@@ -31,9 +31,10 @@ def tell(due: Due, now: datetime) -> None:
 
 def letters(now: datetime) -> Iterator[Due]:
     """People with letters whose hour has come."""
+    come = select(Letter.id).where(Letter.tell_at <= now)  # these first, else all letters are read by person
     query = (
         select(Letter.person_id, func.max(Letter.id), func.min(Letter.tell_at))
-        .where(Letter.tell_at <= now)
+        .where(Letter.id.in_(come))
         .group_by(Letter.person_id)
         .limit(AT_ONCE)
     )

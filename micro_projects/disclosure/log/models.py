@@ -14,7 +14,7 @@ from micro_projects.disclosure.periods import uptime_models
 from micro_projects.disclosure.redactions.models import Redaction  # noqa: F401
 from micro_projects.disclosure.sheets import models as sheet_models
 from micro_projects.disclosure.signing import models as log_models
-from micro_projects.extensions import Base, add_trigger, append_only, guard, never_deleted
+from micro_projects.extensions import Base, add_trigger, append_only, guard, index_of_given, never_deleted
 
 __all__ = [
     "down_models",
@@ -47,6 +47,8 @@ class LogEntry(Base):
     __table_args__ = (
         Index("ix_log_entry_subject", "subject_kind", "subject_id"),
         Index("ix_log_entry_path", "path"),
+        Index("ix_log_entry_kind_log_id_index", "kind", "log_id", "index"),
+        index_of_given("ix_log_entry_supersedes", "supersedes", "log_id"),
     )
 
     log_id: Mapped[int] = mapped_column(ForeignKey("log.id"), primary_key=True)

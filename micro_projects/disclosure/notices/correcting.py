@@ -25,10 +25,9 @@ def chain(entry: LogEntry) -> Sequence[LogEntry]:
         .where(LogEntry.log_id == entry.log_id, LogEntry.index == entry.index)
         .cte("chain", recursive=True)
     )
-    linked = (LogEntry.supersedes == first.c.index) | (LogEntry.index == first.c.supersedes)
-    whole = first.union(
-        select(LogEntry.index, LogEntry.supersedes).where(LogEntry.log_id == entry.log_id, linked)
-    )
+    here = LogEntry.log_id == entry.log_id  # said of both ways, so that each has its index
+    linked = (here & (LogEntry.supersedes == first.c.index)) | (here & (LogEntry.index == first.c.supersedes))
+    whole = first.union(select(LogEntry.index, LogEntry.supersedes).where(linked))
     query = (
         select(LogEntry)
         .where(LogEntry.log_id == entry.log_id, LogEntry.index.in_(select(whole.c.index)))

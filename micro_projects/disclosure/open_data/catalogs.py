@@ -39,7 +39,7 @@ Json = dict[str, Any]
 def catalog() -> tuple[bytes, datetime]:
     """The catalogue, and when the newest disclosure in it was made: three statements."""
     district, known = found(places.district(), NO_FILE), {place.id: place for place in places.communities()}
-    states = {key: state for key, state in sorted(queries.states().items()) if key[0] in known}
+    states = {key: state for key, state in sorted(queries.states(parts=False).items()) if key[0] in known}
     newest = max((state.newest for state in states.values() if state.newest), default=BEFORE)
     here = url_for("open_data.catalog", _external=True)
     sets = [_of_cycle(known[place], year, state) for (place, year), state in states.items()]

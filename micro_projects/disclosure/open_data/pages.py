@@ -37,7 +37,7 @@ ROUND_FILES = {
 
 def index() -> dict[str, Any]:
     """Every community with its years: two statements."""
-    states = queries.states()
+    states = queries.states(parts=False)
     lines = [
         {
             "place": _named(place),

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, and_, func, or_, select
+from sqlalchemy import Select, and_, func, literal, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -35,8 +35,13 @@ class State(NamedTuple):
     """How many parts can still be read: a redaction lowers it."""
 
 
-def states(place_id: int | None = None, year: int | None = None) -> dict[tuple[int, int], State]:
-    """The state of each cycle with disclosures, by place and year: one statement."""
+def states(
+    place_id: int | None = None, year: int | None = None, *, parts: bool = True
+) -> dict[tuple[int, int], State]:
+    """The state of each cycle with disclosures, by place and year: one statement.
+
+    Counting `parts` reads all that was ever disclosed: lists, which name no file's version, go without.
+    """
     query = (
         select(
             SubjectRow.place_id,
@@ -45,17 +50,17 @@ def states(place_id: int | None = None, year: int | None = None) -> dict[tuple[i
             func.count(LogEntry.index.distinct()),
             func.max(LogEntry.issued_at),
             func.max(LogEntry.log_id),
-            func.count(ContentPart.body),
+            func.count(ContentPart.body) if parts else literal(0),
         )
         .select_from(LogEntry)
         .join(SubjectRow, _subject())
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .join(
-            ContentPart,
-            and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index),
-        )
         .group_by(SubjectRow.place_id, Cycle.id, Cycle.year)
     )
+    if parts:
+        query = query.join(
+            ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
+        )
     if place_id is not None:
         query = query.where(SubjectRow.place_id == place_id)
     if year is not None:
@@ -100,7 +105,8 @@ def of_place(path: str, kinds: Sequence[str], limit: int) -> list[Disclosure]:
 def place_state(path: str) -> tuple[int | None, int | None, int]:
     """Where the disclosures below a place stand: one statement."""
     query = select(func.max(LogEntry.log_id), func.max(LogEntry.index), func.count())
-    row = db.session.execute(query.where(LogEntry.path.startswith(path, autoescape=True))).one()
+    below = select(Place.path).where(Place.path.startswith(path, autoescape=True))
+    row = db.session.execute(query.where(LogEntry.path.in_(below))).one()
     return row[0], row[1], row[2]
 
 

@@ -106,12 +106,12 @@ def newest_of(person_id: int, most: int = 10) -> Sequence[Proposal]:
 
 def submitted_from(draft_code: str, person_id: int) -> str | None:
     """The number that somebody's draft got when it was submitted; None when it was not, or is not theirs."""
+    theirs = select(Proposal.id).where(or_(Proposal.author_id == person_id, Proposal.entered_by == person_id))
     query = (
         select(SubjectRow.code)
-        .join(Proposal, Proposal.id == SubjectRow.id)
         .join(JournalEntry, JournalEntry.subject_id == SubjectRow.id)
-        .where(or_(Proposal.author_id == person_id, Proposal.entered_by == person_id))
         .where(
+            JournalEntry.subject_id.in_(theirs),
             JournalEntry.act == "proposal.submit",
             JournalEntry.facts.contains(f'"draft":"{draft_code}"', autoescape=True),
         )

@@ -20,6 +20,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, Person, RollEntry
 from micro_projects.community.places.models import Place
@@ -260,5 +261,6 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
     elif code:
         query = query.where(RollEntry.code == code)
     else:
-        query = query.where(RollEntry.household == household)
+        here = select(SubjectRow.place_id).where(SubjectRow.id == round_id).scalar_subquery()
+        query = query.where(RollEntry.place_id == here, RollEntry.household == household)
     return [Voter(*row) for row in db.session.execute(query.order_by(RollEntry.id).limit(50))]

@@ -43,14 +43,15 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
         )
         for kind, cap in sorted(caps)
     ]
+    dear = select(Proposal.id).where(or_(false(), *near))  # these first, else every pair of a cycle is read
     other, its = aliased(Proposal), aliased(SubjectRow)
-    same = and_(its.cycle_id == SubjectRow.cycle_id, its.kind == "proposal", its.id != SubjectRow.id)
+    same = and_(its.cycle_id == SubjectRow.cycle_id, its.id != SubjectRow.id)
     query = (
         select(Proposal, its.code, other.title)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(its, same)
         .join(other, and_(other.id == its.id, other.kind == Proposal.kind, other.state != "draft"))
-        .where(within(SubjectRow.path, paths), Proposal.state != "draft", or_(false(), *near))
+        .where(within(SubjectRow.path, paths), Proposal.state != "draft", Proposal.id.in_(dear))
         .order_by(Proposal.id.desc(), other.id)
         .limit(LOOKED_AT)
     )

@@ -279,6 +279,7 @@ def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
         .join(Place, Place.id == RollEntry.place_id)
         .where(within(Place.path, paths), RollEntry.removed_at.is_(None))
         .where(JournalEntry.act.in_(BY_THE_ROLL), JournalEntry.at > now - flag_rules.ORIGIN_DAYS)
+        .where(JournalEntry.id.in_(select(JournalEntry.id).where(JournalEntry.on_behalf_of.is_not(None))))
         .order_by(JournalEntry.id)
     )
     every: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)

@@ -1,0 +1,44 @@
+"""What is asked about one person, household or entry does not read a whole district's journal, letters, roll or log.
+
+SQLite is given no statistics, so it plans for these empty tables as it does for full ones.
+"""
+
+import re
+from types import SimpleNamespace
+
+import pytest
+from sqlalchemy import event
+
+from micro_projects.community.delivery import jobs as delivery
+from micro_projects.community.people import joining_actions, office_queries
+from micro_projects.disclosure.notices import correcting, page_queries
+from micro_projects.disclosure.open_data import queries as open_data
+from micro_projects.extensions import db
+from micro_projects.proposals.proposal import page_queries as proposals
+from micro_projects.verification.evidence import queries as evidence
+from micro_projects.voting.codes import queries as codes
+from micro_projects.web.acting import now
+
+ALL_OF_IT = re.compile(r"SCAN (journal|letter|roll_entry|log_entry)\b|\(log_id=\?\)|ix_journal_at")
+ASKED = {
+    "letters to send on": lambda: list(delivery.letters(now())),
+    "whether somebody has acted": lambda: joining_actions.has_acted(1),
+    "who set a payer's password": lambda: office_queries.password_set_by_others(1, now()),
+    "what became of a draft": lambda: proposals.submitted_from("draft", 1),
+    "a household's voters": lambda: codes.voters(1, household="3栋201"),
+    "an entry's corrections": lambda: correcting.chain(SimpleNamespace(log_id=1, index=1)),
+    "entries of a kind": lambda: page_queries.entries(1, None, 30, "redaction"),
+    "the last redaction": evidence.last_redaction,
+    "a community's feed": lambda: open_data.place_state("QH/FT/FT-LH/"),
+}
+
+
+@pytest.mark.parametrize("what", ASKED)
+def test_it_is_found_by_an_index(inside, what):
+    asked = []
+    event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append(said[2:4]))
+    ASKED[what]()
+    question, told = asked[-1]
+    plan = [row[3] for row in db.session.connection().exec_driver_sql(f"EXPLAIN QUERY PLAN {question}", told)]
+    assert plan
+    assert [step for step in plan if ALL_OF_IT.search(step)] == []
