@@ -19,6 +19,7 @@ import typst
 from config import from_environment
 from machine import beside, table
 from micro_projects.app import create_app
+from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.facts import view as facts_view
 from micro_projects.disclosure.sheets import printing
 from micro_projects.disclosure.sheets.printing import Proof
@@ -78,7 +79,7 @@ def notice(n: int, form: str) -> dict[str, Any]:
             "count": "公示 5 个工作日，公布当天不算。",
             "law": "本周期规则包。",
         },
-        "object": printing.ways(BASE, "FT-LH-2026-D1", place),
+        "object": printing.ways(BASE, "FT-LH-2026-D1", place, Pack()),
         "contact": printing.contact(BASE, "FT-LH-2026-D1", place),
         "issuer": place.name,
         "issued_on": "2026年3月2日",

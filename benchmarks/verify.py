@@ -8,7 +8,7 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-from verifying.bench import Bench, zipped
+from verification.verifying.bench import Bench, zipped
 
 from machine import beside, show, table
 from micro_projects.kernel.tlog import merkle
