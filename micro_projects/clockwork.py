@@ -44,16 +44,16 @@ class Beat:
     """One beat of the clockwork: `work`, unless the machine's clock cannot be believed; the output says so once."""
 
     def __init__(self, app: Flask, work: Callable[[], None]) -> None:
-        self.app, self.work, self.held = app, work, False
+        self.app, self.work, self.stopped = app, work, False
 
     def __call__(self) -> None:
         """A failure is no reason to stop: the next beat tries again."""
         steady: Steady | None = self.app.extensions.get("steady")
         by = leapt(self.app)
-        if by is not None and not self.held:
+        if by is not None and not self.stopped:
             log.error(LEAPT, round(by.total_seconds()))
-        self.held = by is not None
-        if self.held:
+        self.stopped = by is not None
+        if self.stopped:
             return
         if steady:
             steady.note(self.app.extensions["clock"].now())

@@ -99,8 +99,8 @@ def _changed(connection: Connection) -> list[Trigger]:
     if connection.dialect.name != "sqlite":
         return []
     rows = connection.exec_driver_sql("SELECT name, sql FROM sqlite_master WHERE type = 'trigger'")
-    held = {row[0]: row[1] for row in rows}
-    return [t for t in TRIGGERS.values() if t.name in held and t.sqlite != (held[t.name],)]
+    stored = {row[0]: row[1] for row in rows}
+    return [t for t in TRIGGERS.values() if t.name in stored and t.sqlite != (stored[t.name],)]
 
 
 def _before(name: str) -> Trigger:

@@ -93,8 +93,8 @@ def leaving(database: str) -> Iterator[None]:
     require(not is_closed(database), MOVING)
     mark = moved_mark(database)
     open_to_group(mark)
-    with mark.open("ab") as held:
-        fcntl.flock(held, fcntl.LOCK_EX)
+    with mark.open("ab") as locked:
+        fcntl.flock(locked, fcntl.LOCK_EX)
         try:
             with _turn(database):
                 yield

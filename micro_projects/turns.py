@@ -21,8 +21,8 @@ def turn(engine: Engine, whose: int) -> Iterator[None]:
     if engine.dialect.name == "sqlite":
         yield
         return
-    with engine.connect() as held:
-        held.execute(select(func.pg_advisory_xact_lock(whose)))
+    with engine.connect() as connection:
+        connection.execute(select(func.pg_advisory_xact_lock(whose)))
         yield
 
 
@@ -32,5 +32,5 @@ def turn_if_free(engine: Engine, whose: int) -> Iterator[bool]:
     if engine.dialect.name == "sqlite":
         yield True
         return
-    with engine.connect() as held:
-        yield bool(held.scalar(select(func.pg_try_advisory_xact_lock(whose))))
+    with engine.connect() as connection:
+        yield bool(connection.scalar(select(func.pg_try_advisory_xact_lock(whose))))

@@ -22,7 +22,8 @@ from micro_projects.voting.codes.pages import unkept
 from micro_projects.voting.codes.rules import Proof
 from micro_projects.voting.codes.views import PATH as LETTER_PATH
 from micro_projects.web.access import NOT_ALLOWED, allow
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import me, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 from micro_projects.web.security import same_site
 
@@ -132,9 +133,9 @@ def second(place: str, code: str) -> Any:
     community = kept_by_me(place)
     who = search.listed(community.id, code)
     proposal = proposal_queries.by_code(request.form.get("proposal", ""))
-    try:
-        with act() as at:
-            proposal_actions.second(me(), proposal, at, entry=who.entry)
-    except Refused as refused:
-        return _person(place, code, refused)
-    return redirect(url_for("counter.person", place=place, code=code, seconded=proposal.code), 303)
+    return handle_form(
+        None,
+        lambda at: proposal_actions.second(me(), proposal, at, entry=who.entry),
+        lambda refused: _person(place, code, refused),
+        url_for("counter.person", place=place, code=code, seconded=proposal.code),
+    )

@@ -89,20 +89,20 @@ def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
 def _statement(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement]]]:
     place = places.place(COMMUNITY)
     last = next(iter(statements.statements(place.id, limit=1)), None)
-    held = last.closing if last else ZERO
+    balance = last.closing if last else ZERO
     moved = sorted(statements.movements(place.path), key=lambda m: m.on if not m.code else today)
     rows, unnamed = [], []
     for number, one in enumerate(moved, 1):
-        held += one.amount
+        balance += one.amount
         if not one.code:
             unnamed.append((number, one))
         out, in_ = (-one.amount, ZERO) if one.amount < ZERO else (ZERO, one.amount)
         on = today if one.code else one.on
-        rows.append(_row(on, out, in_, held, "转账", one.code, f"{today:%Y%m%d}{number:03d}"))
+        rows.append(_row(on, out, in_, balance, "转账", one.code, f"{today:%Y%m%d}{number:03d}"))
     if fee:
-        rows.append(_row(today, fee, ZERO, held - fee, "账户管理费", "", f"{today:%Y%m%d}900"))
+        rows.append(_row(today, fee, ZERO, balance - fee, "账户管理费", "", f"{today:%Y%m%d}900"))
     return "\n".join([f"账号：{OWN}", HEADINGS, *rows]).encode("gb18030"), unnamed
 
 
-def _row(on: date, out: Money, in_: Money, held: Money, text: str, code: str, serial: str) -> str:
-    return f"{on},{out.plain()},{in_.plain()},{held.plain()},,{text},{code},{serial}"
+def _row(on: date, out: Money, in_: Money, balance: Money, text: str, code: str, serial: str) -> str:
+    return f"{on},{out.plain()},{in_.plain()},{balance.plain()},,{text},{code},{serial}"

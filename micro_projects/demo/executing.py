@@ -370,14 +370,14 @@ def release_retention(stage: Stage, code: str) -> None:
     """X11: after its date, with no open defect, the retention is paid out by three people."""
     with stage.app.app_context():
         project = projects.project(code)
-        until, held = project.retention_until, ledger.balance(project.id, "retention")
+        until, retention = project.retention_until, ledger.balance(project.id, "retention")
         login = awarded(stage, code)[0]
         number = 1 + len(projects.payments(project.id))
     assert until is not None
     stage.go(datetime.combine(until, time(10), ZONE), timedelta(days=20))
     work = Work(code, project.title, project.approved, contractor=login, payments=number - 1)
-    pay(stage, [(work, "retention", held)])
-    stage.step("X11", f"质保期满，退还质保金 {held}", f"/projects/{code}")
+    pay(stage, [(work, "retention", retention)])
+    stage.step("X11", f"质保期满，退还质保金 {retention}", f"/projects/{code}")
 
 
 def state(stage: Stage, code: str) -> str:

@@ -46,10 +46,10 @@ AT_ONCE = 1_000
 def gates() -> Iterator[Finding]:
     """No gate was let go before its time, or over an objection that was open then."""
     query = select(Notice, NoticeSubject).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-    for notice, held in db.session.execute(query.where(NoticeSubject.released_at.is_not(None))):
+    for notice, listed in db.session.execute(query.where(NoticeSubject.released_at.is_not(None))):
         at = gate_at(notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None)
-        if at is None or (held.released_at is not None and held.released_at < at):
-            yield Finding(GATES, f"notice {notice.code} let subject {held.subject_id} go before its time")
+        if at is None or (listed.released_at is not None and listed.released_at < at):
+            yield Finding(GATES, f"notice {notice.code} let subject {listed.subject_id} go before its time")
     open_then = or_(
         Objection.state.in_(OPEN_STATES),
         Objection.state == "upheld",

@@ -172,8 +172,8 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         blocked = (_("还有%(n)d个节点没有核实。", n=left),) if left else ()
         made.append(Offer(_("申请验收"), _at(seen, "request_acceptance"), blocked))
     until = whole.project.retention_until
-    kept = until and until <= now.astimezone(ZONE).date() and whole.held["retention"]
-    if state in RUNNING or whole.held["contracted"] or kept:
+    kept = until and until <= now.astimezone(ZONE).date() and whole.balances["retention"]
+    if state in RUNNING or whole.balances["contracted"] or kept:
         made.append(Offer(_("请款"), _at(seen, "request_payment"), optional=True))
     if state in VARIABLE and seen.variation is None:
         made.append(Offer(_("提出变更"), _at(seen, "vary"), optional=True))

@@ -138,7 +138,7 @@ def _sentence(whole: page_queries.Whole, done: int) -> str:
             "由%(firm)s完成，%(day)s启用，已拨付%(paid)s，%(state)s。",
             firm=firm,
             day=day(project.in_use_on),
-            paid=whole.held["paid"],
+            paid=whole.balances["paid"],
             state=state,
         )
     return str(words)
@@ -146,7 +146,12 @@ def _sentence(whole: page_queries.Whole, done: int) -> str:
 
 def _flow(whole: page_queries.Whole) -> dict[str, Any]:
     """Whose money, resolved (and added) → contracted → paid; what went back: the sums add up to the fen."""
-    held, contracted, others, added = whole.held, whole.contracted_now, whole.contributed, whole.supplements
+    balances, contracted, others, added = (
+        whole.balances,
+        whole.contracted_now,
+        whole.contributed,
+        whole.supplements,
+    )
     first = {
         (False, False): _("立项金额"),
         (False, True): _("立项金额和变更追加"),
@@ -159,7 +164,7 @@ def _flow(whole: page_queries.Whole) -> dict[str, Any]:
     elif whole.contract:
         stages.append((_("合同金额"), contracted, _("含变更，已减去决算结余")))
     if whole.contract:
-        stages.append((_("已拨付"), held["paid"], _("质保金%(sum)s另存", sum=held["retention"])))
+        stages.append((_("已拨付"), balances["paid"], _("质保金%(sum)s另存", sum=balances["retention"])))
     where = _("按出资比例退回") if others else _("退回资金池")
     return {
         "stages": stages,

@@ -71,14 +71,14 @@ def without_what_is_there(plan: Plan) -> tuple[Plan, int]:
     if not known:
         return plan, 0
     ids = {key: place.id for key, place in places.by_names().items()}
-    held: dict[tuple[int, str, int], date] = {}
+    term_ends: dict[tuple[int, str, int], date] = {}
     for row in db.session.scalars(select(RoleHolding).where(RoleHolding.person_id.in_(known.values()))):
         what = (row.person_id, row.role, row.place_id)
-        held[what] = max(held.get(what, date.min), row.until_on or date.max)
+        term_ends[what] = max(term_ends.get(what, date.min), row.until_on or date.max)
 
     def is_new(who: Human, role: str, place: Key, from_on: date) -> bool:
         what = (known.get(who.same, 0), role, ids.get(place, 0))
-        return held.get(what, date.min) <= from_on
+        return term_ends.get(what, date.min) <= from_on
 
     offices = [o for o in plan.offices if is_new(o.who, o.role, o.place, o.from_on)]
     members = [m for m in plan.members if is_new(m.who, "council_member", m.community, m.from_on)]

@@ -110,8 +110,7 @@ def found() -> Any:
     plan, _there = queries.planned(read_workbook(data), now(), told=said, **options)
     try:
         require(form.validate(), people_rules.FORM_INCOMPLETE)
-        require(people_rules.strong(form.password.data), people_rules.WEAK_PASSWORD)
-        new_hash = people_actions.hash_password(form.password.data)
+        new_hash = people_actions.hash_if_strong(form.password.data)
         first, rest = plan.begun(now().astimezone(ZONE).date())
         with act() as at:
             account = actions.found_with_account(first, form.login.data, new_hash, at)

@@ -12,10 +12,10 @@ _LENGTH_BYTES = 4
 
 def seal(public_key: bytes, payload: bytes, size: int) -> bytes:
     """Pad `payload` to `size` bytes and seal it: whatever it says, it is as long as any other of that size."""
-    room = size - _LENGTH_BYTES - len(payload)
-    if room < 0:
+    space = size - _LENGTH_BYTES - len(payload)
+    if space < 0:
         raise ValueError(f"a payload of {len(payload)} bytes in {size}")
-    padded = len(payload).to_bytes(_LENGTH_BYTES, "big") + payload + bytes(room)
+    padded = len(payload).to_bytes(_LENGTH_BYTES, "big") + payload + bytes(space)
     return bytes(SealedBox(PublicKey(public_key)).encrypt(padded))
 
 

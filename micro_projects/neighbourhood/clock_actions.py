@@ -34,21 +34,21 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
     place = places.by_id(first.place_id)  # held here, so that no disclosure has to read it again
     permit(by, "matter.note_overdue", place.id, first.path)
     require(all(one.state == "dispatched" and _is_due(one, now) for one in matters), rules.NOT_DUE)
-    held, until, reporters = first.office, first.due_at, queries.reporters_of(matters)
+    office, until, reporters = first.office, first.due_at, queries.reporters_of(matters)
     assert until is not None
     db.session.add_all(turn(one, "overdue", by, now) for one in matters)
     for one in matters:
         one.overdue_at = one.overdue_at or now
-    assign_all(matters, rules.ABOVE[held], now, reporters)
+    assign_all(matters, rules.ABOVE[office], now, reporters)
     with many() if matters[1:] else nullcontext():
         for one in matters:
-            journal.write(by, "matter.overdue", one.ref, now, was=held, office=one.office)
+            journal.write(by, "matter.overdue", one.ref, now, was=office, office=one.office)
             letters.to(reporters[one.id], letters.ON, one, now)
-            disclosing.overdue(one, held, until, now)
-    if held == "contractor":  # a defect left lying is a ground for not contracting the firm for a while
+            disclosing.overdue(one, office, until, now)
+    if office == "contractor":  # a defect left lying is a ground for not contracting the firm for a while
         for one in matters:
             assert one.about_id is not None
-            why = say(disclosing.OVERDUE[held], matter=one.code, due=until).chinese()
+            why = say(disclosing.OVERDUE[office], matter=one.code, due=until).chinese()
             suspend(by, projects.by_id(one.about_id), "defect", why, now)
 
 

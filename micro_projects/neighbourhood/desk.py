@@ -39,9 +39,9 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """An actor's lines, soonest first."""
     if actor.person_id is None:
         return []
-    held = [(h.role, h.path) for h in actor.holdings]
-    rows = [(ANSWER[m.kind], m, m.due_at) for m in queries.to_answer(actor.id, held, MOST)]
-    rows += [(LOOK, m, None) for m in queries.to_look(held, MOST)]
+    offices = [(h.role, h.path) for h in actor.holdings]
+    rows = [(ANSWER[m.kind], m, m.due_at) for m in queries.to_answer(actor.id, offices, MOST)]
+    rows += [(LOOK, m, None) for m in queries.to_look(offices, MOST)]
     matters = [
         DeskItem(what, "neighbourhood.matter", {"code": m.code}, due, {"title": m.about_title})
         for what, m, due in rows

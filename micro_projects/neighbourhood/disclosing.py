@@ -7,6 +7,7 @@ from typing import Any
 
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.renamed import renamed
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import MACHINE, OFFICES
 from micro_projects.web.sentence import Sentence, say
@@ -92,11 +93,12 @@ def built(matter: Matter, proposal: str, now: datetime) -> None:
     _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=None, became=proposal)
 
 
-def overdue(matter: Matter, held: str, until: datetime, now: datetime) -> None:
+@renamed(held="office")
+def overdue(matter: Matter, office: str, until: datetime, now: datetime) -> None:
     """Not answered in time: by whom, and who has it now."""
-    facts = {"until": until.isoformat(), "passed_to": matter.office if matter.office != held else None}
-    words = say(OVERDUE[held], matter=matter.code, due=until)
-    _disclose("matter.overdue", matter, words, now, **facts, held_by=held)
+    facts = {"until": until.isoformat(), "passed_to": matter.office if matter.office != office else None}
+    words = say(OVERDUE[office], matter=matter.code, due=until)
+    _disclose("matter.overdue", matter, words, now, **facts, held_by=office)
 
 
 def _until(matter: Matter) -> str:

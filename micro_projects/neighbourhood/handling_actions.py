@@ -68,9 +68,9 @@ def _require_open(by: Actor, matter: Matter) -> None:
 
 
 def _hand(by: Actor, matter: Matter, act: str, office: str, now: datetime) -> None:
-    held = matter.office
+    was = matter.office
     assign(matter, office, now)
-    journal.write(by, act, matter.ref, now, was=held, office=matter.office)
+    journal.write(by, act, matter.ref, now, was=was, office=matter.office)
 
 
 def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import make_response, redirect, render_template, url_for
 
 from micro_projects.neighbourhood import handling_actions as actions
 from micro_projects.neighbourhood import queries
@@ -14,7 +14,6 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.forms import Answer, Join, Reason
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.pages import matter_page
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, now, pressed
 from micro_projects.web.answering import handle_form
@@ -92,11 +91,10 @@ def show(code: str) -> Any:
 @allow("matter.reveal")
 def reveal(code: str) -> Any:
     """How to reach the reporter: the look is journalled."""
-    told: list[Any] = []
-
-    def do() -> None:
-        with act() as at:
-            told.append(actions.reveal(me(), queries.matter(code), at))
-
-    extra, status = attempt(do)
-    return _page(code, contact=told[0] if told else None, extra=extra), status
+    return handle_form(
+        None,
+        lambda at: actions.reveal(me(), queries.matter(code), at),
+        lambda refused: _page(code, contact=None, extra=lines(refused)),
+        lambda contact: make_response(_page(code, contact=contact)),
+        within=act,
+    )

@@ -260,19 +260,22 @@ def _due(state: str, now: datetime, *more: str) -> Sequence[Matter]:
 def to_answer(actor_id: int, offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
     """What waits for somebody's answer, or their part of it: `offices` are (role, path); for a firm, what its person
     has to mend."""
-    held = [
-        one for role, path in offices if role in OFFICES and role != "contractor" for one in _held(role, path)
+    theirs = [
+        one
+        for role, path in offices
+        if role in OFFICES and role != "contractor"
+        for one in _of_office(role, path)
     ]
     if any(role == "contractor" for role, _ in offices):
-        held.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor_id))))
-    if not held:
+        theirs.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor_id))))
+    if not theirs:
         return []
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
-    query = query.where(Matter.state == "dispatched", Matter.reporter_id != actor_id, or_(*held))
+    query = query.where(Matter.state == "dispatched", Matter.reporter_id != actor_id, or_(*theirs))
     return db.session.scalars(query.order_by(Matter.due_at, Matter.id).limit(limit)).all()
 
 
-def _held(role: str, path: str) -> Iterator[ColumnElement[bool]]:
+def _of_office(role: str, path: str) -> Iterator[ColumnElement[bool]]:
     """What an office over a place holds, or was asked to help with; a worker in a grid holds that grid's."""
     below = SubjectRow.path.startswith(path, autoescape=True)
     if role == "worker":
@@ -312,12 +315,12 @@ def unseen() -> ColumnElement[bool]:
 def to_look(offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
     """Matters with words from somebody without an account that nobody looked at: `offices` are (role, path)."""
     seen_by = {"worker": Matter.topic != "honesty", "moderator": true()}
-    held = [
+    theirs = [
         and_(seen_by[role], SubjectRow.path.startswith(path, autoescape=True))
         for role, path in offices
         if role in seen_by
     ]
-    if not held:
+    if not theirs:
         return []
-    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id).where(unseen(), or_(*held))
+    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id).where(unseen(), or_(*theirs))
     return db.session.scalars(query.order_by(Matter.id).limit(limit)).all()

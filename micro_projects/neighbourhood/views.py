@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, request, url_for
+from flask import render_template, request, url_for
 
 from micro_projects.community.people.roll.helped import helped
 from micro_projects.community.places import queries as places
@@ -20,11 +21,14 @@ from micro_projects.neighbourhood import (
     visiting,
 )
 from micro_projects.neighbourhood.blueprint import bp
+from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.pages import list_page, matter_page
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import adding, me, me_or_none, now
+from micro_projects.web.answering import handle_form
+from micro_projects.web.refusals import lines
 
 
 @bp.get("/matters/<code>")
@@ -90,39 +94,39 @@ def report_post() -> Any:
     )
     if extra:
         return _report_page(about, _form(about), extra), status
-    form = _form(about)
-    if not form.validate():
-        return _report_page(about, form), 422
-    return _send(about.code, form)
+    return _send(about.code, _form(about))
 
 
 def _send(about: str, form: forms.Report) -> Any:
-    made = []
+    by, stranger = me_or_none(), form.stranger(me_or_none() is not None)
 
-    def do() -> None:
-        by, stranger = me_or_none(), form.stranger(me_or_none() is not None)
+    def report(at: datetime) -> tuple[Matter, bool]:
         known = helped(form.resident.data) if "resident" in form else None
-        with adding() as at:
-            about_now = projects.project(about)
-            made.append(
-                actions.report(
-                    by or actions.VISITOR,
-                    about_now,
-                    form.topic.data,
-                    form.text.data,
-                    at,
-                    photo=form.photo.prepared,
-                    stranger=None if known else stranger,
-                    resident=known.entry if known else None,
-                )
-            )
-        if stranger is not None and known is None:
-            visiting.follow(made[0].reporter_id)
+        made = actions.report(
+            by or actions.VISITOR,
+            projects.project(about),
+            form.topic.data,
+            form.text.data,
+            at,
+            photo=form.photo.prepared,
+            stranger=None if known else stranger,
+            resident=known.entry if known else None,
+        )
+        return made, stranger is not None and known is None
 
-    extra, status = attempt(do)
-    if extra:
-        return _report_page(projects.project(about), form, extra), status
-    return redirect(url_for("neighbourhood.matter", code=made[0].code, sent=1), 303)
+    def sent(reported: tuple[Matter, bool]) -> str:
+        made, without_account = reported
+        if without_account:
+            visiting.follow(made.reporter_id)
+        return url_for("neighbourhood.matter", code=made.code, sent=1)
+
+    return handle_form(
+        form,
+        report,
+        lambda refused: _report_page(projects.project(about), form, lines(refused)),
+        sent,
+        within=adding,
+    )
 
 
 def _about() -> Project:

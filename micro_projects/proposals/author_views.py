@@ -11,10 +11,10 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.kernel.calls import calls
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.proposals import late
 from micro_projects.proposals.blueprint import bp
-from micro_projects.proposals.proposal import actions, page_queries, queries, rules, showing
+from micro_projects.proposals.proposal import actions, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import AppealForm, DraftForm, PlainForm, SecondForm, fill_from
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker, require_author
@@ -69,18 +69,20 @@ def new_post(place: str, year: int) -> Any:
         return _draft_page(form, place, year, told=_prices(form, cycle.path))
     if not form.sound():
         return _draft_page(form, place, year), 422
-    made: list[Proposal] = []
 
-    def do() -> None:
-        with adding() as at:
-            made.append(_draft(form, cycle, at))
-            if form.go_on.data:
-                actions.show_similar(me(), made[0], at)
+    def begin(at: datetime) -> Proposal:
+        made = _draft(form, cycle, at)
+        if form.go_on.data:
+            actions.show_similar(me(), made, at)
+        return made
 
-    extra, status = showing.attempt(do)
-    if extra:
-        return _draft_page(form, place, year, extra), status
-    return redirect(_after(form, made[0].code), 303)
+    return handle_form(
+        None,
+        begin,
+        lambda refused: _draft_page(form, place, year, lines(refused)),
+        lambda made: _after(form, made.code),
+        within=adding,
+    )
 
 
 def _draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
@@ -150,18 +152,15 @@ def edit_post(code: str) -> Any:
     if not form.sound():
         return _edit_page(form, proposal), 422
 
-    def do() -> None:
-        with act() as at:
-            organisation = form.organisation.data or ""
-            answers = form.survey_answers.data
-            actions.edit(me(), proposal, form.words(), at, organisation=organisation, survey_answers=answers)
-            if form.go_on.data:
-                actions.show_similar(me(), proposal, at)
+    def save(at: datetime) -> None:
+        organisation, answers = form.organisation.data or "", form.survey_answers.data
+        actions.edit(me(), proposal, form.words(), at, organisation=organisation, survey_answers=answers)
+        if form.go_on.data:
+            actions.show_similar(me(), proposal, at)
 
-    extra, status = showing.attempt(do)
-    if extra:
-        return _edit_page(form, proposal, extra), status
-    return redirect(_after(form, code), 303)
+    return handle_form(
+        None, save, lambda refused: _edit_page(form, proposal, lines(refused)), _after(form, code), within=act
+    )
 
 
 def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), told: Any = "") -> str:
@@ -203,15 +202,17 @@ def submit(code: str) -> Any:
     proposal = queries.by_code(code)
     late.leave(proposal, now())
 
-    def do() -> None:
-        with act() as at:
-            actions.submit(me(), proposal, at)
-
-    extra, status = showing.attempt(do)
-    if extra:
+    def page(refused: Refused | None) -> str:
         require(proposal.state == "draft" and me().person_id is not None, rules.NO_PROPOSAL)
-        return _submit_page(_own_draft(code), extra), status
-    return redirect(url_for("proposals.receipt", code=proposal.code), 303)
+        return _submit_page(_own_draft(code), lines(refused))
+
+    return handle_form(
+        None,
+        lambda at: actions.submit(me(), proposal, at),
+        page,
+        lambda _: url_for("proposals.receipt", code=proposal.code),
+        within=act,
+    )
 
 
 def _submit_page(proposal: Proposal, extra: Any = ()) -> str:

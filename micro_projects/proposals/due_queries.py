@@ -134,10 +134,10 @@ def may_begin(now: datetime) -> list[tuple[int, datetime]]:
 
 def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
     """The statement for it."""
-    newer, held = aliased(Notice), aliased(NoticeSubject)
+    newer, listed = aliased(Notice), aliased(NoticeSubject)
     superseded = exists().where(
-        held.subject_id == Proposal.id,
-        held.notice_id == newer.id,
+        listed.subject_id == Proposal.id,
+        listed.notice_id == newer.id,
         newer.kind == "D1",
         newer.id > Notice.id,
     )

@@ -47,7 +47,7 @@ class _Tables(HTMLParser):
         super().__init__(convert_charrefs=True)
         self.tables: list[list[list[Value]]] = []
         self._open: list[list[list[Value]]] = []
-        self._held: dict[int, int] = {}
+        self._spanned: dict[int, int] = {}
         self._cell: list[str] | None = None
         self._span = 1
         self._count = 0
@@ -56,7 +56,7 @@ class _Tables(HTMLParser):
         said = dict(attrs)
         if tag in ("table", "ss:table"):
             self._open.append([])
-            self._held = {}
+            self._spanned = {}
         elif not self._open:
             return
         elif tag in _ROWS:
@@ -73,17 +73,17 @@ class _Tables(HTMLParser):
         while at and len(rows) < at - 1 and len(rows) < MOST_CELLS:
             rows.append([])
         rows.append([])
-        self._held = {column: left - 1 for column, left in self._held.items() if left > 1}
+        self._spanned = {column: left - 1 for column, left in self._spanned.items() if left > 1}
 
     def _begin_cell(self, said: dict[str, str | None]) -> None:
         row = self._open[-1][-1]
         at = min(_number(said.get("ss:index"), 0), WIDEST)
-        while len(row) in self._held or len(row) < at - 1:
+        while len(row) in self._spanned or len(row) < at - 1:
             row.append("")
         down = _number(said.get("rowspan"), 1)
         self._span = min(_number(said.get("colspan"), 1), WIDEST)
         if down > 1:
-            self._held |= {len(row) + n: down for n in range(self._span)}
+            self._spanned |= {len(row) + n: down for n in range(self._span)}
         self._cell = []
 
     def _end_cell(self) -> None:

@@ -106,11 +106,9 @@ def specimen(code: str) -> Any:
 def ask_void(code: str) -> Any:
     """Move that the round be voided."""
     round_, form = queries.round_or_404(code), VoidForm()
-    if not form.validate():
-        return _round_page(round_, form, None), 422
     by = me()
     return handle_form(
-        None,
+        form,
         lambda at: result_actions.ask_void(by, round_, form.ground.data, form.reason.data, at),
         lambda refused: _round_page(round_, form, refused),
         url_for("voting.round", code=code),

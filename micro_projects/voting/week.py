@@ -29,7 +29,7 @@ RULE = N_("%(round)s：有%(count)s张选票两个人录得不一样，等您对
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """One statement for the rounds, one for booths; of a round whose paper is read, one more."""
-    paths = [held.path for held in actor.holdings if held.role == "worker"]
+    paths = [holding.path for holding in actor.holdings if holding.role == "worker"]
     if not paths:
         return []
     query = (

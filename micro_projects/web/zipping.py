@@ -17,7 +17,7 @@ class _Outlet(io.RawIOBase):
     """What was written since it was last emptied; cannot be gone back in, as a connection cannot."""
 
     def __init__(self) -> None:
-        self._held: list[bytes] = []
+        self._pending: list[bytes] = []
 
     def writable(self) -> bool:
         """It is."""
@@ -25,14 +25,14 @@ class _Outlet(io.RawIOBase):
 
     def write(self, data: object) -> int:
         """Hold some bytes."""
-        held = bytes(data)  # type: ignore[call-overload]  # any buffer
-        self._held.append(held)
-        return len(held)
+        written = bytes(data)  # type: ignore[call-overload]  # any buffer
+        self._pending.append(written)
+        return len(written)
 
     def emptied(self) -> bytes:
         """What was held."""
-        held, self._held = b"".join(self._held), []
-        return held
+        written, self._pending = b"".join(self._pending), []
+        return written
 
 
 def zipped(files: Iterable[tuple[str, bytes]]) -> Iterator[bytes]:

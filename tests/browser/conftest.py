@@ -15,12 +15,12 @@ from support.founded import PASSWORD
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, BrowserContext
 
-House = Callable[[str], str]
+Serve = Callable[[str], str]
 Person = Callable[..., "BrowserContext"]
 
 
 @pytest.fixture(scope="module")
-def house(run_folder: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[House]:
+def serve(run_folder: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Serve]:
     """The address of an application at a station, served from when it is first asked for."""
     with contextlib.ExitStack() as open_until_the_end:
         served: dict[str, str] = {}
@@ -35,7 +35,7 @@ def house(run_folder: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterato
 
 
 @pytest.fixture(scope="module")
-def person(browser: Browser, house: House) -> Iterator[Person]:
+def person(browser: Browser, serve: Serve) -> Iterator[Person]:
     """A browser at a station, signed in when a login is given; the same one when asked again.
 
     Its pages stay open until the module is over: a page closed while another is just arriving in it is never gone
@@ -47,7 +47,7 @@ def person(browser: Browser, house: House) -> Iterator[Person]:
         key = (station, login, script)
         if key not in known:
             context = browser.new_context(
-                base_url=house(station),
+                base_url=serve(station),
                 locale="zh-CN",
                 timezone_id="Asia/Shanghai",
                 java_script_enabled=script,

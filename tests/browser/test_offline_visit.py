@@ -69,10 +69,10 @@ def works(app: Flask, clock: ManualClock) -> Iterator[Watched]:
 @pytest.fixture
 def line(app: Flask, page: Page) -> Line:
     """It can be cut between the two, and so that only answers are lost."""
-    made, house = Line(page.context), app.wsgi_app
+    made, served = Line(page.context), app.wsgi_app
 
     def through(environ: Any, start: Any) -> Any:
-        answer = house(environ, start) if made.up else None
+        answer = served(environ, start) if made.up else None
         if answer is None or (not made.answers and environ["REQUEST_METHOD"] == "POST"):
             environ["werkzeug.socket"].shutdown(SHUT_RDWR)
             raise ConnectionResetError

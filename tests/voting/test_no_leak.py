@@ -58,7 +58,7 @@ ALIAS = 10
 
 
 @dataclass
-class House:
+class World:
     """One of the two, with what it has said so far."""
 
     app: Flask
@@ -100,7 +100,7 @@ def chance(seed: object) -> Iterator[None]:
 
 
 @pytest.fixture
-def houses(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[list[House]]:
+def worlds(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[list[World]]:
     """Both, with an open round and nobody's ballot yet."""
     made = []
     for name, choices in (
@@ -120,26 +120,26 @@ def houses(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[l
         app = create_app(from_environment(environment), clock)
         app.testing = True
         app.test_client_class = Client
-        made.append(House(app, clock, home, choices))
+        made.append(World(app, clock, home, choices))
     yield made
-    for house in made:
-        with house.app.app_context():
+    for world in made:
+        with world.app.app_context():
             db.session.remove()
             for engine in db.engines.values():
                 engine.dispose()
 
 
-def vote(house: House) -> None:
+def vote(world: World) -> None:
     """Everybody's ballot on the web, the first again; two on paper."""
-    codes = house.codes()
+    codes = world.codes()
     for n in [*range(1, VOTERS + 1), 1]:
         with chance(("vote", n)):
-            by = house.client(f"resident{n:02d}")
-            chosen = house.choices(n, codes)
+            by = world.client(f"resident{n:02d}")
+            chosen = world.choices(n, codes)
             assert by.post(f"/rounds/{ballot.ROUND}/vote", data={"choices": chosen}).status_code == 200
             assert by.post(f"/rounds/{ballot.ROUND}/ballot", data={"choices": chosen}).status_code == 303
-        house.clock.forward(timedelta(minutes=1))
-    with house.app.app_context(), chance("paper"):
+        world.clock.forward(timedelta(minutes=1))
+    with world.app.app_context(), chance("paper"):
         round_ = queries.round_or_404(ballot.ROUND)
         for n in ON_PAPER:
             with act() as now:
@@ -155,14 +155,14 @@ def entry_of(login: str) -> int:
     return entry.id
 
 
-def said(house: House, caplog: pytest.LogCaptureFixture, logins: Sequence[str]) -> dict[str, bytes]:
+def said(world: World, caplog: pytest.LogCaptureFixture, logins: Sequence[str]) -> dict[str, bytes]:
     """What each of `logins` is told by every address, with its headers; log lines; rows; files."""
     everything: dict[str, bytes] = {}
-    paths = [path for _, path in addresses(house.app) if path is not None and path != "/sign-out"]
+    paths = [path for _, path in addresses(world.app) if path is not None and path != "/sign-out"]
     caplog.clear()
     for login in logins:
         with chance(("in", login)):
-            client = house.client(login)
+            client = world.client(login)
         for path in paths:
             if login and path.endswith(SAME_FOR_ALL):
                 continue
@@ -173,13 +173,13 @@ def said(house: House, caplog: pytest.LogCaptureFixture, logins: Sequence[str]) 
                 everything[f"{login or 'visitor'} {path}"] = f"{answer.status_code} {head} ".encode() + body
     lines = [f"{record.name} {record.getMessage()}" for record in caplog.records]
     everything["log"] = "\n".join(lines).encode()
-    return everything | rows(house) | files(house)
+    return everything | rows(world) | files(world)
 
 
-def rows(house: House) -> dict[str, bytes]:
+def rows(world: World) -> dict[str, bytes]:
     """Every table; of sealed ballots only how long they are."""
     found = {}
-    with house.app.app_context(), db.engine.connect() as connection:
+    with world.app.app_context(), db.engine.connect() as connection:
         for table in db.metadata.sorted_tables:
             columns = [c if c.name != "sealed" else sa.func.length(c) for c in table.columns]
             listed = connection.execute(sa.select(*columns).order_by(*table.primary_key.columns)).all()
@@ -187,7 +187,7 @@ def rows(house: House) -> dict[str, bytes]:
     return found
 
 
-def give_sealed(one: House, other: House) -> None:
+def give_sealed(one: World, other: World) -> None:
     """Put the sealed bytes of one application into the other, voter by voter."""
     with one.app.app_context():
         sealed = db.session.execute(sa.text("SELECT sealed, entry_id FROM sealed_ballot")).all()
@@ -200,26 +200,26 @@ def give_sealed(one: House, other: House) -> None:
             )
 
 
-def close(house: House) -> None:
+def close(world: World) -> None:
     """The closing minute. Paper was handed in, so nothing is opened yet."""
-    with house.app.app_context():
+    with world.app.app_context():
         closes_at = queries.round_or_404(ballot.ROUND).closes_at
         db.session.remove()
-    house.clock.move_to(closes_at)
+    world.clock.move_to(closes_at)
     with chance("close"):
-        tick(house.app)
-        sign_due(house.app)
-    with house.app.app_context():
+        tick(world.app)
+        sign_due(world.app)
+    with world.app.app_context():
         round_ = queries.round_or_404(ballot.ROUND)
         assert (round_.state, round_.opened_at) == ("entering", None)
         db.session.remove()
 
 
-def files(house: House) -> dict[str, bytes]:
+def files(world: World) -> dict[str, bytes]:
     """Every file of the data folder but the database's own."""
     return {
-        f"file {path.relative_to(house.home)}": path.read_bytes()
-        for path in sorted(house.home.rglob("*"))
+        f"file {path.relative_to(world.home)}": path.read_bytes()
+        for path in sorted(world.home.rglob("*"))
         if path.is_file() and ".sqlite3" not in path.name
     }
 
@@ -231,30 +231,30 @@ def differing(one: dict[str, bytes], other: dict[str, bytes]) -> list[str]:
 
 
 def test_no_page_line_row_or_file_depends_on_a_choice(
-    houses: list[House], caplog: pytest.LogCaptureFixture
+    worlds: list[World], caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
-    for house in houses:
-        vote(house)
-    one, other = (said(house, caplog, EVERYBODY) for house in houses)
+    for world in worlds:
+        vote(world)
+    one, other = (said(world, caplog, EVERYBODY) for world in worlds)
     assert len(one) > 600
     assert differing(one, other) == []
-    give_sealed(*houses)
-    for house in houses:
-        close(house)
-    one, other = (said(house, caplog, OFFICES) for house in houses)
+    give_sealed(*worlds)
+    for world in worlds:
+        close(world)
+    one, other = (said(world, caplog, OFFICES) for world in worlds)
     assert b"round.closed" in one["table log_entry"]
     assert differing(one, other) == []
 
 
 def test_one_voter_more_is_seen_so_the_comparison_can_fail(
-    houses: list[House], caplog: pytest.LogCaptureFixture
+    worlds: list[World], caplog: pytest.LogCaptureFixture
 ) -> None:
     with chance("one more"):
-        by = houses[1].client("resident40")
-        chosen = houses[1].codes()[:1]
+        by = worlds[1].client("resident40")
+        chosen = worlds[1].codes()[:1]
         assert by.post(f"/rounds/{ballot.ROUND}/ballot", data={"choices": chosen}).status_code == 303
-    one, other = (said(house, caplog, ("",)) for house in houses)
+    one, other = (said(world, caplog, ("",)) for world in worlds)
     seen = set(differing(one, other))
     assert {
         f"visitor /rounds/{ballot.ROUND}",

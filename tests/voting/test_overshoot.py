@@ -53,7 +53,7 @@ def test_what_goes_beyond_the_budget_comes_from_the_urgent_reserve(adopted: Stor
     assert (held(adopted, "reserved"), held(adopted, "urgent_reserve")) == (47_000, 5_000)
     approve(adopted, a)
     assert (held(adopted, "reserved"), held(adopted, "urgent_reserve")) == (0, 2_000)
-    assert sum(money.fen for money in funds.held(adopted.cycle.id).values()) == 0
+    assert sum(money.fen for money in funds.balances_by_kind(adopted.cycle.id).values()) == 0
     with pytest.raises(Refused):
         approve(adopted, c)
     assert held(adopted, "urgent_reserve") == 2_000

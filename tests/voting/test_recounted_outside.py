@@ -44,16 +44,16 @@ def test_records_and_frozen_terms_give_the_result(story: Story, pack: dict[str, 
             actions.cast(by, round_, ballot(round_.form, story.codes, chance), "", now)
     round_ = story.close()
     frozen = json.loads(round_.frozen_json)
-    house = count_queries.counted(round_)
+    ours = count_queries.counted(round_)
     ballots, fault = ballots_of(round_files.records_csv(round_).encode(), frozen)
     assert not fault
-    lot = dict(house.standing.ties.lot)
+    lot = dict(ours.standing.ties.lot)
     found = count_again(frozen, ballots, lot)
     assert found.ballots == 30
-    assert found.winners == list(house.winners)
-    assert found.order == list(house.order)
-    assert found.votes == dict(house.votes)
-    assert found.spent == house.spent
+    assert found.winners == list(ours.winners)
+    assert found.order == list(ours.order)
+    assert found.votes == dict(ours.votes)
+    assert found.spent == ours.spent
 
 
 def test_records_that_break_the_ballots_rules_are_named() -> None:

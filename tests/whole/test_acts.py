@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from support.code import ROOT, nodes, parsed
 
-HOUSE = ROOT / "micro_projects"
+PACKAGE = ROOT / "micro_projects"
 WITHOUT = {
     "execution/funds/statement/closing_actions.py close_past_years": "by whoever operates the machine",
     "deliberation/conduct/review_actions.py may_decide": "a question, for showing the form",
@@ -35,8 +35,8 @@ ENTRANCES = ("*views.py", "*jobs.py", "*commands.py", "command.py", "starting.py
 def actions() -> dict[str, ast.FunctionDef]:
     """Every public function of every file of actions that takes `by`."""
     return {
-        f"{path.relative_to(HOUSE)} {node.name}": node
-        for path in sorted(HOUSE.rglob("*actions*.py"))
+        f"{path.relative_to(PACKAGE)} {node.name}": node
+        for path in sorted(PACKAGE.rglob("*actions*.py"))
         for node in parsed(path.relative_to(ROOT)).body
         if isinstance(node, ast.FunctionDef)
         and not node.name.startswith("_")
@@ -48,7 +48,7 @@ def called_from_outside() -> set[str]:
     """The actions that views, jobs and commands call."""
     found: set[str] = set()
     for pattern in ENTRANCES:
-        for path in sorted(HOUSE.rglob(pattern)):
+        for path in sorted(PACKAGE.rglob(pattern)):
             walked = nodes(path.relative_to(ROOT))
             modules = dict(_imported(walked))
             for node in walked:
@@ -64,7 +64,7 @@ def _imported(walked: tuple[ast.AST, ...]) -> Iterator[tuple[str, str]]:
             parts = str(node.module).split(".")[1:]
             for alias in node.names:
                 name = alias.asname or alias.name
-                if HOUSE.joinpath(*parts, f"{alias.name}.py").is_file():
+                if PACKAGE.joinpath(*parts, f"{alias.name}.py").is_file():
                     yield name, f"{'/'.join(parts)}/{alias.name}.py"
                 else:
                     yield name, f"{'/'.join(parts)}.py {alias.name}"
@@ -80,7 +80,7 @@ def _target(func: ast.expr, modules: dict[str, str]) -> Iterator[str]:
 def _asks(name: str, known: dict[str, ast.FunctionDef], seen: frozenset[str] = frozenset()) -> bool:
     """Whether a function calls `permit`, itself or through one of its own file."""
     file, _, own = name.partition(" ")
-    top = parsed((HOUSE / file).relative_to(ROOT)).body
+    top = parsed((PACKAGE / file).relative_to(ROOT)).body
     here = {node.name: node for node in top if isinstance(node, ast.FunctionDef)}
     for node in ast.walk(here[own]):
         called = getattr(node.func, "id", "") if isinstance(node, ast.Call) else ""
@@ -107,11 +107,11 @@ def test_the_acts_asked_for_are_in_a_table() -> None:
 
     table = {act for module in packages.modules("access") for act in getattr(module, "ACTS", {})}
     unknown = []
-    for path in sorted(HOUSE.rglob("*.py")):
+    for path in sorted(PACKAGE.rglob("*.py")):
         for node in nodes(path.relative_to(ROOT)):
             if isinstance(node, ast.Call) and getattr(node.func, "id", "") in ("permit", "may", "allow"):
                 at = 0 if getattr(node.func, "id", "") == "allow" else 1
                 act = node.args[at] if len(node.args) > at else None
                 if isinstance(act, ast.Constant) and act.value not in table:
-                    unknown.append(f"{path.relative_to(HOUSE)}:{node.lineno} {act.value}")
+                    unknown.append(f"{path.relative_to(PACKAGE)}:{node.lineno} {act.value}")
     assert not unknown

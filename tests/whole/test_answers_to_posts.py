@@ -29,9 +29,16 @@ def leads_on(view: Any, depth: int, seen: set[Any]) -> bool:
     names = {f.id for f in called if isinstance(f, ast.Name)}
     parts = {f.attr for f in called if isinstance(f, ast.Attribute)}
     modules = {n.id for n in ast.walk(tree) if isinstance(n, ast.Name)}
-    if names & {"redirect", "handle_form"}:
+    if "redirect" in names or any(map(_goes_on, ast.walk(tree))):
         return True
     return depth > 0 and any(leads_on(one, depth - 1, seen) for one in _called(view, names, parts, modules))
+
+
+def _goes_on(node: ast.AST) -> bool:
+    """`handle_form`, unless what comes then is a page."""
+    if not (isinstance(node, ast.Call) and ast.unparse(node.func) == "handle_form"):
+        return False
+    return "make_response" not in ast.unparse(node.args[3])
 
 
 def _called(view: Any, names: set[str], parts: set[str], modules: set[str]) -> list[Any]:

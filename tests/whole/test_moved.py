@@ -42,3 +42,10 @@ def test_an_older_module_is_the_same_module_and_says_where_it_went() -> None:
 def test_nothing_unknown_is_answered() -> None:
     with pytest.raises(ImportError):
         from micro_projects.people import no_such_module  # noqa: F401
+
+
+def test_an_argument_answers_to_the_name_it_was_released_with() -> None:
+    from micro_projects.execution.funds.rules import split
+    from micro_projects.kernel.money import Money
+
+    assert split(Money(30), held=[Money(100), Money(200)]) == [Money(10), Money(20)]

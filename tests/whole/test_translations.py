@@ -50,7 +50,7 @@ msgstr[1] "%(num)s votes"
 """
 
 
-def house(tmp_path: Path, code: str = CODE, template: str = "", **po: str) -> Path:
+def project(tmp_path: Path, code: str = CODE, template: str = "", **po: str) -> Path:
     """A small project."""
     en = tmp_path / "micro_projects" / "translations" / "en"
     en.mkdir(parents=True)
@@ -89,7 +89,7 @@ def house(tmp_path: Path, code: str = CODE, template: str = "", **po: str) -> Pa
 def test_the_check_finds(
     translations: ModuleType, tmp_path: Path, change: dict[str, str], said: list[str]
 ) -> None:
-    found = translations.faults(house(tmp_path, **{"room": GOOD, **change}))
+    found = translations.faults(project(tmp_path, **{"room": GOOD, **change}))
     assert len(found) == len(said)
     assert all(part in line for part, line in zip(said, found, strict=True))
 
@@ -97,12 +97,14 @@ def test_the_check_finds(
 def test_a_missing_entry_names_the_file_that_its_neighbours_are_in(
     translations: ModuleType, tmp_path: Path
 ) -> None:
-    root = house(tmp_path, CODE + 'D = _("新的一句")', room=GOOD, other='msgid "别处"\nmsgstr "Elsewhere"\n')
+    root = project(
+        tmp_path, CODE + 'D = _("新的一句")', room=GOOD, other='msgid "别处"\nmsgstr "Elsewhere"\n'
+    )
     assert "# ---- paste into micro_projects/translations/en/room.po" in translations.missing(root)
 
 
 def test_missing_entries_can_be_pasted(translations: ModuleType, tmp_path: Path) -> None:
-    root = house(tmp_path)
+    root = project(tmp_path)
     stanzas = translations.missing(root)
     assert "#: micro_projects/rules.py:4" in stanzas
     (root / "micro_projects" / "translations" / "en" / "room.po").write_text(stanzas)

@@ -51,6 +51,12 @@ def hash_password(password: str) -> str:
     return _HASHER.hash(password)
 
 
+def hash_if_strong(password: str) -> str:
+    """The hash of a password that somebody chose; refused when it is too weak."""
+    require(rules.strong(password), rules.WEAK_PASSWORD)
+    return hash_password(password)
+
+
 def password_fits(account: Account | None, password: str) -> bool:
     """Whether it is the account's password; equally slow when there is no account, or none was chosen yet."""
     kept = account.password_hash if account else ""

@@ -53,7 +53,7 @@ class _Term(NamedTuple):
 
 def holders() -> Iterator[Finding]:
     """No step by somebody who held none of its roles there and then. Three statements."""
-    steps, held = list(_steps()), _terms()
+    steps, terms = list(_steps()), _terms()
     causes = {(s.person, s.at) for s in steps if s.act in CAUSES}
     by_of = {(f"{m.kind}.{s.act}", s.source, s.target): s.by for m in MACHINES.values() for s in m.steps}
     for step in steps:
@@ -62,14 +62,14 @@ def holders() -> Iterator[Finding]:
             continue  # a step the table does not have is named by the journal's own check
         if step.act not in CAUSES and (step.person, step.at) in causes:
             continue
-        if not _holds(held[step.person], by, step):
+        if not _holds(terms[step.person], by, step):
             yield Finding(
                 CHECK,
                 f"{step.kind} {step.key}: {step.act} by person {step.person}, who held none of {sorted(by)}",
             )
 
 
-def _holds(held: list[_Term], by: frozenset[str], step: Step) -> bool:
+def _holds(terms: list[_Term], by: frozenset[str], step: Step) -> bool:
     roles = by.union(*(STANDS_FOR.get(role, ()) for role in by))
     day = step.at.astimezone(ZONE).date()
     return any(
@@ -77,7 +77,7 @@ def _holds(held: list[_Term], by: frozenset[str], step: Step) -> bool:
         and h.since <= day
         and (h.until is None or day < h.until or (h.role == "resident" and day == h.until))
         and (step.path is None or step.path.startswith(h.path))
-        for h in held
+        for h in terms
     )
 
 

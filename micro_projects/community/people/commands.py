@@ -55,7 +55,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     _stop_at(found.faults)
     with click.progressbar(length=1, label="Written, in force when all are", file=sys.stderr) as bar:
 
-        def tell(done: int, of: int) -> None:
+        def report(done: int, of: int) -> None:
             bar.length = of
             bar.update(done - bar.pos)
 
@@ -66,7 +66,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
             renewal_actions.renew,
             leave=whole,
             arrivals=lambda _: True,
-            chain=Chain(CLOCK_ACTOR, place, tell=tell),
+            chain=Chain(CLOCK_ACTOR, place, report=report),
         )
     found = ready.renewal.comparison
     gone = "left" if whole or not found.gone else "not in the file and kept (--whole takes them off)"
@@ -175,8 +175,8 @@ def reset(login: str) -> None:
     Two-step sign-in ends with it. As after any reset by others, everybody reads it and payments wait for seven days.
     """
     account = queries.account(login)
-    held = queries.actor(account.person_id, now()) if account else None
-    where = [one.place_id for one in held.holdings] + [one.place_id for one in held.rolls] if held else []
+    actor = queries.actor(account.person_id, now()) if account else None
+    where = [one.place_id for one in actor.holdings] + [one.place_id for one in actor.rolls] if actor else []
     if account is None or not where:
         click.echo(f"no open account {login} with a role or on a roll", err=True)
         sys.exit(2)

@@ -73,7 +73,7 @@ def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
 
 @built_once
 def _actor(person_id: int, today: date) -> CompoundSelect[Any]:
-    held = (
+    roles = (
         select(RoleHolding.role, RoleHolding.place_id, Place.path, literal(0).label("entry"))
         .join(Place, Place.id == RoleHolding.place_id)
         .where(RoleHolding.person_id == person_id, in_force(today))
@@ -87,7 +87,7 @@ def _actor(person_id: int, today: date) -> CompoundSelect[Any]:
     who = select(literal("-"), Person.id, Person.public_name, epoch.scalar_subquery()).where(
         Person.id == person_id
     )
-    return union_all(who, held, listed, *calls.emit("signed_in", "person", person_id))
+    return union_all(who, roles, listed, *calls.emit("signed_in", "person", person_id))
 
 
 def in_force(today: Day):  # type: ignore[no-untyped-def]
@@ -276,7 +276,7 @@ class RoleTerm(NamedTuple):
     until_on: date | None
 
 
-def held_in(place_id: int, now: datetime) -> list[RoleTerm]:
+def terms_in(place_id: int, now: datetime) -> list[RoleTerm]:
     """Terms in a place itself that run or are to come."""
     today = now.astimezone(ZONE).date()
     query = (
@@ -377,5 +377,5 @@ def rolls_of(person_ids: Sequence[int]) -> dict[int, tuple[int, str]]:
     return there
 
 
-Held = RoleTerm
+Held, held_in = RoleTerm, terms_in
 """Its name in the first release."""

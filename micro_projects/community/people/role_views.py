@@ -21,6 +21,7 @@ from micro_projects.tables import kinds
 from micro_projects.tables.columns import Written, Wrong
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import day
 
@@ -46,12 +47,12 @@ def place_roles(place: str) -> Any:
 def _page(place: Place, **forms: Any) -> str:
     blank = {"giving": GiveRole, "ending": EndRole}
     made = {name: forms.get(name) or form(None, prefix=name) for name, form in blank.items()}
-    held = queries.held_in(place.id, now())
-    made["ending"].holding.choices = _choices(held)
+    terms = queries.terms_in(place.id, now())
+    made["ending"].holding.choices = _choices(terms)
     return render_template(
         "community/people/place_roles.html",
         place=place,
-        held=held,
+        terms=terms,
         roles=rules.ROLES,
         extra=forms.get("extra", {}),
         sends=codes.open_channels(),
@@ -65,21 +66,14 @@ def _page(place: Place, **forms: Any) -> str:
 def give_role(place: str) -> Any:
     """A role for a term."""
     found_place, form = _mine(place), GiveRole(prefix="giving")
-    try:
-        require(form.validate(), rules.FORM_INCOMPLETE)
-        with act() as at:
-            actions.give_role(
-                me(),
-                found_place,
-                _who(form, at),
-                form.role.data,
-                form.from_on.data,
-                form.until_on.data,
-                at,
-            )
-    except Refused as refused:
-        return _again(found_place, "giving", form, refused)
-    return _back(found_place)
+    return handle_form(
+        form,
+        lambda at: actions.give_role(
+            me(), found_place, _who(form, at), form.role.data, form.from_on.data, form.until_on.data, at
+        ),
+        lambda refused: _page(found_place, giving=form, extra={"giving": lines(refused)}),
+        lambda _: _back(found_place),
+    )
 
 
 def _who(form: GiveRole, at: datetime) -> int:
@@ -103,15 +97,13 @@ def _who(form: GiveRole, at: datetime) -> int:
 def end_role(place: str) -> Any:
     """End a term on a day."""
     found_place, form = _mine(place), EndRole(prefix="ending")
-    form.holding.choices = _choices(queries.held_in(found_place.id, now()))
-    try:
-        require(form.validate(), rules.FORM_INCOMPLETE)
-        with act() as at:
-            holding = queries.holding(form.holding.data)
-            actions.end_role(me(), found_place, holding, form.on.data, at)
-    except Refused as refused:
-        return _again(found_place, "ending", form, refused)
-    return _back(found_place)
+    form.holding.choices = _choices(queries.terms_in(found_place.id, now()))
+    return handle_form(
+        form,
+        lambda at: actions.end_role(me(), found_place, queries.holding(form.holding.data), form.on.data, at),
+        lambda refused: _page(found_place, ending=form, extra={"ending": lines(refused)}),
+        lambda _: _back(found_place),
+    )
 
 
 @bp.post("/people/<place>/accounts")
@@ -120,8 +112,7 @@ def add_account(place: str) -> Any:
     """An account with a first password, for programs that make accounts. People are given a slip instead."""
     found_place, form = _mine(place), AddAccount(prefix="adding")
     require(form.validate(), rules.FORM_INCOMPLETE)
-    require(rules.strong(form.password.data), rules.WEAK_PASSWORD)
-    new_hash = actions.hash_password(form.password.data)
+    new_hash = actions.hash_if_strong(form.password.data)
     with act() as at:
         actions.open_account(
             me(), found_place, form.name.data, form.login.data, new_hash, at, in_full=form.in_full.data
@@ -135,21 +126,15 @@ def reset_password(place: str) -> Any:
     """A password set by somebody else, for programs that do so. People are given a slip instead."""
     found_place, form = _mine(place), ResetAccount(prefix="resetting")
     require(form.validate(), rules.FORM_INCOMPLETE)
-    require(rules.strong(form.password.data), rules.WEAK_PASSWORD)
-    new_hash = actions.hash_password(form.password.data)
+    new_hash = actions.hash_if_strong(form.password.data)
     with act() as at:
         account = found(queries.account(form.login.data), rules.NO_ACCOUNT)
         actions.reset_password(me(), found_place, account, new_hash, at)
     return _back(found_place)
 
 
-def _choices(held: list[queries.RoleTerm]) -> list[SelectChoice]:
-    return [SelectChoice(h.id, f"{_(rules.ROLES[h.role])} · {h.name} · {day(h.from_on)}") for h in held]
-
-
-def _again(place: Place, name: str, form: Any, refused: Refused) -> Any:
-    extra = {} if form.errors else {name: lines(refused)}
-    return _page(place, **{name: form}, extra=extra), refused.refusal.status
+def _choices(terms: list[queries.RoleTerm]) -> list[SelectChoice]:
+    return [SelectChoice(h.id, f"{_(rules.ROLES[h.role])} · {h.name} · {day(h.from_on)}") for h in terms]
 
 
 def _back(place: Place) -> Any:

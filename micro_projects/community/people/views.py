@@ -90,11 +90,11 @@ def account() -> Any:
                 actions.change_password(me(), own, new_hash, at)
             login_user(SignedIn(current_user.full, own.epoch, current_user.two_steps))
             return redirect(url_for("people.account", changed=1), 303)
-    held = queries.holdings(me().id, now())
+    holdings = queries.holdings(me().id, now())
     page = render_template(
         "community/people/account.html",
         form=form,
-        holdings=held,
+        holdings=holdings,
         roles=rules.ROLES,
         entry=queries.my_entry(me().id),
         two_step=queries.has_two_step(me().id),

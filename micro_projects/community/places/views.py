@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import Response, make_response, redirect, render_template, request, url_for
+from flask import Response, make_response, render_template, request, url_for
 
 from micro_projects.community.places import map_actions, map_queries, map_rules, map_sample, queries
 from micro_projects.community.places.blueprint import bp
@@ -12,7 +12,8 @@ from micro_projects.community.places.forms import ImportMap
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me, me_or_none
+from micro_projects.web.acting import me, me_or_none
+from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
 
@@ -103,17 +104,18 @@ def import_map_post(place: str) -> Any:
     """Check a file, or what was looked at, and put it in force; what is wrong with it is said at the field."""
     community, form = _kept_by_me(place), ImportMap()
     written = request.form.get("written", "")
-    if not written and not form.validate():
-        return _upload_page(community, form), 422
-    data = written.encode() or form.file.data.stream.read(map_rules.LARGEST + 1)
-    try:
-        checked = _read(community, data)
-        with act() as at:
-            row = map_actions.import_map(me(), community, checked, at)
-    except Refused as refused:
-        form.file.errors = lines(refused)
-        return _upload_page(community, form), refused.refusal.status
-    return redirect(url_for("places.map_page", place=community.code, done=row.edition), 303)
+
+    def page(refused: Refused | None) -> Any:
+        form.file.errors = lines(refused) or form.file.errors
+        return _upload_page(community, form)
+
+    return handle_form(
+        None if written else form,
+        lambda at, checked: map_actions.import_map(me(), community, checked, at),
+        page,
+        lambda row: url_for("places.map_page", place=community.code, done=row.edition),
+        ahead=lambda: _read(community, written.encode() or form.file.data.stream.read(map_rules.LARGEST + 1)),
+    )
 
 
 def _upload_page(community: Place, form: ImportMap) -> str:

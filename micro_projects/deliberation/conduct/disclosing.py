@@ -10,6 +10,7 @@ from micro_projects.deliberation.conduct.rules import OFFICES
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.renamed import renamed
 from micro_projects.web.sentence import Sentence, say
 
 HIDDEN = {
@@ -47,15 +48,16 @@ def appeal_decided(review: WordsReview, upheld: bool, reason: str, office: str, 
     _disclose("conduct.appeal_decided", say(RESTORED if upheld else CONFIRMED), review, facts, now)
 
 
-def overdue(review: WordsReview, held: str, until: datetime, now: datetime) -> None:
+@renamed(held="office")
+def overdue(review: WordsReview, office: str, until: datetime, now: datetime) -> None:
     """A report or an appeal was not decided in time."""
     facts = {
         "step": "report" if review.state == "open" else "appeal",
         "until": until.isoformat(),
-        "held_by": held,
-        "passed_to": review.office if review.office != held else None,
+        "held_by": office,
+        "passed_to": review.office if review.office != office else None,
     }
-    _disclose("conduct.overdue", say(OVERDUE[held], until=until), review, facts, now)
+    _disclose("conduct.overdue", say(OVERDUE[office], until=until), review, facts, now)
 
 
 def _disclose(

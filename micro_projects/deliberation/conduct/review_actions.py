@@ -153,15 +153,15 @@ def note_overdue(by: Actor, review: WordsReview, now: datetime) -> None:
     """Not decided in time: disclosed with the office that let it lie, and handed to the next. The clock."""
     permit(by, "conduct.note_overdue", review.place_id, review.path)
     require(review.state in ("open", "appealed") and review.due_at <= now, rules.NOT_OVERDUE)
-    held, until = review.office, review.due_at
-    journal.write(by, "conduct.overdue", _ref(review), now, office=held, until=until.isoformat())
-    if held != rules.CHAIN[-1]:
+    office, until = review.office, review.due_at
+    journal.write(by, "conduct.overdue", _ref(review), now, office=office, until=until.isoformat())
+    if office != rules.CHAIN[-1]:
         free = _deciders(review, queries.said(review.kind, review.said_id), now)
-        review.office = free.office(held)
+        review.office = free.office(office)
         review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
         db.session.flush()
         letters.to_office(review, free, letters.OVERDUE, now)
-    disclosing.overdue(review, held, until, now)
+    disclosing.overdue(review, office, until, now)
 
 
 def may_decide(by: Actor, review: WordsReview, now: datetime) -> bool:

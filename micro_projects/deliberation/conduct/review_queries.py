@@ -126,11 +126,14 @@ def deciders(path: str, said: Said, also: Sequence[int], now: datetime) -> Decid
 
 def waiting_below(actor: Actor) -> list[WordsReview]:
     """Reviews that lie with an office somebody holds."""
-    held = [h for h in actor.holdings if h.role in rules.CHAIN]
-    if not held:
+    holdings = [h for h in actor.holdings if h.role in rules.CHAIN]
+    if not holdings:
         return []
     below = or_(
-        *((WordsReview.office == h.role) & WordsReview.path.startswith(h.path, autoescape=True) for h in held)
+        *(
+            (WordsReview.office == h.role) & WordsReview.path.startswith(h.path, autoescape=True)
+            for h in holdings
+        )
     )
     query = select(WordsReview).where(WordsReview.state.in_(("open", "appealed")), below)
     return list(db.session.scalars(query.order_by(WordsReview.due_at, WordsReview.id).limit(MOST)))

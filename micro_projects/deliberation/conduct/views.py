@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import datetime
+from functools import partial
 from typing import Any
 
-from flask import jsonify, redirect, render_template, url_for
+from flask import jsonify, make_response, render_template, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import public_queries, rules
@@ -23,11 +24,10 @@ from micro_projects.deliberation.conduct.forms import (
 from micro_projects.deliberation.conduct.models import WordsDecision, WordsReview
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, me_or_none, now
-from micro_projects.web.answering import handle_form
+from micro_projects.web.answering import Within, handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -136,15 +136,18 @@ def _sure(actor: Actor | None) -> Actor:
     return actor
 
 
-def _step(token: str, name: str, form: Any, do: Callable[[WordsReview], object]) -> Any:
-    """One step of a review: the form checked, the act done, refusals beside what was typed."""
+def _step(
+    token: str, name: str, form: Any, do: Callable[[WordsReview, datetime], object], within: Within
+) -> Any:
+    """One step of a review, answered on its page."""
     row = queries.review(token)
-    if not form.validate():
-        return _review_page(row, **{name: form}), 422
-    extra, status = attempt(lambda: do(row))
-    if extra:
-        return _review_page(queries.review(token), extra, **{name: form}), status
-    return redirect(url_for("conduct.review", token=token), 303)
+    return handle_form(
+        form,
+        partial(do, row),
+        lambda refused: _review_page(queries.review(token), lines(refused), **{name: form}),
+        url_for("conduct.review", token=token),
+        within=within,
+    )
 
 
 @bp.post("/words/reviews/<token>/decide")
@@ -153,12 +156,11 @@ def decide(token: str) -> Any:
     """Hide the words or keep them."""
     form = DecideForm()
 
-    def do(row: WordsReview) -> None:
-        with publish() as at:
-            hide = form.outcome.data == "hide"
-            actions.decide(me(), row, hide, form.ground.data or "", form.reason.data or "", at)
+    def do(row: WordsReview, at: datetime) -> None:
+        hide = form.outcome.data == "hide"
+        actions.decide(me(), row, hide, form.ground.data or "", form.reason.data or "", at)
 
-    return _step(token, "decide", form, do)
+    return _step(token, "decide", form, do, publish)
 
 
 @bp.post("/words/reviews/<token>/appeal")
@@ -166,12 +168,9 @@ def decide(token: str) -> Any:
 def appeal(token: str) -> Any:
     """The author appeals."""
     form = AppealForm()
-
-    def do(row: WordsReview) -> None:
-        with act() as at:
-            actions.appeal(me(), row, form.text.data or "", at)
-
-    return _step(token, "appeal", form, do)
+    return _step(
+        token, "appeal", form, lambda row, at: actions.appeal(me(), row, form.text.data or "", at), act
+    )
 
 
 @bp.post("/words/reviews/<token>/decide-appeal")
@@ -180,11 +179,10 @@ def decide_appeal(token: str) -> Any:
     """Show the words again, or not."""
     form = DecideAppealForm()
 
-    def do(row: WordsReview) -> None:
-        with publish() as at:
-            actions.decide_appeal(me(), row, form.upheld.data == "yes", form.reason.data or "", at)
+    def do(row: WordsReview, at: datetime) -> None:
+        actions.decide_appeal(me(), row, form.upheld.data == "yes", form.reason.data or "", at)
 
-    return _step(token, "decide_appeal", form, do)
+    return _step(token, "decide_appeal", form, do, publish)
 
 
 @bp.post("/words/reviews/<token>/words")
@@ -192,18 +190,13 @@ def decide_appeal(token: str) -> Any:
 def read_hidden(token: str) -> Any:
     """Look at hidden words: journalled and counted."""
     form, row = ReadForm(), queries.review(token)
-    if not form.validate():
-        return _review_page(row, read=form), 422
-    opened: list[str] = []
-
-    def do() -> None:
-        with act() as at:
-            opened.append(actions.read_hidden(me(), row, form.reason.data or "", at))
-
-    extra, status = attempt(do)
-    if extra:
-        return _review_page(queries.review(token), extra, read=form), status
-    return _review_page(queries.review(token), words=opened[0])
+    return handle_form(
+        form,
+        lambda at: actions.read_hidden(me(), row, form.reason.data or "", at),
+        lambda refused: _review_page(queries.review(token), lines(refused), read=form),
+        lambda words: make_response(_review_page(queries.review(token), words=words)),
+        within=act,
+    )
 
 
 # -- for everybody ---------------------------------------------------------------------------------------

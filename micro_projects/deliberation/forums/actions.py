@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -158,7 +158,7 @@ def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
     starts = {"moment": forum.starts_at.isoformat()}
     if forum.about_id is not None and calls.knows("interested", "proposal"):
         told = Sentence(letters.ABOUT_YOURS, {"at": starts, "venue": forum.venue})
-        post.send(sorted(calls("interested", "proposal", forum.about_id)), told, url(forum), now)
+        inbox.send(sorted(calls("interested", "proposal", forum.about_id)), told, url(forum), now)
     facts: dict[str, Any] = {
         "about": plan.about or None,
         "balanced_by": forum.dimensions.split(),
@@ -219,7 +219,7 @@ def _over(by: Actor, forum: Forum, now: datetime) -> None:
     came = sum(p.row.came_at is not None for p in queries.participants(forum.id))
     points = queries.points(forum.id)
     owing = people.holders(forum.path, now, [forum.responsible])
-    post.send((h.person_id for h in owing), say(letters.OWE, until=until), url(forum), now)
+    inbox.send((h.person_id for h in owing), say(letters.OWE, until=until), url(forum), now)
     disclose_of(
         forum,
         "forum.held",
@@ -253,7 +253,7 @@ def tell_participants(forum: Forum, told: Sentence, now: datetime) -> None:
     people_ids: Iterable[int] = {
         p.row.person_id for p in rows if p.row.person_id is not None and p.row.state != "out"
     }
-    post.send(sorted(people_ids), told, url(forum), now)
+    inbox.send(sorted(people_ids), told, url(forum), now)
 
 
 def disclose_of(forum: Forum, kind: str, sentence: Sentence, now: datetime, facts: Mapping[str, Any]) -> None:

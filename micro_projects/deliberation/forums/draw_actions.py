@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people.roll import seen, writing
 from micro_projects.deliberation.forums import actions, draw_rules, letters, queries, refusals, rules
 from micro_projects.deliberation.forums.draw_rules import Cell, Quota
@@ -136,7 +136,7 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     forum.drawn_at = now
     db.session.flush()
     told = say(letters.DRAWN, until=until)
-    post.send([people[code] for code in picked.chosen], told, actions.url(forum), now)
+    inbox.send([people[code] for code in picked.chosen], told, actions.url(forum), now)
     actions.disclose_of(
         forum,
         "forum.drawn",
@@ -167,7 +167,7 @@ def replace(by: Actor, forum: Forum, gone: ForumParticipant, because: str, now: 
         until = rules.reply_until(now, forum.starts_at)
         person = dict(order)[next_code]
         actions.new_participant(forum, now, person_id=person, code=next_code, reply_until=until)
-        post.send([person], say(letters.DRAWN, until=until), actions.url(forum), now)
+        inbox.send([person], say(letters.DRAWN, until=until), actions.url(forum), now)
     actions.disclose_of(
         forum,
         "forum.replaced",

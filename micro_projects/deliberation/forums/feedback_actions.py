@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.forums import actions, letters, queries, refusals, rules
 from micro_projects.deliberation.forums.models import Forum, ForumPoint
@@ -103,7 +103,7 @@ def overdue(by: Actor, forum: Forum, now: datetime) -> None:
     forum.overdue_at = now
     journal.write(by, "forum.overdue", forum.ref, now, responsible=forum.responsible)
     holders = people.holders(forum.path, now, [forum.responsible])
-    post.send((h.person_id for h in holders), say(letters.OVERDUE), actions.url(forum), now)
+    inbox.send((h.person_id for h in holders), say(letters.OVERDUE), actions.url(forum), now)
     until = forum.feedback_due_at
     actions.disclose_of(
         forum,

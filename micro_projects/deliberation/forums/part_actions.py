@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.forums import actions, draw_actions, letters, queries, refusals, rules
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
@@ -41,7 +41,7 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
     require(choice == "decline" or queries.taking_part(forum.id) < forum.places, refusals.FULL)
     journal.move(row, rules.PARTICIPANT, choice, by=by, at=now, forum=forum.code)
     told = say(letters.CONFIRMED if choice == "take" else letters.NOT_CONFIRMED)
-    post.send([row.person_id] if row.person_id is not None else [], told, actions.url(forum), now)
+    inbox.send([row.person_id] if row.person_id is not None else [], told, actions.url(forum), now)
 
 
 def reply(by: Actor, forum: Forum, choice: str, now: datetime, *, entry_code: str = "") -> None:

@@ -43,10 +43,10 @@ _RANK = (
 def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
     """Draw as many of these lots as others can wait for; the clock draws the rest."""
     sizes = _sizes([lot.id for lot in lots])
-    room = AT_ONCE
+    space = AT_ONCE
     for lot in lots:
-        room -= sizes.get(lot.id, 0)
-        if room >= 0:
+        space -= sizes.get(lot.id, 0)
+        if space >= 0:
             drawn = order(lot)
             _rank(lot, drawn, 0, len(drawn.order))
             _finish(by, lot, drawn, now)

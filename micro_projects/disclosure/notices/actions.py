@@ -234,9 +234,9 @@ def require_gate(subject: Subject, kind: str, now: datetime) -> Notice:
     row = queries.newest(subject.id, kind)
     require(row is not None, rules.NO_NOTICE)
     assert row is not None
-    notice, held = row
+    notice, listed = row
     require_over(notice, subject, now)
-    require(held.released_at is not None, rules.NOTICE_RUNNING, ends=notice.ends_at)
+    require(listed.released_at is not None, rules.NOTICE_RUNNING, ends=notice.ends_at)
     return notice
 
 

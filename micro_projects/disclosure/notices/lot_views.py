@@ -32,11 +32,9 @@ def lot(code: str) -> Any:
 def enter_number(code: str) -> Any:
     """Enter its public number: two people, each for themself."""
     form = EnterNumber()
-    if not form.validate():
-        return _page(code, form), 422
     one = page_queries.lot_page(code).lot
     return handle_form(
-        None,
+        form,
         lambda at: lots.enter_number(me(), one, form.number.data, at),
         lambda refused: _page(code, form, refused),
         url_for("notices.lot", code=code),

@@ -9,7 +9,7 @@ from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.notices import reminder_letters as letters
+from micro_projects.disclosure.notices import reminder_letters
 from micro_projects.disclosure.notices import reminder_queries as queries
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
@@ -36,7 +36,7 @@ def ending(now: datetime) -> Iterator[Due]:
 
 def remind_of_end(due: Due, now: datetime) -> None:
     """Tell those with a part, objectors, and of a cycle's notices the council."""
-    letters.ending(_notice(due), now)
+    reminder_letters.ending(_notice(due), now)
 
 
 def sheets(now: datetime) -> Iterator[Due]:
@@ -52,7 +52,7 @@ def sheets(now: datetime) -> Iterator[Due]:
 
 def remind_of_sheet(due: Due, now: datetime) -> None:
     """Tell the workers."""
-    letters.sheet(_notice(due), now)
+    reminder_letters.sheet(_notice(due), now)
 
 
 def boxes(now: datetime) -> Iterator[Due]:
@@ -67,7 +67,7 @@ def boxes(now: datetime) -> Iterator[Due]:
 
 def remind_of_box(due: Due, now: datetime) -> None:
     """Tell the workers."""
-    letters.box(_notice(due), now)
+    reminder_letters.box(_notice(due), now)
 
 
 def clocks(now: datetime) -> Iterator[Due]:
@@ -84,16 +84,16 @@ def remind_of_clock(due: Due, now: datetime) -> None:
     """Tell whoever has the next step: the handler, the panel's members who did not vote, or the objector."""
     one = db.session.get_one(Objection, int(due.key.split(":")[0]))
     if one.state == "rejected":
-        letters.appeal([one.person_id], one, now)
+        reminder_letters.appeal([one.person_id], one, now)
     elif one.office == "panel":
         waiting = [seat.person_id for seat in objections.panel(one) if seat.voted_at is None]
-        letters.handle(waiting, one, now)
+        reminder_letters.handle(waiting, one, now)
     elif one.handler_id is not None:
-        letters.handle([one.handler_id], one, now)
+        reminder_letters.handle([one.handler_id], one, now)
     else:  # nobody without a part was found: those who could find somebody
         notice = objections.notice_of(one)
         officers, districts = objections.holders(notice.path, now)
-        letters.nobody([*officers, *districts], one, now)
+        reminder_letters.nobody([*officers, *districts], one, now)
 
 
 def _notice(due: Due) -> Notice:

@@ -125,8 +125,8 @@ def took_part(objection: Objection, people: Sequence[int]) -> set[int]:
 
 def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:
     """Officers and district officers over a place, each least busy with objections first."""
-    held = people.holders(path, now, ("officer", "district"))
-    ids = {h.person_id for h in held}
+    officers = people.holders(path, now, ("officer", "district"))
+    ids = {h.person_id for h in officers}
     query = (
         select(Objection.handler_id, func.count())
         .where(Objection.handler_id.in_(ids), Objection.state.in_(("received", "acknowledged")))
@@ -135,7 +135,7 @@ def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:
     busy = {row[0]: row[1] for row in db.session.execute(query)}
 
     def of(role: str) -> list[int]:
-        return sorted({h.person_id for h in held if h.role == role}, key=lambda p: (busy.get(p, 0), p))
+        return sorted({h.person_id for h in officers if h.role == role}, key=lambda p: (busy.get(p, 0), p))
 
     return of("officer"), of("district")
 

@@ -41,13 +41,13 @@ class _Key(NamedTuple):
 
 def file(place: Place, year: int, name: str) -> File:
     """One file of a cycle: one statement when it was made before, five when not; refused (404) when there is none."""
-    return found(_file(_key(place, queries.state(place, year)), _Held(place), name), NO_FILE)
+    return found(_file(_key(place, queries.state(place, year)), _Where(place), name), NO_FILE)
 
 
 def sizes(place: Place, year: int) -> dict[str, int]:
     """The size in bytes of every file of a cycle, by name."""
-    key, held = _key(place, queries.state(place, year)), _Held(place)
-    made = {name: _file(key, held, name) for name in producing.names(_dataset(key, held))}
+    key, where = _key(place, queries.state(place, year)), _Where(place)
+    made = {name: _file(key, where, name) for name in producing.names(_dataset(key, where))}
     return {name: len(one.body) for name, one in made.items() if one is not None}
 
 
@@ -56,28 +56,28 @@ def _key(place: Place, state: State) -> _Key:
     return _Key(str(db.engine.url), base, place.code, state)
 
 
-class _Held(NamedTuple):
+class _Where(NamedTuple):
     """The place's row, which the key already names: never looked at to tell two files apart."""
 
     place: Place
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, _Held)
+        return isinstance(other, _Where)
 
     def __hash__(self) -> int:
         return 0
 
 
 @lru_cache(maxsize=8)
-def _dataset(key: _Key, held: _Held) -> Dataset:
+def _dataset(key: _Key, where: _Where) -> Dataset:
     with seat():
-        return producing.dataset(held.place, key.state.year)
+        return producing.dataset(where.place, key.state.year)
 
 
 @lru_cache(maxsize=256)
-def _file(key: _Key, held: _Held, name: str) -> File | None:
+def _file(key: _Key, where: _Where, name: str) -> File | None:
     with seat():
-        data = _dataset(key, held)
+        data = _dataset(key, where)
         body = producing.make(data, name)
     return None if body is None else File(body, hashlib.sha256(body).hexdigest(), data.newest)
 
@@ -94,31 +94,31 @@ def feed(place: Place, name: str) -> File:
     """One of a place's feeds; refused (404) while nothing was posted there."""
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, place.code, queries.place_state(place.path))
-    return _feed(key, _Held(place), name)
+    return _feed(key, _Where(place), name)
 
 
 def meeting(place: Place, code: str) -> File:
     """One session or forum for a calendar; refused (404) when it was never called."""
     base: str = current_app.extensions["settings"].base_url
-    key, held = (str(db.engine.url), base, place.code, queries.place_state(place.path)), _Held(place)
-    data = _of_place(key, held)
+    key, where = (str(db.engine.url), base, place.code, queries.place_state(place.path)), _Where(place)
+    data = _of_place(key, where)
     found(
         (data is not None and calendars.is_called(data, code)) or None, NO_FILE
     )  # codes made up cost nothing more
-    return _feed(key, held, code)
+    return _feed(key, where, code)
 
 
 @lru_cache(maxsize=8)
-def _of_place(key: tuple[object, ...], held: _Held) -> Dataset | None:
+def _of_place(key: tuple[object, ...], where: _Where) -> Dataset | None:
     """Everything a place disclosed, put together once for all its feeds."""
     with seat():
-        return producing.of_place(held.place)
+        return producing.of_place(where.place)
 
 
 @lru_cache(maxsize=256)
-def _feed(key: tuple[object, ...], held: _Held, name: str) -> File:
+def _feed(key: tuple[object, ...], where: _Where, name: str) -> File:
     with seat():
-        data = found(_of_place(key, held), NO_FILE)
+        data = found(_of_place(key, where), NO_FILE)
         body = found(FEEDS[name](data) if name in FEEDS else calendars.session(data, name), NO_FILE)
     return File(body, hashlib.sha256(body).hexdigest(), data.newest)
 
@@ -127,7 +127,7 @@ def firms(district: Place, ending: str) -> File:
     """What each firm was paid, over the whole district; refused (404) in any other format and before anybody was."""
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, district.code, queries.place_state(district.path))
-    return found(_firms(key, _Held(district), found(FIRMS.get(ending) and ending, NO_FILE)), NO_FILE)
+    return found(_firms(key, _Where(district), found(FIRMS.get(ending) and ending, NO_FILE)), NO_FILE)
 
 
 FIRMS: dict[str, Callable[[Dataset], bytes]] = {
@@ -138,9 +138,9 @@ FIRMS: dict[str, Callable[[Dataset], bytes]] = {
 
 
 @lru_cache(maxsize=6)
-def _firms(key: tuple[object, ...], held: _Held, ending: str) -> File | None:
+def _firms(key: tuple[object, ...], where: _Where, ending: str) -> File | None:
     with seat():
-        data = producing.of_district(held.place)
+        data = producing.of_district(where.place)
         body = FIRMS[ending](data) if data else None
     return File(body, hashlib.sha256(body).hexdigest(), data.newest) if data and body else None
 

@@ -187,8 +187,9 @@ def reveal_redaction(code: str) -> Any:
 def decide_redaction(code: str) -> Any:
     """The appeal is decided."""
     form = DecideRedaction()
-    if not form.validate():
-        return _page(code, form), 422
-    with act() as at:
-        actions.decide_appeal(me(), _one(code), form.upheld.data == "yes", at)
-    return redirect(url_for("notices.redaction", code=code), 303)
+    return handle_form(
+        form,
+        lambda at: actions.decide_appeal(me(), _one(code), form.upheld.data == "yes", at),
+        lambda refused: _page(code, form, refused),
+        url_for("notices.redaction", code=code),
+    )

@@ -158,10 +158,10 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     """
     place = _district()
     permit(by, "log.succeed", place.id, place.path)
-    held, signed = _size(log), last.size if last else 0
+    present, signed = _size(log), last.size if last else 0
     end_alarms(by, log.id, now)
     begun = begin_log(_next_code(log), host, now)
-    lost = why == "restored" and signed > held
+    lost = why == "restored" and signed > present
     facts = {
         "why": why,
         "log": begun.code,
@@ -170,11 +170,11 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
         "predecessor_origin": log.origin,
         "signed_size": signed,
         "signed_root": last.root.hex() if last else None,
-        "held_size": held,
-        "lost_first": held if lost else None,
+        "held_size": present,
+        "lost_first": present if lost else None,
         "lost_last": signed - 1 if lost else None,
     }
-    said = say(BEGUN[why], old=log.code, new=begun.code, size=signed, **({"held": held} if lost else {}))
+    said = say(BEGUN[why], old=log.code, new=begun.code, size=signed, **({"held": present} if lost else {}))
     _tell("log.begun", said, facts, place, now)
     standing.begin(place, now)
     journal.write(by, "log.succeed", None, now, log=begun.code, predecessor=log.code, why=why)

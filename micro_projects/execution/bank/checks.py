@@ -31,8 +31,8 @@ def statements() -> Iterator[Finding]:
         .outerjoin(BankLine, BankLine.statement_id == BankStatement.id)
         .group_by(BankStatement.id)
     )
-    for statement, whole, held, difference in db.session.execute(query):
-        if not whole or _fen(held) != _fen(difference):
+    for statement, whole, summed, difference in db.session.execute(query):
+        if not whole or _fen(summed) != _fen(difference):
             yield Finding(CHECK, f"bank statement {statement}: its lines do not lead to its closing balance")
 
 
@@ -56,8 +56,8 @@ def matches() -> Iterator[Finding]:
         .where(BankMatch.undone_at.is_(None))
         .group_by(BankLine.id, BankLine.amount)
     )
-    for line, amount, held in db.session.execute(query):
-        if _fen(amount) != _fen(held):
+    for line, amount, summed in db.session.execute(query):
+        if _fen(amount) != _fen(summed):
             yield Finding(CHECK, f"bank line {line} is not as much as the postings it was matched to")
 
 
@@ -69,8 +69,8 @@ def orders() -> Iterator[Finding]:
         .where(or_(PaymentOrder.state == "called_off", OrderedPayment.dropped_at.is_(None)))
         .group_by(PaymentOrder.id, PaymentOrder.total)
     )
-    for order, total, held in db.session.execute(query):
-        if _fen(total) != _fen(held):
+    for order, total, summed in db.session.execute(query):
+        if _fen(total) != _fen(summed):
             yield Finding(CHECK, f"payment order {order}: its payments do not add up to its total")
 
 

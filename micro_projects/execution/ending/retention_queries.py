@@ -92,8 +92,8 @@ def kept(contract_id: int, but: int = 0) -> Money:
         func.sum(request.amount).filter(request.kind == "mending", request.state == "released"),
     )
     row = db.session.execute(select(*sums).where(request.contract_id == contract_id, request.id != but)).one()
-    held, asked_back, mended = (value or ZERO for value in row)
-    return held - asked_back - mended
+    retention, asked_back, mended = (value or ZERO for value in row)
+    return retention - asked_back - mended
 
 
 def left(contract: Contract, now: datetime, but: int = 0) -> Money:

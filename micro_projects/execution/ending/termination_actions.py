@@ -166,8 +166,8 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     waiting.meet_all(project, now)
     _drop_rest(by, project, now)
     made.confirmed_by, made.confirmed_at, made.closed_at = by.id, now, now
-    held = ledger.balances(project.id)
-    made.remainder = held.get("contracted", ZERO) + held.get("committed", ZERO) - kept
+    balances = ledger.balances(project.id)
+    made.remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - kept
     months = pack_of(project).retention_months
     project.retention_until = rules.add_months(now.astimezone(ZONE).date(), months)
     if reclaim:

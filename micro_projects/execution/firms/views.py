@@ -29,17 +29,13 @@ def register_contractor() -> Any:
     """A contractor's own firm."""
     firm = queries.contractor_of(me().id)
     form = RegisterContractor(data=firm_queries.known(firm) if firm else None)
-    page = {"form": form, "firm": firm}
-    if request.method == "GET":
-        return render_template("execution/register.html", **page)
-    if not form.validate():
-        return render_template("execution/register.html", **page), 422
-    said = form.said()
     return handle_form(
-        None,
-        lambda at: firm_actions.register_contractor(me(), said, at),
-        lambda refused: render_template("execution/register.html", **page, extra=lines(refused)),
-        url_for("projects.contractor", credit_code=said.credit_code),
+        form,
+        lambda at: firm_actions.register_contractor(me(), form.said(), at),
+        lambda refused: render_template(
+            "execution/register.html", form=form, firm=firm, extra=lines(refused)
+        ),
+        lambda _: url_for("projects.contractor", credit_code=form.said().credit_code),
     )
 
 

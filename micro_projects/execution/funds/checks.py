@@ -31,8 +31,8 @@ def balances() -> Iterator[Finding]:
             f"cycle {wrong.cycle_id}: account {wrong.kind} holds {wrong.balance} fen, its postings "
             f"add up to {wrong.sum}",
         )
-    held = func.sum(LedgerAccount.balance)
-    query = select(LedgerAccount.cycle_id, held).group_by(LedgerAccount.cycle_id)
+    summed = func.sum(LedgerAccount.balance)
+    query = select(LedgerAccount.cycle_id, summed).group_by(LedgerAccount.cycle_id)
     for cycle, total in db.session.execute(query):
         if total:
             yield Finding(CHECK, f"cycle {cycle}: its accounts together hold {total}, not nothing")
@@ -126,9 +126,9 @@ def vouchers() -> Iterator[Finding]:
         .where(carried.kind == "carried")
         .group_by(cycle.code, carried.balance)
     )
-    for code, held, fen in db.session.execute(query):
-        if _fen(held) != _fen(fen):
-            yield Finding(CHECK, f"cycle {code}: {_fen(fen)} fen were brought forward, not {_fen(held)}")
+    for code, brought, fen in db.session.execute(query):
+        if _fen(brought) != _fen(fen):
+            yield Finding(CHECK, f"cycle {code}: {_fen(fen)} fen were brought forward, not {_fen(brought)}")
 
 
 def _posted(act: Any, voucher: Any) -> Any:

@@ -115,8 +115,8 @@ def terminate(
 
 
 def _rest(project: SubjectRow, owed: Money) -> list[tuple[str, Money]]:
-    held = queries.balances(project.id)
-    left = held | {"contracted": held.get("contracted", ZERO) - owed}
+    balances = queries.balances(project.id)
+    left = balances | {"contracted": balances.get("contracted", ZERO) - owed}
     return [(kind, left[kind]) for kind in ("contracted", "committed") if kind in left]
 
 

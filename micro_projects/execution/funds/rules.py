@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.renamed import renamed
 
 ACCOUNTS = {
     "grant": N_("财政拨入"),
@@ -125,25 +126,27 @@ def beyond(cost: Money, reserved: Money, allowance: Money) -> Money:
     return lacking if ZERO < lacking <= allowance else ZERO
 
 
-def split(amount: Money, held: Sequence[Money]) -> list[Money]:
-    """`amount` back to its sources in proportion to what each has `held` in it, exact to the fen.
+@renamed(held="balances")
+def split(amount: Money, balances: Sequence[Money]) -> list[Money]:
+    """`amount` back to its sources in proportion to what each has in it (`balances`), exact to the fen.
 
     What rounding down leaves over goes fen by fen to the largest remainders, the earlier source first; no source
     gets more than it has, as long as `amount` is no more than all have together.
     """
-    whole = sum(one.fen for one in held)
+    whole = sum(one.fen for one in balances)
     if not whole:
-        return [amount if n == 0 else ZERO for n in range(len(held))]
-    parts = [divmod(amount.fen * one.fen, whole) for one in held]
+        return [amount if n == 0 else ZERO for n in range(len(balances))]
+    parts = [divmod(amount.fen * one.fen, whole) for one in balances]
     left = amount.fen - sum(part for part, _ in parts)
     first = sorted(range(len(parts)), key=lambda n: -parts[n][1])[:left]
     return [Money(part + (n in first)) for n, (part, _) in enumerate(parts)]
 
 
-def take(amount: Money, held: Mapping[str, Money]) -> dict[str, Money]:
+@renamed(held="balances")
+def take(amount: Money, balances: Mapping[str, Money]) -> dict[str, Money]:
     """`amount` out of several accounts, emptied one after the other."""
     taken = {}
-    for kind, money in held.items():
+    for kind, money in balances.items():
         taken[kind] = min(money, amount)
         amount -= taken[kind]
     return taken

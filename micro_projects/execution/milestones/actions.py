@@ -175,8 +175,8 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
     contract = queries.contract(project.id)
     if contract is None or project.state not in rules.REPORTED:
         return
-    held = ledger.balances(project.id)
-    paid = held.get("paid", ZERO) + held.get("retention", ZERO)
+    balances = ledger.balances(project.id)
+    paid = balances.get("paid", ZERO) + balances.get("retention", ZERO)
     month = Month(
         project=project,
         contract=contract,
@@ -188,7 +188,7 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
         pause=queries.pause(project.id),
         paid_now=payment_queries.paid_between(project.id, start, end),
         paid=paid,
-        bound=paid + held.get("contracted", ZERO),
+        bound=paid + balances.get("contracted", ZERO),
     )
     facts = {
         "as_of": now.isoformat(),

@@ -81,8 +81,8 @@ def to_release(project: Project, request: PaymentRequest, by: Actor | None, now:
 
 def _under_contract(project: Project, contract: Contract, now: datetime) -> Money:
     """What is there to pay from; once the rest was given back, no firm gets what another has not asked for yet."""
-    held = ledger.balance(project.id, "contracted")
-    return min(held, claims.claim(project, contract, now)) if claims.is_over(project) else held
+    contracted = ledger.balance(project.id, "contracted")
+    return min(contracted, claims.claim(project, contract, now)) if claims.is_over(project) else contracted
 
 
 def _last_part(

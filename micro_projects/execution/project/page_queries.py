@@ -41,10 +41,12 @@ from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found
+from micro_projects.kernel.renamed import renamed
 from micro_projects.statements import built_once
 from micro_projects.web.show import named
 
 
+@renamed(held="balances")
 @dataclass(frozen=True, slots=True)
 class Whole:
     """A project with the newest of each of its parts: one statement."""
@@ -64,7 +66,7 @@ class Whole:
     award: Award | None
     pause: Pause | None
     """The one that lasts."""
-    held: dict[str, Money]
+    balances: dict[str, Money]
     """What its accounts hold."""
     contributed: Money
     """What partners and residents paid beside the public's money."""
@@ -74,6 +76,11 @@ class Whole:
     """What variations added."""
     frozen: bool
     """Whether a court or an audit stopped its money."""
+
+    @property
+    def held(self) -> dict[str, Money]:
+        """`balances`, as released programs call them."""
+        return self.balances
 
     @property
     def place_code(self) -> str:
@@ -88,7 +95,7 @@ class Whole:
     @property
     def contracted_now(self) -> Money:
         """What the contracts bind in all: paid, kept back, still to be paid."""
-        return self.held["contracted"] + self.held["retention"] + self.held["paid"]
+        return self.balances["contracted"] + self.balances["retention"] + self.balances["paid"]
 
     @property
     def had(self) -> Money:
@@ -98,7 +105,7 @@ class Whole:
     @property
     def back(self) -> Money:
         """What went back to those who gave it: at the contract, at settlement, at termination."""
-        return self.had - self.held["committed"] - self.contracted_now
+        return self.had - self.balances["committed"] - self.contracted_now
 
 
 def _newest(model: Any, key: str = "id") -> Any:
@@ -144,10 +151,10 @@ KINDS = ("committed", "contracted", "retention", "paid")
 def whole(code: str) -> Whole:
     """Everything a project's page needs of single things; refused (404) when there is no such project."""
     row: Any = found(db.session.execute(*_whole(code)).first(), NO_PROJECT)
-    held = {kind: _money(value) for kind, value in zip(KINDS, row[14:], strict=False)}
+    balances = {kind: _money(value) for kind, value in zip(KINDS, row[14:], strict=False)}
     singles: dict[str, Any] = dict(zip([f.name for f in fields(Whole)], row[:14], strict=False))
     sums: dict[str, Any] = {n: _money(getattr(row, n)) for n in ("contributed", "owed", "supplements")}
-    return Whole(**singles, **sums, held=held, frozen=bool(row.frozen))
+    return Whole(**singles, **sums, balances=balances, frozen=bool(row.frozen))
 
 
 @built_once

@@ -171,16 +171,16 @@ def _close(
     open_ = claims.staying_open(project, now)
     kept = Money.sum(open_.values())
     penalty = _take_penalty(by, project, late, now)
-    held = ledger.balances(project.id)
-    left = held.get("contracted", ZERO) + held.get("committed", ZERO) - kept
+    balances = ledger.balances(project.id)
+    left = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - kept
     funds.settle(by, project.subject, say(REMAINDER, **known, remainder=left), None, now, kept)
     made = Settlement(
         project_id=project.id,
         contracted=contract.amount
         + Money.sum(earned(one) for one in queries.contracts(project.id) if one.ended_at),
         supplements=ledger.total(project.id, "supplement") - ledger.total(project.id, "reduce"),
-        paid=held.get("paid", ZERO),
-        retention=held.get("retention", ZERO),
+        paid=balances.get("paid", ZERO),
+        retention=balances.get("retention", ZERO),
         penalty=penalty,
         owed=kept,
         remainder=left,

@@ -109,7 +109,7 @@ def account_of(whole: Whole, now: datetime) -> Account | None:
     varied = [v for v in queries.variations(whole.project.id) if v.state == "effective"]
     varied = [v for v in varied if v.contract_id == contract.id]
     late, plan = settlement_queries.penalty(contract, now), settlement_queries.plan(contract.id)
-    left = whole.held["contracted"] + whole.held["committed"]
+    left = whole.balances["contracted"] + whole.balances["committed"]
     back = settlement_queries.given_back(whole.project.id) if whole.settlement else {}
     before = [_replaced(one) for one in settlement_queries.worked_before(contract)]
     early = contract.ended_at is not None or whole.project.state == "terminated"

@@ -28,7 +28,7 @@ LINES = {
 
 def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
     """Each: what waits, its code, its title, until when."""
-    paths = [SubjectRow.path.startswith(held.path) for held in actor.holdings if held.role in STAFF]
+    paths = [SubjectRow.path.startswith(holding.path) for holding in actor.holdings if holding.role in STAFF]
     mine = or_(
         and_(Need.state.in_(("done", "unclaimed")), Need.person_id == actor.id),
         and_(Need.state == "taken", Partner.person_id == actor.id),

@@ -168,8 +168,8 @@ def _newest_word() -> ColumnElement[bool]:
 
 def _money(kinds: Sequence[str]) -> ScalarSelect[Any]:
     balance = func.sum(LedgerAccount.balance)
-    held = -balance if SOURCES.issuperset(kinds) else balance  # what came from a source is below zero there
-    return _asked(select(held).where(LedgerAccount.cycle_id == Cycle.id, LedgerAccount.kind.in_(kinds)))
+    signed = -balance if SOURCES.issuperset(kinds) else balance  # what came from a source is below zero there
+    return _asked(select(signed).where(LedgerAccount.cycle_id == Cycle.id, LedgerAccount.kind.in_(kinds)))
 
 
 def _in_year(at: Any) -> ColumnElement[bool]:

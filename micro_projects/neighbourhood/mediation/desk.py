@@ -42,7 +42,7 @@ def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
                 literal("mediate"), Mediation.token, literal(""), Mediation.due_at, maintain_column_froms=True
             )
         )
-    paths = [Place.path.startswith(held.path) for held in actor.holdings if held.role in COUNSEL]
+    paths = [Place.path.startswith(holding.path) for holding in actor.holdings if holding.role in COUNSEL]
     if paths:
         found.append(
             select(literal("answer"), LegalQuestion.token, literal(""), LegalQuestion.due_at)

@@ -145,7 +145,7 @@ def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
 
 def questions(by: Actor) -> Sequence[LegalQuestion]:
     """What somebody asked, and what they have to answer as counsel: one statement."""
-    paths = [held.path for held in by.holdings if held.role in COUNSEL]
+    paths = [holding.path for holding in by.holdings if holding.role in COUNSEL]
     open_ = [LegalQuestion.answered_at.is_(None) & Place.path.startswith(path) for path in paths]
     query = (
         select(LegalQuestion)

@@ -29,9 +29,9 @@ def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
     note(matter, "sort", by, now, line.name)
     matter.line_id = line.id
     matter.about_title = rules.title(line.name, places.at(matter.path).name)
-    held = matter.office
+    was = matter.office
     assign(matter, line.level, now)
-    journal.write(by, "matter.sort", matter.ref, now, was=held, office=matter.office, line=line.code)
+    journal.write(by, "matter.sort", matter.ref, now, was=was, office=matter.office, line=line.code)
     if line.helper and line.helper != matter.office:
         invite(matter, line.helper, by, now)
 

@@ -21,8 +21,8 @@ MOST = 50
 
 def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
     """What a worker has to see to on the spot, soonest first: one statement."""
-    held = [(h.role, h.path) for h in actor.holdings if h.role == "worker"]
-    if not held:
+    offices = [(h.role, h.path) for h in actor.holdings if h.role == "worker"]
+    if not offices:
         return []
     return [
         Task(
@@ -35,7 +35,7 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
             True,
             True,
         )
-        for one in queries.to_answer(actor.id, held, MOST)
+        for one in queries.to_answer(actor.id, offices, MOST)
     ]
 
 

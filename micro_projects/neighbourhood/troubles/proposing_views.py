@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import render_template, url_for
 
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.blueprint import bp
@@ -16,11 +16,11 @@ from micro_projects.neighbourhood.pages import matter_page
 from micro_projects.neighbourhood.troubles import proposing_actions as actions
 from micro_projects.neighbourhood.troubles import urgent_actions
 from micro_projects.neighbourhood.troubles.forms import Urgent
-from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 
 
 @bp.post("/matters/<code>/price")
@@ -49,14 +49,12 @@ def urgent(code: str) -> Any:
 @allow("matter.propose")
 def propose(code: str) -> Any:
     """One press: the draft, to go on with."""
-    made: list[Proposal] = []
-
-    def do() -> None:
-        with publish() as at:
-            made.append(actions.propose(me(), queries.matter(code), at))
-
-    extra, status = attempt(do)
-    if extra:
-        page = matter_page(queries.matter(code), now(), extra=extra)
-        return render_template("neighbourhood/matter.html", **page), status
-    return redirect(url_for("proposals.edit", code=made[-1].code), 303)
+    return handle_form(
+        None,
+        lambda at: actions.propose(me(), queries.matter(code), at),
+        lambda refused: render_template(
+            "neighbourhood/matter.html", **matter_page(queries.matter(code), now(), extra=lines(refused))
+        ),
+        lambda made: url_for("proposals.edit", code=made.code),
+        within=publish,
+    )

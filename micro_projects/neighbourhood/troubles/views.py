@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from flask import make_response, redirect, render_template, request, url_for
+from flask import make_response, render_template, request, url_for
 
 from micro_projects.community.people.roll.helped import helped
 from micro_projects.community.places import map_queries
@@ -24,6 +24,8 @@ from micro_projects.proposals.points.forms import SIZES
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import adding, me_or_none, now
+from micro_projects.web.answering import handle_form
+from micro_projects.web.refusals import lines
 
 
 @bp.get("/c/<place>/matters/new")
@@ -43,8 +45,6 @@ def trouble_post(place: str) -> Any:
     extra, status = ([], 200) if signed_in else _counted()
     if extra:
         return _page(here, form, extra), status
-    if not form.validate():
-        return _page(here, form), 422
     return _send(here, form)
 
 
@@ -60,32 +60,31 @@ def where(place: str) -> Any:
 
 
 def _send(here: Place, form: Trouble) -> Any:
-    made: list[Matter] = []
     by, stranger = me_or_none(), form.stranger(me_or_none() is not None)
     known = helped(form.resident.data) if "resident" in form else None
 
-    def do() -> None:
-        with adding() as at:
-            made.append(
-                actions.report(
-                    by or VISITOR,
-                    here,
-                    form.text.data,
-                    at,
-                    duty=form.duty.data or "",
-                    spot=form.spot(),
-                    photo=form.photo.prepared,
-                    stranger=None if known else stranger,
-                    resident=known.entry if known else None,
-                )
-            )
+    def sent(made: Matter) -> str:
+        if stranger is not None and known is None:
+            visiting.follow(made.reporter_id)
+        return url_for("neighbourhood.matter", code=made.code, sent=1)
 
-    extra, status = attempt(do)
-    if extra:
-        return _page(here, form, extra), status
-    if stranger is not None and known is None:
-        visiting.follow(made[0].reporter_id)
-    return redirect(url_for("neighbourhood.matter", code=made[0].code, sent=1), 303)
+    return handle_form(
+        form,
+        lambda at: actions.report(
+            by or VISITOR,
+            here,
+            form.text.data,
+            at,
+            duty=form.duty.data or "",
+            spot=form.spot(),
+            photo=form.photo.prepared,
+            stranger=None if known else stranger,
+            resident=known.entry if known else None,
+        ),
+        lambda refused: _page(here, form, lines(refused)),
+        sent,
+        within=adding,
+    )
 
 
 def _counted() -> tuple[Sequence[str], int]:
@@ -127,20 +126,22 @@ def _page(here: Place, form: Trouble, extra: Any = ()) -> Any:
 @allow("matter.report")
 def also(code: str) -> Any:
     """One press: I have the same trouble."""
-    extra, status = ([], 200) if me_or_none() else _counted()
-    made: list[Matter] = []
+    by = me_or_none()
 
-    def do() -> None:
-        with adding() as at:
-            by = me_or_none()
-            stranger = None if by else Stranger()
-            made.append(actions.join_in(by or VISITOR, queries.matter(code), at, stranger=stranger))
+    def sent(made: Matter) -> str:
+        if by is None:
+            visiting.follow(made.reporter_id)
+        return url_for("neighbourhood.matter", code=code, sent=1)
 
-    if not extra:
-        extra, status = attempt(do)
-    if extra:
-        page = matter_page(queries.matter(code), now(), extra=extra)
-        return render_template("neighbourhood/matter.html", **page), status
-    if me_or_none() is None:
-        visiting.follow(made[0].reporter_id)
-    return redirect(url_for("neighbourhood.matter", code=code, sent=1), 303)
+    return handle_form(
+        None,
+        lambda at, _: actions.join_in(
+            by or VISITOR, queries.matter(code), at, stranger=None if by else Stranger()
+        ),
+        lambda refused: render_template(
+            "neighbourhood/matter.html", **matter_page(queries.matter(code), now(), extra=lines(refused))
+        ),
+        sent,
+        ahead=lambda: None if by else visiting.count_report(request.remote_addr or ""),
+        within=adding,
+    )

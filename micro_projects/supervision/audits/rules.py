@@ -98,7 +98,7 @@ def term_ok(ends: date, today: date) -> bool:
 def independent(path: str, holdings: Iterable[tuple[str, str]]) -> bool:
     """Whether who holds these (role, path of the place) may audit `path`: not what they handle, there or below."""
     return not any(
-        role in HANDLES and (path.startswith(held) or held.startswith(path)) for role, held in holdings
+        role in HANDLES and (path.startswith(where) or where.startswith(path)) for role, where in holdings
     )
 
 

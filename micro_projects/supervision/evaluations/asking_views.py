@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+from functools import partial
 from typing import Any
 
-from flask import Response, redirect, render_template, request, url_for
+from flask import Response, render_template, request, url_for
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, RollEntry
@@ -19,7 +21,7 @@ from micro_projects.supervision.evaluations.forms import Answer, Written
 from micro_projects.voting.ballots.pages import unkept
 from micro_projects.voting.codes.printing import sent
 from micro_projects.web.access import allow, permit
-from micro_projects.web.acting import act, me, now, pressed
+from micro_projects.web.acting import act, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
@@ -96,22 +98,21 @@ def note_call(code: str) -> Any:
     """What came of it, and on to the next."""
     project, form, outcome = projects.project(code), Answer(), request.form.get("outcome", "answered")
     spoke = outcome not in ("unreached", "declined")
-    if spoke and not form.validate():
-        page = _call(code, form)
-        page.status_code = 422
-        return page
-    try:
-        with pressed() as at:
-            said = form.said() if spoke else None
-            answer_actions.note_call(me(), project, "answered" if spoke else outcome, said, at)
-    except Refused as refused:
-        return _call(code, form, refused)
-    try:
-        with act() as at:
-            answer_actions.give_call(me(), project, at)
-    except Refused:  # that was the last one
-        return redirect(url_for("evaluations.asked", code=code), 303)
-    return redirect(url_for("evaluations.call", code=code), 303)
+
+    def note(at: datetime) -> None:
+        answer_actions.note_call(
+            me(), project, "answered" if spoke else outcome, form.said() if spoke else None, at
+        )
+
+    def next_call(_: None) -> str:
+        try:
+            with act() as at:
+                answer_actions.give_call(me(), project, at)
+        except Refused:  # that was the last one
+            return url_for("evaluations.asked", code=code)
+        return url_for("evaluations.call", code=code)
+
+    return handle_form(form if spoke else None, note, partial(_call, code, form), next_call)
 
 
 @bp.post("/projects/<code>/evaluation/slips")

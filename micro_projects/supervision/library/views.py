@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import current_app, redirect, render_template, request, url_for
+from flask import current_app, render_template, request, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.pack import KINDS
@@ -21,7 +21,7 @@ from micro_projects.supervision.library.forms import Lesson
 from micro_projects.supervision.library.guiding import price_guidance
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
-from micro_projects.web.acting import adding, me, me_or_none, now
+from micro_projects.web.acting import adding, me, me_or_none
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -123,13 +123,15 @@ def write_lesson(code: str) -> Any:
 def copy(code: str) -> Any:
     """A draft in one's own community that begins with these words and this price."""
     row, by = queries.past(code).past, me()
-    try:
-        cycle = found(queries.cycle_for(by.rolls[0].place_id, now()), rules.NO_CYCLE)
-        with adding() as at:
-            made = actions.copy(by, row, cycle, at)
-    except Refused as refused:
-        return _past(code, refused)
-    return redirect(url_for("proposals.edit", code=made.code), 303)
+    return handle_form(
+        None,
+        lambda at: actions.copy(
+            by, row, found(queries.cycle_for(by.rolls[0].place_id, at), rules.NO_CYCLE), at
+        ),
+        lambda refused: _past(code, refused),
+        lambda made: url_for("proposals.edit", code=made.code),
+        within=adding,
+    )
 
 
 @bp.get("/c/<place>/costs")

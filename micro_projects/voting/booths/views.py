@@ -133,15 +133,23 @@ def check_in(code: str, number: int) -> Any:
     """Check a voter in; the page it leads to shows the one-time code."""
     round_, by = _mine(code), me()
     shift = booth_queries.shift_or_404(round_.id, number)
-    try:
-        to = code_queries.recipient(round_.id, request.form.get("entry", ""))
-        with act() as at:
-            given = booth_actions.check_in(by, round_, shift, to.entry_id, at)
-    except Refused as refused:
-        return _shift(round_, shift, FindVoter(formdata=None), None, refused=refused)
     here = url_for("voting.given_code", code=code, number=number)
-    hand(here, [given.code, given.expires_at.isoformat()], at)
-    return ballot_pages.unkept(redirect(here, 303))
+
+    def check(at: datetime) -> CheckedIn:
+        to = code_queries.recipient(round_.id, request.form.get("entry", ""))
+        return booth_actions.check_in(by, round_, shift, to.entry_id, at)
+
+    def show(given: CheckedIn) -> Response:
+        hand(here, [given.code, given.expires_at.isoformat()], now())
+        return ballot_pages.unkept(redirect(here, 303))
+
+    return handle_form(
+        None,
+        check,
+        lambda refused: _shift(round_, shift, FindVoter(formdata=None), None, refused=refused),
+        show,
+        within=act,
+    )
 
 
 @bp.get("/rounds/<code>/booths/<int:number>/check-in")

@@ -29,9 +29,9 @@ def codes() -> Iterator[Finding]:
     said = dict(_said())
     query = select(CodeRun, SubjectRow.code).join(SubjectRow, SubjectRow.id == CodeRun.round_id)
     for run, code in db.session.execute(query.order_by(CodeRun.id)):
-        held = macs[run.id]
+        stored = macs[run.id]
         figures = (run.letters, run.root.hex())
-        if (len(held), code_actions.root_of(held).hex()) != figures:
+        if (len(stored), code_actions.root_of(stored).hex()) != figures:
             yield Finding(
                 ONE_BALLOT, f"round {code}: the codes of letters run {run.number} are not those printed"
             )

@@ -20,7 +20,7 @@ _ROLES = frozenset({"worker"})
 
 def items(actor: Actor, now: datetime) -> list[DeskItem]:
     """One statement."""
-    paths = [held.path for held in actor.holdings if held.role in _ROLES]
+    paths = [holding.path for holding in actor.holdings if holding.role in _ROLES]
     if not paths:
         return []
     handed_in = exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, request, url_for
@@ -55,19 +56,23 @@ def paper_enter(code: str) -> Any:
     """One ballot; a minus sign instead of a serial takes the newest back."""
     round_, form = round_for(code, "paper.enter"), EntryForm()
     typed = (form.serial.data or "").strip()
-    try:
+
+    def enter(at: datetime) -> str:
         if typed in (UNDO, "－", "—"):
-            with act() as at:
-                paper_entry_actions.undo(me(), round_, at)
-            return redirect(url_for("voting.paper_entry", code=code, done="undone"), 303)
+            paper_entry_actions.undo(me(), round_, at)
+            return "undone"
         serial = paper_numbers.read_serial(typed)
         require(paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=typed[:40])
-        marks = _read(round_, form.marks.data or "")
-        with act() as at:
-            paper_entry_actions.enter(me(), round_, serial, marks, at)
-    except Refused as refused:
-        return _entry(round_, form, refused), refused.refusal.status
-    return redirect(url_for("voting.paper_entry", code=code, done="entered"), 303)
+        paper_entry_actions.enter(me(), round_, serial, _read(round_, form.marks.data or ""), at)
+        return "entered"
+
+    return handle_form(
+        None,
+        enter,
+        lambda refused: _entry(round_, form, refused),
+        lambda done: url_for("voting.paper_entry", code=code, done=done),
+        within=act,
+    )
 
 
 def _entry(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
@@ -151,13 +156,12 @@ def paper_difference(code: str, serial: str) -> Any:
 def paper_settle(code: str, serial: str) -> Any:
     """A third person settles it."""
     round_, form = round_for(code, "paper.settle"), SettleForm()
-    try:
-        marks = _read(round_, form.marks.data or "")
-        with act() as at:
-            paper_entry_actions.settle(me(), round_, serial, marks, at)
-    except Refused as refused:
-        return _difference(round_, serial, form, refused), refused.refusal.status
-    return redirect(url_for("voting.paper_differences", code=code), 303)
+    return handle_form(
+        None,
+        lambda at: paper_entry_actions.settle(me(), round_, serial, _read(round_, form.marks.data or ""), at),
+        lambda refused: _difference(round_, serial, form, refused),
+        url_for("voting.paper_differences", code=code),
+    )
 
 
 def _difference(round_: Round, serial: str, form: SettleForm, refused: Refused | None) -> Any:

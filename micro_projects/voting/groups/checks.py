@@ -37,10 +37,10 @@ def as_frozen() -> Iterator[Finding]:
         asked = select(RoundProject.code, RoundProject.exclusive_group).where(
             RoundProject.round_id == round_.id
         )
-        held = {row[0]: row[1] for row in db.session.execute(asked)}
+        stored = {row[0]: row[1] for row in db.session.execute(asked)}
         frozen: Any = canonical.load(round_.frozen_json.encode())
         said = {project["code"]: project["group"] for project in frozen["projects"]}
-        if held != said:
+        if stored != said:
             yield Finding(CHECK, f"round {round_.code}: its groups are not those it froze")
 
 

@@ -72,7 +72,7 @@ def _row(seat: Seat) -> dict[str, Any]:
     return {
         "seat": _(keeper_rules.SEATS[seat.seat]),
         "name": seat.name or nobody,
-        "held": not seat.name and not seat.holders,
+        "vacant": not seat.name and not seat.holders,
         "taken": share.taken_at if share else None,
         "confirmed": share.confirmed_at if share else None,
         "returned": share.returned_at if share else None,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import Refused
@@ -79,15 +79,18 @@ def sheet(code: str, seat: str) -> Any:
 def confirm(code: str) -> Any:
     """Two words show that it is on paper."""
     round_, form, by = queries.round_or_404(code), ConfirmForm(), me()
-    if not form.validate():
-        return _page(round_, None, confirm_form=form), 422
-    try:
-        with act() as at:
-            seat = keeper_actions.confirm(by, round_, (form.first.data, form.second.data), at).seat
-    except Refused as refused:
-        return _page(round_, refused, confirm_form=form)
-    keeper_actions.forget(round_, seat)
-    return redirect(url_for("voting.key", code=code), 303)
+
+    def confirmed(seat: str) -> str:
+        keeper_actions.forget(round_, seat)
+        return url_for("voting.key", code=code)
+
+    return handle_form(
+        form,
+        lambda at: keeper_actions.confirm(by, round_, (form.first.data, form.second.data), at).seat,
+        lambda refused: _page(round_, refused, confirm_form=form),
+        confirmed,
+        within=act,
+    )
 
 
 @bp.post("/rounds/<code>/key/return")

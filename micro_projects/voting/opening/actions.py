@@ -122,8 +122,8 @@ def found(round_: Round) -> Found:
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
     assert round_.opened_at is not None
     counted = count_queries.counted(round_)
-    with progress.of(round_.code) as tell:
-        explanations = {} if counted.needs_lot else explain(counted, tell)
+    with progress.of(round_.code) as report:
+        explanations = {} if counted.needs_lot else explain(counted, report)
     return Found(counted, explanations, round_.opened_at, recounted(round_))
 
 

@@ -19,13 +19,14 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting import Count, Explanation, Project, RoundData, Ties, count, explain
 from micro_projects.voting.counting.file_count import FileCount, count_file
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.counting.round_file import Published
 from micro_projects.voting.counting.standing import Rule
 from micro_projects.voting.counting.ties import TieRule
-from micro_projects.voting.counting.why.explain import Tell
+from micro_projects.voting.counting.why.explain import Report
 from micro_projects.voting.freezing import terms as frozen_terms
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.rounds import queries, rules
@@ -66,8 +67,9 @@ class Ahead:
     explanations: Mapping[str, Explanation]
 
 
-def ahead(counted: FileCount, tell: Tell = lambda done, of: None) -> Ahead:
-    """What can be found out before the act; `tell` hears how many projects are explained, and of how many."""
+@renamed(tell="report")
+def ahead(counted: FileCount, report: Report = lambda done, of: None) -> Ahead:
+    """What can be found out before the act; `report` hears how many projects are explained, and of how many."""
     rows, rule = _in_order(counted), counted.count.rule
     form = frozen_terms.COUNTED_AS[_form(counted)]
     data = RoundData(
@@ -89,7 +91,7 @@ def ahead(counted: FileCount, tell: Tell = lambda done, of: None) -> Ahead:
         _step(rule).fen,
     )
     found = count(data, terms, Ties(_tie_rule(counted)))
-    return Ahead(found, explain(found, tell))
+    return Ahead(found, explain(found, report))
 
 
 def bring_in(by: Actor, place: Place, counted: FileCount, now: datetime, found: Ahead | None = None) -> Round:

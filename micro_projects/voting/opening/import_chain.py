@@ -15,8 +15,9 @@ from sqlalchemy import func, select
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting.file_count import FileCount
-from micro_projects.voting.counting.why.explain import Tell
+from micro_projects.voting.counting.why.explain import Report
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.opening import import_actions
 from micro_projects.voting.opening.import_actions import Ahead
@@ -30,10 +31,11 @@ LOT = 2000
 """Ballots in one act."""
 
 
+@renamed(tell="report")
 def bring_in(
-    by: Actor, place: Place, counted: FileCount, found: Ahead, tell: Tell = lambda done, of: None
+    by: Actor, place: Place, counted: FileCount, found: Ahead, report: Report = lambda done, of: None
 ) -> Round:
-    """Do what `import_actions.bring_in` does; `tell` hears how many ballots are stored, and of how many."""
+    """Do what `import_actions.bring_in` does; `report` hears how many ballots are stored, and of how many."""
     key = _begun(by, place, counted)
     missing = _missing(key, counted)
     every = counted.count.data.cast
@@ -43,7 +45,7 @@ def bring_in(
         with act():
             count_actions.keep_records(queries.by_id(key), lot)
         done += len(lot)
-        tell(done, every)
+        report(done, every)
     with act():
         if not _has_result(key):
             count_actions.keep_result(queries.by_id(key), found.counted, found.explanations)

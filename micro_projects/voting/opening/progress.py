@@ -8,20 +8,20 @@ from pathlib import Path
 
 from flask import current_app
 
-from micro_projects.voting.counting.why.explain import Tell
+from micro_projects.voting.counting.why.explain import Report
 
 
 @contextmanager
-def of(code: str) -> Iterator[Tell]:
+def of(code: str) -> Iterator[Report]:
     """Tell it as each project is begun; gone when all are explained."""
     file = _file(code)
 
-    def tell(done: int, many: int) -> None:
+    def report(done: int, many: int) -> None:
         file.parent.mkdir(exist_ok=True)
         file.write_text(f"{done} {many}")
 
     try:
-        yield tell
+        yield report
     finally:
         file.unlink(missing_ok=True)
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import secrets
+from datetime import datetime
 from typing import Any
 
-from flask import redirect, request, url_for
+from flask import request, url_for
 
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.voting.blueprint import bp
@@ -18,6 +19,7 @@ from micro_projects.voting.paper.pages import page, round_for
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
+from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
 
@@ -46,16 +48,25 @@ def paper_hand_in(code: str) -> Any:
     """Register the stub: the roll is marked, a ballot cast otherwise is gone, in one act."""
     round_, form, find = round_for(code, "paper.hand_in"), HandInForm(), FindForm()
     chosen = request.form.get("voter", "")
-    try:
+
+    def hand_in(at: datetime) -> bool:
         entry = found(paper_sheet_queries.voter(round_, chosen), paper_rules.NO_ENTRY)
         number = paper_numbers.read_stub(form.stub.data or "", round_.code)
-        with act() as at:
-            cancelled = paper_actions.hand_in(me(), round_, entry, number, form.press.data or "", at)
-    except Refused as refused:
+        return paper_actions.hand_in(me(), round_, entry, number, form.press.data or "", at)
+
+    def page(refused: Refused | None) -> Any:
         there = paper_sheet_queries.find_voters(round_, find.who.data or "")
-        return _counter(round_, find, there, chosen, form, refused), refused.refusal.status
-    done = "cancelled" if cancelled else "new"
-    return redirect(url_for("voting.paper_counter", code=code, done=done), 303)
+        return _counter(round_, find, there, chosen, form, refused)
+
+    return handle_form(
+        None,
+        hand_in,
+        page,
+        lambda cancelled: url_for(
+            "voting.paper_counter", code=code, done="cancelled" if cancelled else "new"
+        ),
+        within=act,
+    )
 
 
 def _counter(

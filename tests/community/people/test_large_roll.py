@@ -37,7 +37,7 @@ def people(count: int = MANY) -> list[RollLine]:
     return [RollLine(n, "杨军", f"NEW{n:07d}", f"138{n:08d}", f"{n // 4}栋", None) for n in range(count)]
 
 
-def take_over(place: Place, lines: list[RollLine], tell: object = None) -> None:
+def take_over(place: Place, lines: list[RollLine], report: object = None) -> None:
     renewing.renew(
         CLOCK_ACTOR,
         place,
@@ -45,7 +45,7 @@ def take_over(place: Place, lines: list[RollLine], tell: object = None) -> None:
         renewal_actions.renew,
         leave=True,
         arrivals=lambda _: True,
-        chain=Chain(CLOCK_ACTOR, place, tell=tell),  # type: ignore[arg-type]
+        chain=Chain(CLOCK_ACTOR, place, report=report),  # type: ignore[arg-type]
     )
 
 

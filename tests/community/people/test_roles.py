@@ -32,7 +32,7 @@ def test_given_used_ended(client, app, founded, clock):
         from micro_projects.community.people import queries
 
         number = next(
-            h.id for h in queries.held_in(founded.community, clock.now()) if h.login == "resident03"
+            h.id for h in queries.terms_in(founded.community, clock.now()) if h.login == "resident03"
         )
     end = {"ending-holding": str(number)}
     assert client.post(f"{AT}/end", data={**end, "ending-on": "2026-02-01"}).status_code == 422
@@ -70,7 +70,7 @@ def test_who_sits_on_the_council_is_given_and_ended_by_seats(client, app, founde
     with app.app_context():
         from micro_projects.community.people import queries
 
-        held = queries.held_in(founded.community, clock.now())
+        held = queries.terms_in(founded.community, clock.now())
         number = next(h.id for h in held if h.login == "council01" and h.role == "council_member")
     end = client.post(f"{AT}/end", data={"ending-holding": str(number), "ending-on": "2026-04-02"})
     assert end.status_code == 409
@@ -126,7 +126,7 @@ def test_a_term_is_shortened_never_lengthened(client, app, founded, clock):
     assert give(client, **{"giving-until_on": "2026-06-01"}).status_code == 303
     with app.app_context():
         number = next(
-            h.id for h in queries.held_in(founded.community, clock.now()) if h.login == "resident03"
+            h.id for h in queries.terms_in(founded.community, clock.now()) if h.login == "resident03"
         )
     end = {"ending-holding": str(number)}
     longer = client.post(f"{AT}/end", data={**end, "ending-on": "2026-07-01"})

@@ -217,7 +217,7 @@ def test_an_interrupted_speaker_who_leaves_has_spoken_until_the_interruption(ope
     assert floor.now is not None
     assert floor.now.number == order
     council.go(4)
-    assert speaking_queries.floor(council.session).held == []
+    assert speaking_queries.floor(council.session).given == []
 
 
 def test_who_leaves_or_stands_aside_does_not_wait(open_item: Council) -> None:

@@ -58,7 +58,7 @@ def folder(inside: Flask) -> Path:
 
 
 @pytest.fixture
-def house(inside: Flask) -> Flask:
+def application(inside: Flask) -> Flask:
     """A log of a few entries, signed."""
     grow(inside, 3)
     return inside
@@ -149,7 +149,7 @@ def signed_by(row: LogCheckpoint) -> list[bytes]:
 
 
 def test_both_keys_sign_until_the_rotation_is_finished(
-    house: Flask, run: Any, folder: Path, client: Any
+    application: Flask, run: Any, folder: Path, client: Any
 ) -> None:
     old = head()
     assert run("log", "rotate", "--finish").exit_code == 1
@@ -158,7 +158,7 @@ def test_both_keys_sign_until_the_rotation_is_finished(
     assert run("log", "rotate").exit_code == 1, "one at a time"
     assert run("log", "rotate", "--finish").exit_code == 1, "the new key has not signed yet"
     assert newest_facts()["kind"] == "log.key_added"
-    sign_due(house)
+    sign_due(application)
     db.session.rollback()
     first, second = db.session.scalars(select(LogKey.public).order_by(LogKey.number))
     assert signed_by(old) == [first]
@@ -175,7 +175,7 @@ def test_both_keys_sign_until_the_rotation_is_finished(
         "log": "QH",
         "signed_size": head().size,
     }
-    sign_due(house)
+    sign_due(application)
     db.session.rollback()
     assert signed_by(head()) == [second]
     assert findings() == []
@@ -184,25 +184,25 @@ def test_both_keys_sign_until_the_rotation_is_finished(
     assert note.fingerprint(second) in page
 
 
-def test_a_new_key_counts_only_once_it_was_witnessed(house: Flask, run: Any) -> None:
+def test_a_new_key_counts_only_once_it_was_witnessed(application: Flask, run: Any) -> None:
     assert run("log", "witness", "add", WITNESS.line, "社区法律服务所").exit_code == 0
     assert run("log", "rotate").exit_code == 0
-    sign_due(house)
+    sign_due(application)
     refused = run("log", "rotate", "--finish")
     assert refused.exit_code == 1
     assert "见证人" in refused.output
-    leave(house.test_client(), head())
+    leave(application.test_client(), head())
     assert run("log", "rotate", "--finish").exit_code == 0
 
 
 # -- loss of the key ---------------------------------------------------------------------------------------
 
 
-def test_a_lost_key_is_followed_by_a_new_log(house: Flask, run: Any, folder: Path, client: Any) -> None:
+def test_a_lost_key_is_followed_by_a_new_log(application: Flask, run: Any, folder: Path, client: Any) -> None:
     assert run("log", "succeed", "--lost-key").exit_code == 1, "it is not lost"
     old = head()
     shutil.rmtree(folder)
-    grow(house)  # disclosed, and signed by nobody
+    grow(application)  # disclosed, and signed by nobody
     assert head().size == old.size
     done = run("log", "succeed", "--lost-key")
     assert done.exit_code == 0, done.output
@@ -219,7 +219,7 @@ def test_a_lost_key_is_followed_by_a_new_log(house: Flask, run: Any, folder: Pat
         "lost_first": None,
         "lost_last": None,
     }
-    grow(house)
+    grow(application)
     assert head().size == (size := 2 + stands("QH-2"))
     assert findings() == []
     first, second = client.get("/log").json
@@ -233,11 +233,11 @@ def test_a_lost_key_is_followed_by_a_new_log(house: Flask, run: Any, folder: Pat
     db.session.rollback()
 
 
-def test_a_second_loss_counts_on(house: Flask, run: Any, folder: Path) -> None:
+def test_a_second_loss_counts_on(application: Flask, run: Any, folder: Path) -> None:
     for code in ("QH-2", "QH-3"):
         shutil.rmtree(folder)
         assert run("log", "succeed", "--lost-key").exit_code == 0
-        grow(house)
+        grow(application)
         assert newest_log() == code
     assert findings() == []
 
@@ -252,18 +252,18 @@ def newest_log() -> str:
 
 @pytest.mark.each_database
 def test_an_older_back_up_goes_on_in_a_new_log_that_says_what_is_lost(
-    house: Flask,
+    application: Flask,
     databases: Databases,
     database_kind: str,
     clock: ManualClock,
     tmp_path: Path,
 ) -> None:
-    keeping.back_up(house, tmp_path / "copy")
+    keeping.back_up(application, tmp_path / "copy")
     held = head().size
-    grow(house, 4)
+    grow(application, 4)
     lost = head()
     db.session.remove()
-    settings = replace(house.extensions["settings"], database_url=databases.bare(database_kind))
+    settings = replace(application.extensions["settings"], database_url=databases.bare(database_kind))
     elsewhere = create_app(settings, clock)
     with elsewhere.app_context():
         begun = keeping.restore(elsewhere, tmp_path / "copy")
@@ -289,12 +289,12 @@ def test_an_older_back_up_goes_on_in_a_new_log_that_says_what_is_lost(
 
 
 def test_a_back_up_that_misses_nothing_goes_on_in_its_log(
-    house: Flask, databases: Databases, clock: ManualClock, tmp_path: Path, run: Any
+    application: Flask, databases: Databases, clock: ManualClock, tmp_path: Path, run: Any
 ) -> None:
-    keeping.back_up(house, tmp_path / "copy")
+    keeping.back_up(application, tmp_path / "copy")
     before = head()
     db.session.remove()
-    settings = replace(house.extensions["settings"], database_url=databases.bare("sqlite"))
+    settings = replace(application.extensions["settings"], database_url=databases.bare("sqlite"))
     elsewhere = create_app(settings, clock)
     with elsewhere.app_context():
         assert keeping.restore(elsewhere, tmp_path / "copy") is None
@@ -305,28 +305,28 @@ def test_a_back_up_that_misses_nothing_goes_on_in_its_log(
         db.engine.dispose()
 
 
-def test_signing_again_after_a_restore_that_nobody_told(house: Flask, run: Any, folder: Path) -> None:
+def test_signing_again_after_a_restore_that_nobody_told(application: Flask, run: Any, folder: Path) -> None:
     """The database file was put back by hand: the signer refuses, until somebody says what happened."""
-    url = house.extensions["settings"].database_url.removeprefix("sqlite:///")
+    url = application.extensions["settings"].database_url.removeprefix("sqlite:///")
     db.session.remove()
     db.engine.dispose()
     held = head().size
     db.session.remove()
     db.engine.dispose()
     shutil.copyfile(url, f"{url}.copy")
-    grow(house, 2)
+    grow(application, 2)
     db.session.remove()
     db.engine.dispose()
     for end in ("-wal", "-shm"):
         Path(url + end).unlink(missing_ok=True)
     shutil.copyfile(f"{url}.copy", url)
-    house.extensions.pop("signer_at_rest", None)
-    assert sign_due(house) == 0
+    application.extensions.pop("signer_at_rest", None)
+    assert sign_due(application) == 0
     assert any("shrunk" in what for what in findings())
     done = run("log", "succeed", "--restored")
     assert done.exit_code == 0, done.output
     assert begun_facts()["held_size"] == held
-    grow(house)
+    grow(application)
     assert findings() == []
     assert run("log", "succeed", "--restored").exit_code == 1, "nothing is missing now"
 
@@ -340,8 +340,10 @@ def leave(client: Any, row: LogCheckpoint, line: str | None = None, size: int | 
     return client.post(f"/log/QH/cosignatures?size={size or row.size}", data=line.encode())
 
 
-def test_a_named_witnesss_line_is_kept_and_shown_with_its_date(house: Flask, run: Any, client: Any) -> None:
-    assert leave(house.test_client(), head()).status_code == 422, "not named yet"
+def test_a_named_witnesss_line_is_kept_and_shown_with_its_date(
+    application: Flask, run: Any, client: Any
+) -> None:
+    assert leave(application.test_client(), head()).status_code == 422, "not named yet"
     named = run("log", "witness", "add", WITNESS.line, "社区法律服务所")
     assert named.exit_code == 0, named.output
     assert run("log", "witness", "add", WITNESS.line, "又一次").exit_code == 1
@@ -349,8 +351,8 @@ def test_a_named_witnesss_line_is_kept_and_shown_with_its_date(house: Flask, run
     assert newest_facts()["witness"] == NAME
     row = head()
     assert "还没有作证" in client.get("/log/QH").get_data(as_text=True)
-    assert leave(house.test_client(), row).status_code == 201
-    assert leave(house.test_client(), row).status_code == 200, "the same again changes nothing"
+    assert leave(application.test_client(), row).status_code == 201
+    assert leave(application.test_client(), row).status_code == 200, "the same again changes nothing"
     db.session.rollback()
     kept = db.session.scalars(select(LogCosignature)).one()
     shown = client.get("/log/QH/checkpoint").get_data(as_text=True)
@@ -364,11 +366,11 @@ def test_a_named_witnesss_line_is_kept_and_shown_with_its_date(house: Flask, run
     assert findings() == []
 
 
-def test_a_line_that_is_no_witnesss_changes_nothing(house: Flask, run: Any) -> None:
+def test_a_line_that_is_no_witnesss_changes_nothing(application: Flask, run: Any) -> None:
     run("log", "witness", "add", WITNESS.line, "社区法律服务所")
-    sign_due(house)
+    sign_due(application)
     row = head()
-    client = house.test_client()
+    client = application.test_client()
     text, _lines = note.split(row.note)
     ahead = int(row.signed_at.timestamp()) + 3600
     other = cosignature.sign(text.replace(f"\n{row.size}\n", f"\n{row.size + 1}\n"), NAME, SEED, ahead - 3600)
@@ -388,10 +390,10 @@ def test_a_line_that_is_no_witnesss_changes_nothing(house: Flask, run: Any) -> N
     assert db.session.scalars(select(LogCosignature)).all() == []
 
 
-def test_a_stolen_witness_key_fills_no_disk(house: Flask, run: Any) -> None:
+def test_a_stolen_witness_key_fills_no_disk(application: Flask, run: Any) -> None:
     run("log", "witness", "add", WITNESS.line, "社区法律服务所")
-    sign_due(house)
-    row, client = head(), house.test_client()
+    sign_due(application)
+    row, client = head(), application.test_client()
     text, _lines = note.split(row.note)
     at = int(row.signed_at.timestamp())
     lines = [cosignature.sign(text, NAME, SEED, at - n).removesuffix("\n") for n in range(MOST_OF_ONE + 1)]
@@ -402,7 +404,7 @@ def test_a_stolen_witness_key_fills_no_disk(house: Flask, run: Any) -> None:
     assert len(db.session.scalars(select(LogCosignature)).all()) == MOST_OF_ONE
 
 
-def test_no_more_of_a_body_is_read_than_a_few_lines_take(house: Flask) -> None:
+def test_no_more_of_a_body_is_read_than_a_few_lines_take(application: Flask) -> None:
     class Endless(io.RawIOBase):
         taken = 0
 
@@ -416,7 +418,7 @@ def test_no_more_of_a_body_is_read_than_a_few_lines_take(house: Flask) -> None:
 
     body = Endless()
     sent = {"wsgi.input": body, "CONTENT_LENGTH": str(12 * 1024 * 1024)}
-    answer = house.test_client().post("/log/QH/cosignatures", environ_overrides=sent)
+    answer = application.test_client().post("/log/QH/cosignatures", environ_overrides=sent)
     assert answer.status_code == 422
     assert body.taken < 64 * 1024
 
@@ -425,7 +427,7 @@ def test_no_more_of_a_body_is_read_than_a_few_lines_take(house: Flask) -> None:
 
 
 def test_the_signer_runs_alone_and_ends_when_told(
-    house: Flask, environment: dict[str, str], home: Path
+    application: Flask, environment: dict[str, str], home: Path
 ) -> None:
     import os
     import signal
@@ -461,7 +463,7 @@ def test_the_signer_runs_alone_and_ends_when_told(
     assert process.wait(PATIENCE) == 0
 
 
-def test_exposed_keys_stop_every_command_with_one_line(house: Flask, run: Any, folder: Path) -> None:
+def test_exposed_keys_stop_every_command_with_one_line(application: Flask, run: Any, folder: Path) -> None:
     (folder / "log-QH-1.key").chmod(0o644)
     for words in (("signer",), ("log", "rotate"), ("log", "succeed", "--lost-key")):
         refused = run(*words)
@@ -469,4 +471,4 @@ def test_exposed_keys_stop_every_command_with_one_line(house: Flask, run: Any, f
         assert "chmod 600" in refused.output
     from micro_projects.serving import serve
 
-    assert serve(house) == 2
+    assert serve(application) == 2

@@ -66,7 +66,7 @@ def arrived(works: Works, number: int, yuan: int) -> None:
 
 def held(works: Works) -> dict[int, int]:
     """What of each pledge is in the project, in fen."""
-    return {p.pledge.number: p.held.fen for p in pledges.of_project(works.project.id)}
+    return {p.pledge.number: p.balance.fen for p in pledges.of_project(works.project.id)}
 
 
 def refusal(work: object) -> str:

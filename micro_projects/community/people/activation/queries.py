@@ -165,7 +165,7 @@ def _undelivered(now: datetime) -> ColumnElement[bool]:
 
 def _residents(now: datetime, *columns):  # type: ignore[no-untyped-def]
     """People on a roll without an account and without a role, whose slips come with their office."""
-    held = select(RoleHolding.id).where(
+    offices = select(RoleHolding.id).where(
         RoleHolding.person_id == RollEntry.person_id, in_force(now.astimezone(ZONE).date())
     )
     return (
@@ -174,7 +174,7 @@ def _residents(now: datetime, *columns):  # type: ignore[no-untyped-def]
         .join(Person, Person.id == RollEntry.person_id)
         .outerjoin(Account, Account.person_id == Person.id)
         .outerjoin(Activation, _slip(now))
-        .where(RollEntry.removed_at.is_(None), without_account(), ~held.exists())
+        .where(RollEntry.removed_at.is_(None), without_account(), ~offices.exists())
     )
 
 
@@ -184,9 +184,9 @@ def ties(person_ids: Sequence[int], now: datetime) -> dict[int, Ties]:
     rolls: dict[int, str] = {}
     for start in range(0, len(person_ids), 500):
         some = person_ids[start : start + 500]
-        held = select(RoleHolding.person_id, Place.path).join(Place, Place.id == RoleHolding.place_id)
+        offices = select(RoleHolding.person_id, Place.path).join(Place, Place.id == RoleHolding.place_id)
         for person_id, path in db.session.execute(
-            held.where(RoleHolding.person_id.in_(some), _not_over(now))
+            offices.where(RoleHolding.person_id.in_(some), _not_over(now))
         ):
             roles[person_id].append(path)
         listed = select(RollEntry.person_id, Place.path).join(Place, Place.id == RollEntry.place_id)

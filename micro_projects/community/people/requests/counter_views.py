@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import render_template, url_for
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
@@ -15,9 +15,10 @@ from micro_projects.community.people.requests.forms import RefuseRequest
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me
+from micro_projects.web.acting import me
+from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
 
@@ -65,13 +66,14 @@ def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[s
 def confirm_request(place: str, token: str) -> Any:
     """Yes."""
     community = _mine(place)
-    try:
-        with act() as at:
-            asking.confirm(me(), community, requests.request_(token, community.id), at)
-    except Refused as refused:
-        asked = requests.request_(token, community.id)
-        return _page(community, asked, RefuseRequest(None), lines(refused)), refused.refusal.status
-    return redirect(url_for("people.person_requests", place=community.code), 303)
+    return handle_form(
+        None,
+        lambda at: asking.confirm(me(), community, requests.request_(token, community.id), at),
+        lambda refused: _page(
+            community, requests.request_(token, community.id), RefuseRequest(None), lines(refused)
+        ),
+        url_for("people.person_requests", place=community.code),
+    )
 
 
 @bp.post("/c/<place>/requests/<token>/refuse")
@@ -79,12 +81,14 @@ def confirm_request(place: str, token: str) -> Any:
 def refuse_request(place: str, token: str) -> Any:
     """No, and why."""
     community, form = _mine(place), RefuseRequest()
-    asked = requests.request_(token, community.id)
-    if not form.validate():
-        return _page(community, asked, form), 422
-    with act() as at:
-        asking.refuse(me(), community, requests.request_(token, community.id), form.reason.data, at)
-    return redirect(url_for("people.person_requests", place=community.code), 303)
+    return handle_form(
+        form,
+        lambda at: asking.refuse(
+            me(), community, requests.request_(token, community.id), form.reason.data, at
+        ),
+        lambda refused: _page(community, requests.request_(token, community.id), form, lines(refused)),
+        url_for("people.person_requests", place=community.code),
+    )
 
 
 def _mine(code: str) -> Place:

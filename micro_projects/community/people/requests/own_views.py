@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+from functools import partial
 from hmac import compare_digest
 from typing import Any
 
@@ -19,6 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.handed import hand, handed, take_back
 from micro_projects.web.refusals import lines
@@ -28,23 +31,17 @@ from micro_projects.web.refusals import lines
 @allow("people.change_phone")
 def change_phone() -> Any:
     """The identity number confirms who it is and, where SMS is set, a code that the telephone is theirs."""
-    form = NewPhone()
-    if not form.validate_on_submit():
-        return _page(form, None)
-    by_code, code = "sms" in codes.open_channels(), ""
-    try:
-        _count("phone")
-        with act() as at:
-            if by_code:
-                code = asking.send_phone_code(me(), form.national_id.data, form.phone.data, at)
-            else:
-                asking.change_phone(me(), form.national_id.data, form.phone.data, at)
-    except Refused as refused:
-        return _page(form, refused)
-    if by_code:
+    form, by_code = NewPhone(), "sms" in codes.open_channels()
+
+    def change(at: datetime, _counted: None) -> str:
+        if not by_code:
+            asking.change_phone(me(), form.national_id.data, form.phone.data, at)
+            return url_for("people.account", changed="phone")
+        code = asking.send_phone_code(me(), form.national_id.data, form.phone.data, at)
         hand(url_for("people.confirm_phone"), [form.phone.data, code], at)
-        return redirect(url_for("people.confirm_phone"), 303)
-    return redirect(url_for("people.account", changed="phone"), 303)
+        return url_for("people.confirm_phone")
+
+    return handle_form(form, change, partial(_page, form), str, ahead=partial(_count, "phone"), within=act)
 
 
 @bp.route("/account/phone/code", methods=["GET", "POST"])
@@ -55,18 +52,15 @@ def confirm_phone() -> Any:
     sent = handed(here, now(), rules.PHONE_CODE_LIFE)
     if sent is None:
         return redirect(url_for("people.change_phone"), 303)
-    if not form.validate_on_submit():
-        return _page(form, None)
-    try:
-        _count("phone-code")
+
+    def take(at: datetime, _counted: None) -> str:
         typed = "".join(one for one in form.code.data or "" if one.isdecimal())
         require(compare_digest(typed.encode(), sent[1].encode()), rules.WRONG_PHONE_CODE)
-        with act() as at:
-            asking.take_phone(me(), sent[0], at)
-    except Refused as refused:
-        return _page(form, refused)
-    take_back(here, at)
-    return redirect(url_for("people.account", changed="phone"), 303)
+        asking.take_phone(me(), sent[0], at)
+        take_back(here, at)
+        return url_for("people.account", changed="phone")
+
+    return handle_form(form, take, partial(_page, form), str, ahead=partial(_count, "phone-code"), within=act)
 
 
 def _count(what: str) -> None:
@@ -94,19 +88,15 @@ def correct_household() -> Any:
 
 def _asked(form: Form, kind: str) -> Any:
     entry = found(queries.entry_of(me().id), NO_ENTRY)
-    if not form.validate_on_submit():
-        return _page(form, None)
-    try:
+
+    def ask(at: datetime) -> None:
         said = form[kind].data
         now_written = entry.household if kind == "household" else queries.secret(me().id, "name")
         require(said != now_written, rules.SAME_AS_BEFORE)
-        with act() as at:
-            asking.ask(me(), db.session.get_one(Place, entry.place_id), kind, {kind: said}, at)
-    except Refused as refused:
-        return _page(form, refused)
-    return redirect(url_for("people.account", changed="asked"), 303)
+        asking.ask(me(), db.session.get_one(Place, entry.place_id), kind, {kind: said}, at)
+
+    return handle_form(form, ask, partial(_page, form), url_for("people.account", changed="asked"))
 
 
 def _page(form: Form, refused: Refused | None) -> Any:
-    page = render_template("community/people/requests/own.html", form=form, extra=lines(refused))
-    return page, refused.refusal.status if refused else 422 if form.is_submitted() else 200
+    return render_template("community/people/requests/own.html", form=form, extra=lines(refused))

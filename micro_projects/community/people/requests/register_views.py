@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, session, url_for
@@ -26,6 +27,7 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, now, pressed
+from micro_projects.web.answering import handle_form
 from micro_projects.web.handed import hand, handed
 from micro_projects.web.refusals import lines
 
@@ -104,30 +106,25 @@ def register_address() -> Any:
         *([SelectChoice("", _("请选择"))] if len(every) > 1 else []),
         *(SelectChoice(place.code, place.name) for place in every),
     ]
-    extra, status = [], 422 if form.is_submitted() else 200
-    if form.validate_on_submit():
+
+    def ask(at: datetime) -> tuple[str, str]:
         community = places.community(form.place.data)
         typed = {**said._asdict(), "household": form.household.data}
-        try:
-            with act() as at:
-                code = asking.ask(asking.VISITOR, community, "register", typed, at)
-        except Refused as refused:
-            extra, status = lines(refused), refused.refusal.status
-        else:
-            pending_files.drop(session.pop(SAID))
-            hand(
-                url_for("people.registered"),
-                [community.name, base32.grouped(code, GROUP).replace("-", " ")],
-                at,
-            )
-            return redirect(url_for("people.registered"), 303)
-    page = render_template(
-        "community/people/requests/address.html",
-        form=form,
-        only=every[0] if len(every) == 1 else None,
-        extra=extra,
-    )
-    return page, status
+        return community.name, asking.ask(asking.VISITOR, community, "register", typed, at)
+
+    def page(refused: Refused | None) -> str:
+        only = every[0] if len(every) == 1 else None
+        return render_template(
+            "community/people/requests/address.html", form=form, only=only, extra=lines(refused)
+        )
+
+    def asked(made: tuple[str, str]) -> str:
+        name, code = made
+        pending_files.drop(session.pop(SAID))
+        hand(url_for("people.registered"), [name, base32.grouped(code, GROUP).replace("-", " ")], now())
+        return url_for("people.registered")
+
+    return handle_form(form, ask, page, asked, within=act)
 
 
 @bp.get("/register/asked")

@@ -24,6 +24,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
+from micro_projects.kernel.renamed import renamed
 from micro_projects.web.acting import act
 
 AT_ONCE = 1000
@@ -73,15 +74,20 @@ def named(place_id: int, code: str) -> RollImport | None:
     )
 
 
+@renamed(tell="report")
 class Chain:
     """The acts of one import, done by one process."""
 
     def __init__(
-        self, by: Actor, place: Place, key: int | None = None, tell: Callable[[int, int], None] | None = None
+        self,
+        by: Actor,
+        place: Place,
+        key: int | None = None,
+        report: Callable[[int, int], None] | None = None,
     ) -> None:
         self.by, self.place, self.key = by, place, key
         self.worker = secrets.token_hex(8)
-        self.tell = tell or (lambda done, of: None)
+        self.report = report or (lambda done, of: None)
 
     @contextmanager
     def _act(self) -> Iterator[tuple[RollImport, datetime]]:
@@ -121,7 +127,7 @@ class Chain:
             with self._act() as (one, now):
                 renewal_actions.put_on(self.by, self.place.id, ready, now, ahead.mark)
                 one.written = done
-            self.tell(done, len(every))
+            self.report(done, len(every))
         light = [sealing.Newcomer(one.line, "", one.person_id, one.leaves) for one in every]
         return Ready(found, light, (), leave, ahead)
 

@@ -21,7 +21,7 @@ from micro_projects.community.people.roll.views import kept_by_me
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
 from micro_projects.web.answering import handle_form
@@ -133,11 +133,12 @@ def remove_from_roll(place: str, code: str) -> Any:
     """Take somebody off, with a reason."""
     community, form = kept_by_me(place), RemoveFromRoll()
     entry = queries.listed(code, community.id).entry
-    if not form.validate():
-        return _entry_page(community, code, removing=form), 422
-    with act() as at:
-        roll_actions.remove_from_roll(me(), community, entry, form.reason.data, at)
-    return redirect(url_for("people.roll", place=community.code), 303)
+    return handle_form(
+        form,
+        lambda at: roll_actions.remove_from_roll(me(), community, entry, form.reason.data, at),
+        lambda refused: _entry_page(community, code, removing=form, removing_extra=lines(refused)),
+        url_for("people.roll", place=community.code),
+    )
 
 
 @bp.post("/c/<place>/roll/<code>/account")
@@ -146,17 +147,16 @@ def open_resident_account(place: str, code: str) -> Any:
     """An account for a resident who came with their document."""
     community, form = kept_by_me(place), OpenResidentAccount()
     entry = queries.listed(code, community.id).entry
-    try:
-        require(form.validate(), rules.FORM_INCOMPLETE)
-        require(rules.strong(form.password.data), rules.WEAK_PASSWORD)
-        new_hash = actions.hash_password(form.password.data)
-        with act() as at:
-            roll_actions.open_resident_account(me(), community, entry, form.login.data, new_hash, at)
-    except Refused as refused:
-        extra = [] if form.errors else lines(refused)
-        page_ = _entry_page(community, code, opening=form, opening_extra=extra)
-        return page_, refused.refusal.status
-    return redirect(url_for("people.roll_entry", place=community.code, code=code), 303)
+    return handle_form(
+        form,
+        lambda at, hashed: roll_actions.open_resident_account(
+            me(), community, entry, form.login.data, hashed, at
+        ),
+        lambda refused: _entry_page(community, code, opening=form, opening_extra=lines(refused)),
+        url_for("people.roll_entry", place=community.code, code=code),
+        ahead=lambda: actions.hash_if_strong(form.password.data),
+        within=act,
+    )
 
 
 @bp.post("/c/<place>/roll/<code>/password")
@@ -165,16 +165,16 @@ def reset_resident_password(place: str, code: str) -> Any:
     """A forgotten password, set anew at the counter."""
     community, form = kept_by_me(place), ResetPassword()
     listed = queries.listed(code, community.id)
-    try:
-        require(form.validate(), rules.FORM_INCOMPLETE)
-        require(rules.strong(form.password.data), rules.WEAK_PASSWORD)
-        new_hash = actions.hash_password(form.password.data)
-        with act() as at:
-            account = queries.account(listed.login or "")
-            require(account, rules.NO_ACCOUNT)
-            actions.reset_password(me(), community, account, new_hash, at)  # type: ignore[arg-type]
-    except Refused as refused:
-        extra = [] if form.errors else lines(refused)
-        page_ = _entry_page(community, code, resetting=form, resetting_extra=extra)
-        return page_, refused.refusal.status
-    return redirect(url_for("people.roll_entry", place=community.code, code=code, reset=1), 303)
+
+    def reset(at: datetime, hashed: str) -> None:
+        account = found(queries.account(listed.login or ""), rules.NO_ACCOUNT)
+        actions.reset_password(me(), community, account, hashed, at)
+
+    return handle_form(
+        form,
+        reset,
+        lambda refused: _entry_page(community, code, resetting=form, resetting_extra=lines(refused)),
+        url_for("people.roll_entry", place=community.code, code=code, reset=1),
+        ahead=lambda: actions.hash_if_strong(form.password.data),
+        within=act,
+    )

@@ -53,10 +53,8 @@ def draft_committee(place: str) -> Any:
     require(may(me(), "committee.draft", community.id, community.path), NOT_ALLOWED)
     listed = {m.token: m for m in queries.members(community.id, today())}
     form.members.choices = [SelectChoice(t, f"{m.name}（{m.seat}）") for t, m in listed.items()]
-    if not form.validate_on_submit():
-        return _draft_page(community, form), 422 if form.errors else 200
     return handle_form(
-        None,
+        form,
         lambda at: committee_actions.draft(
             me(),
             community,

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
@@ -200,7 +200,7 @@ def _tell_authors(session: CouncilSession, due: Sequence[DueMotion], now: dateti
             authors |= calls("interested", "proposal", d.due.subject.id)
     starts = {"moment": session.starts_at.isoformat()}
     told = Sentence(letters.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue})
-    post.send(sorted(authors), told, url(session), now)
+    inbox.send(sorted(authors), told, url(session), now)
 
 
 def _urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
@@ -231,7 +231,7 @@ def _tell_called(
 ) -> None:
     members = member_queries.members_of(session)
     starts = {"moment": session.starts_at.isoformat()}
-    post.send(
+    inbox.send(
         (m.person_id for m in members),
         Sentence(letters.CALLED, {"session": session.code, "at": starts, "venue": session.venue}),
         url(session),
@@ -277,5 +277,5 @@ def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> No
     journal.move(session, rules.SESSION, "cancel", by=by, at=now)
     members = member_queries.members_of(session)
     told = {"session": session.code, "reason": reason}
-    post.send((m.person_id for m in members), say(letters.CANCELLED, **told), url(session), now)
+    inbox.send((m.person_id for m in members), say(letters.CANCELLED, **told), url(session), now)
     disclose_about(session, "session.cancelled", say(CANCELLED, **told), now, {"reason": reason})

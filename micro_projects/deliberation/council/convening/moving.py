@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.apologies import actions as apology_actions
@@ -58,6 +58,6 @@ def move(
     members = member_queries.members_of(session)
     people = [m.person_id for m in members]
     people += [o.row.person_id for o in observer_queries.observers(session)]
-    post.send(dict.fromkeys(people), Sentence(letters.MOVED, told), url(session), now)
+    inbox.send(dict.fromkeys(people), Sentence(letters.MOVED, told), url(session), now)
     facts = called_facts(session, items_of(session), len(members))
     disclose_about(session, "session.called", Sentence(MOVED, told), now, facts)

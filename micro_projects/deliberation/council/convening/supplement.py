@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import select
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.convening.actions import (
@@ -60,7 +60,7 @@ def supplement(
         find_recusals(session, item, now)
     members = member_queries.members_of(session)
     told = say(letters.SUPPLEMENTED, session=session.code)
-    post.send((m.person_id for m in members), told, url(session), now)
+    inbox.send((m.person_id for m in members), told, url(session), now)
     sentence = say(SUPPLEMENTED, session=session.code, items=len(items))
     facts: dict[str, object] = {"agenda": agenda_facts(items), "starts_at": session.starts_at.isoformat()}
     disclose_about(session, "session.supplemented", sentence, now, facts)

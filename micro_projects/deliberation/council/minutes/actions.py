@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.minutes import drafting, drafting_record
@@ -77,7 +77,7 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     journal.move(session, rules.SESSION, "draft", by=by, at=now)
     people = [*hall.came, session.chair_id]
     told = say(letters.DRAFTED, session=session.code, until=minutes.due_at)
-    post.send(people, told, f"/sessions/{session.code}/minutes", now)
+    inbox.send(people, told, f"/sessions/{session.code}/minutes", now)
     if len(_drawable(hall, minutes)) <= rules.SIGNERS:
         _signers_are(session, minutes, _drawable(hall, minutes), now)
     return minutes
@@ -140,7 +140,7 @@ def _signers_are(session: CouncilSession, minutes: Minutes, people: Sequence[int
     for person in people:
         _add_signer(minutes, person, "member")
     told = say(letters.SIGN, session=session.code, until=minutes.due_at)
-    post.send(people, told, f"/sessions/{session.code}/minutes", now)
+    inbox.send(people, told, f"/sessions/{session.code}/minutes", now)
 
 
 def _add_signer(minutes: Minutes, person_id: int, part: str) -> None:
@@ -299,7 +299,7 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
         },
         attachments={"minutes": ("text/plain", text_of(minutes, corrections).encode())},
     )
-    post.send(
+    inbox.send(
         hall.came, say(letters.MINUTES_STOOD, session=session.code), f"/sessions/{session.code}/minutes", now
     )
     calls.emit("minutes_stood", "session", session, decided, by, now)

@@ -27,14 +27,14 @@ def correction(text: str, name: str) -> Sentence:
 
 def draft(record: Record) -> list[Paragraph]:
     """How it was held, who was there, who came and went, each item, how it ended."""
-    told = [_held(record), _present(record), _on_the_way(record), *items(record)]
+    told = [_how(record), _present(record), _on_the_way(record), *items(record)]
     if not record.hall.items:
         told.append([say(words.NOTHING)])
     told.append(_ended(record))
     return [kept(*sentences) for sentences in told if sentences]
 
 
-def _held(record: Record) -> list[Sentence]:
+def _how(record: Record) -> list[Sentence]:
     session = record.hall.session
     assert session.opened_at is not None
     assert session.ended_at is not None
@@ -46,8 +46,8 @@ def _held(record: Record) -> list[Sentence]:
         "venue": session.venue,
         "chair": record.chair,
     }
-    held = Sentence(words.HELD[session.form], facts)
-    return [held, say(words.THIRD)] if session.third else [held]
+    how = Sentence(words.HELD[session.form], facts)
+    return [how, say(words.THIRD)] if session.third else [how]
 
 
 def _present(record: Record) -> list[Sentence]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.observers import queries as observer_queries
@@ -57,7 +57,7 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
     next_one = next((o for o in known if o.seat is None), None)
     if mine.seat is not None and next_one is not None:
         told = say(letters.OBSERVER_SEAT, session=session.code)
-        post.send([next_one.row.person_id], told, url(session), now)
+        inbox.send([next_one.row.person_id], told, url(session), now)
 
 
 def _who(by: Actor, session: CouncilSession, entry_code: str) -> int:

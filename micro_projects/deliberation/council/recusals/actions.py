@@ -6,7 +6,7 @@ from collections.abc import Collection
 from datetime import date, datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.live.now import in_session
@@ -137,7 +137,7 @@ def challenge(
         by, "session.challenge", session.ref, now, item=item.number, person=person_id, challenge=row.id
     )
     told = say(CHALLENGED, session=session.code, item=item.number)
-    post.send([person_id], told, f"/sessions/{session.code}/recusals", now)
+    inbox.send([person_id], told, f"/sessions/{session.code}/recusals", now)
     return row
 
 
@@ -175,4 +175,4 @@ def _end(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> Non
         item=item.number,
     )
     told = say(SETTLED[challenge.state], session=session.code, item=item.number)
-    post.send([challenge.by_id], told, f"/sessions/{session.code}/recusals", now)
+    inbox.send([challenge.by_id], told, f"/sessions/{session.code}/recusals", now)

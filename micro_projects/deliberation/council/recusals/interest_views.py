@@ -11,13 +11,15 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.recusals import interest_actions, interest_queries, interest_rules
+from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.recusals.rules import At
 from micro_projects.deliberation.council.seats.forms import DeclareInterest
 from micro_projects.deliberation.council.seats.member_views import today
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me
+from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -46,27 +48,30 @@ def interests(place: str) -> Any:
     """A member's own declarations, and the form for one more."""
     community, form = places.community(place), DeclareInterest()
     require(may(me(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
-    if not form.validate_on_submit():
-        return _own_page(community, form), 422 if form.errors else 200
-    try:
-        with publish() as at:
-            row = interest_actions.declare(
-                me(),
-                community,
-                form.kind.data,
-                (form.text.data or "").strip(),
-                at,
-                since_on=form.since_on.data,
-                organisation=form.organisation.data or "",
-                credit_code=form.credit_code.data or "",
-                relation=form.relation.data or "",
-                kin=(form.kin_code.data or "", form.kin_name.data or ""),
-            )
-    except Refused as refused:
-        return _own_page(community, form, lines(refused)), refused.refusal.status
-    if row.kind == "property" and map_queries.in_force(community.id) is not None:
-        return redirect(url_for("council.interest_point", place=place, interest=row.id), 303)
-    return redirect(url_for("council.interests", place=place), 303)
+
+    def then(row: Interest) -> str:
+        if row.kind == "property" and map_queries.in_force(community.id) is not None:
+            return url_for("council.interest_point", place=place, interest=row.id)
+        return url_for("council.interests", place=place)
+
+    return handle_form(
+        form,
+        lambda at: interest_actions.declare(
+            me(),
+            community,
+            form.kind.data,
+            (form.text.data or "").strip(),
+            at,
+            since_on=form.since_on.data,
+            organisation=form.organisation.data or "",
+            credit_code=form.credit_code.data or "",
+            relation=form.relation.data or "",
+            kin=(form.kin_code.data or "", form.kin_name.data or ""),
+        ),
+        lambda refused: _own_page(community, form, lines(refused)),
+        then,
+        within=publish,
+    )
 
 
 def _own_page(place: Place, form: DeclareInterest, extra: Any = None) -> str:

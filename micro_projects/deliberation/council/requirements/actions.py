@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -108,7 +108,7 @@ def _reach(by: Actor, requirement: Requirement, signed: int, now: datetime) -> N
     moderators = people.holders(requirement.path, now, ["moderator"])
     place = db.session.get_one(Place, requirement.place_id)
     letter = letters.REQUIRED if requirement.by == MEMBERS else letters.REQUIRED_BY_RESIDENTS
-    post.send(
+    inbox.send(
         (m.person_id for m in moderators), say(letter, until=until), f"/c/{place.code}/sessions/new", now
     )
     _disclose(

@@ -27,11 +27,9 @@ from micro_projects.web.refusals import lines
 def start_requirement(place: str) -> Any:
     """Ask for a session, and sign first."""
     community, form = places.community(place), Topic()
-    if not form.validate():
-        return sessions_page(community, form), 422
     who, entry = form.by.data or requirement_rules.MEMBERS, form.entry.data or ""
     return handle_form(
-        None,
+        form,
         lambda at: requirement_actions.start(me(), community, form.topic.data, at, who=who, entry_code=entry),
         lambda refused: sessions_page(community, form, lines(refused)),
         url_for("council.sessions", place=place),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -103,7 +103,7 @@ def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
         held_by=[person(name) for name in sorted({h.name for h in holders})],
         since_on=vacancy.since_on.isoformat(),
     )
-    post.send((h.person_id for h in holders), said, f"/c/{place.code}/council/seats/{seat.number}", now)
+    inbox.send((h.person_id for h in holders), said, f"/c/{place.code}/council/seats/{seat.number}", now)
 
 
 def remind(by: Actor, person_id: int, until: date, place_code: str, now: datetime) -> None:
@@ -112,4 +112,4 @@ def remind(by: Actor, person_id: int, until: date, place_code: str, now: datetim
     permit(by, "seat.remind", place.id, place.path)
     journal.write(by, "seat.remind", None, now, place=place.id, person=person_id)
     told = say(TERM_ENDS, until={"day": until.isoformat()})
-    post.send([person_id], told, f"/c/{place_code}/council", now)
+    inbox.send([person_id], told, f"/c/{place_code}/council", now)

@@ -77,7 +77,7 @@ def set_by_motion() -> Iterator[Finding]:
 
 def reported() -> Iterator[Finding]:
     """What a committee decided stands on the agenda of the council's next session."""
-    held, met = aliased(SubjectRow), aliased(SubjectRow)
+    earlier, met = aliased(SubjectRow), aliased(SubjectRow)
     council = aliased(CouncilSession)
     decided = exists().where(AgendaItem.session_id == CouncilSession.id, AgendaItem.state == "decided")
     listed = exists().where(AgendaItem.subject_id == CouncilSession.id, AgendaItem.purpose == REPORT)
@@ -87,9 +87,9 @@ def reported() -> Iterator[Finding]:
         council.form == "council",
         council.state != "cancelled",
         council.convened_at >= CouncilSession.ended_at,
-        met.place_id == held.place_id,
+        met.place_id == earlier.place_id,
     )
-    query = select(held.code).join(CouncilSession, CouncilSession.id == held.id)
+    query = select(earlier.code).join(CouncilSession, CouncilSession.id == earlier.id)
     query = query.where(CouncilSession.form == "committee", decided, ~listed, ~heard, met_since)
     for code in db.session.scalars(query):
         yield Finding(COMMITTEE, f"session {code}: the council met since, and was not told what it decided")

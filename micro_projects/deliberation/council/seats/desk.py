@@ -22,11 +22,11 @@ OFF_ROLL = N_("议事会成员%(name)s已不在名册上：登记离任")
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """What waits for `actor`."""
-    held: dict[str, list[int]] = {}
+    places_by_role: dict[str, list[int]] = {}
     for one in actor.holdings:
-        held.setdefault(one.role, []).append(one.place_id)
-    items = _by_elections(held, actor, now)
-    if member_of := held.get("council_member"):
+        places_by_role.setdefault(one.role, []).append(one.place_id)
+    items = _by_elections(places_by_role, actor, now)
+    if member_of := places_by_role.get("council_member"):
         for code in interest_queries.undeclared(actor.id, member_of):
             items.append(DeskItem(DECLARE, "council.interests", {"place": code}, None, {}))
         for session, number, starts_at in member_queries.challenged(actor.id):
@@ -39,12 +39,12 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     return items
 
 
-def _by_elections(held: dict[str, list[int]], actor: Actor, now: datetime) -> list[DeskItem]:
+def _by_elections(places_by_role: dict[str, list[int]], actor: Actor, now: datetime) -> list[DeskItem]:
     """Vacancies to be announced, results to be entered and certified."""
     items: list[DeskItem] = []
     today = now.astimezone(ZONE).date()
-    organises = held.get("committee", []) + held.get("worker", [])
-    certifies = held.get("affairs", [])
+    organises = places_by_role.get("committee", []) + places_by_role.get("worker", [])
+    certifies = places_by_role.get("affairs", [])
     if organises or certifies:
         for code, row, number in seat_queries.waiting(organises + certifies):
             on = datetime.combine(row.held_on, time(), ZONE)

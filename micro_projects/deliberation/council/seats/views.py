@@ -37,8 +37,8 @@ def council_seat(place: str, number: int) -> Any:
 
 def _seat_page(place: Place, number: int, **more: Any) -> str:
     seat, who = seat_queries.seat(place.id, number), me_or_none()
-    held = [one for one in seat_queries.by_elections(place.id) if one.seat_id == seat.id]
-    latest = held[0] if held else None
+    elections = [one for one in seat_queries.by_elections(place.id) if one.seat_id == seat.id]
+    latest = elections[0] if elections else None
     return render_template(
         "deliberation/council/seats/council_seat.html",
         place=place,
@@ -46,7 +46,7 @@ def _seat_page(place: Place, number: int, **more: Any) -> str:
         terms=seat_queries.terms(seat.id),
         vacancy=seat_queries.open_vacancy(seat.id),
         latest=latest,
-        earlier=held[1:],
+        earlier=elections[1:],
         candidates=seat_queries.candidates(latest.id) if latest else [],
         today=today(),
         kinds=seat_rules.SEAT_KINDS,
@@ -69,15 +69,10 @@ def add_seat(place: str) -> Any:
     require(may(me(), "council.add_seat", community.id, community.path), NOT_ALLOWED)
     grids = {grid.code: grid for grid in places.grids(community.id)}
     form.grid.choices = [SelectChoice("", ""), *(SelectChoice(code, g.name) for code, g in grids.items())]
-    if not form.validate_on_submit():
-        page = render_template(
-            "deliberation/council/seats/add_seat.html", place=community, form=form, extra=None
-        )
-        return page, 422 if form.errors else 200
     grid = grids.get(form.grid.data or "") if form.kind.data == "grid" else None
     values = (form.number.data, form.kind.data, form.name.data, grid, form.from_on.data)
     return handle_form(
-        None,
+        form,
         lambda at: seat_actions.add_seat(me(), community, *values, at),
         lambda refused: render_template(
             "deliberation/council/seats/add_seat.html", place=community, form=form, extra=lines(refused)
@@ -117,8 +112,8 @@ def _back(place: str, number: int) -> Any:
 
 def _latest(place: Place, number: int) -> ByElection:
     seat = seat_queries.seat(place.id, number)
-    held = [one for one in seat_queries.by_elections(place.id) if one.seat_id == seat.id]
-    return seat_queries.by_election(place.id, held[0].id if held else 0)
+    elections = [one for one in seat_queries.by_elections(place.id) if one.seat_id == seat.id]
+    return seat_queries.by_election(place.id, elections[0].id if elections else 0)
 
 
 @bp.post("/c/<place>/council/seats/<int:number>/count")
@@ -126,15 +121,13 @@ def _latest(place: Place, number: int) -> ByElection:
 def count(place: str, number: int) -> Any:
     """Enter what was counted."""
     community, form = places.community(place), Count()
-    if not form.validate():
-        return _seat_page(community, number, count=form), 422
     votes = {
         candidate: whole(request.form.get(name, "")) or 0
         for name in request.form
         if name.startswith("votes-") and (candidate := whole(name[6:])) is not None
     }
     return handle_form(
-        None,
+        form,
         lambda at: seat_election_actions.count(
             me(),
             community,

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions as post
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import letters, refusals
@@ -273,7 +273,7 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
     place = db.session.get_one(Place, session.place_id)
     officers = people.holders(session.path, now, ["officer"])
     told = say(letters.THIRD, place=place.name)
-    post.send((o.person_id for o in officers), told, f"/c/{place.code}/sessions/new", now)
+    inbox.send((o.person_id for o in officers), told, f"/c/{place.code}/sessions/new", now)
 
 
 def _leave_rest(by: Actor, hall: Hall, now: datetime) -> None:

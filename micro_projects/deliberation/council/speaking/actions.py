@@ -160,7 +160,7 @@ def lapse(by: Actor, hall: Hall, floor: Floor, now: datetime) -> bool:
         return item is not None and speech.item_id == item.id and speech.person_id in may
 
     changed = False
-    for speaking in floor.held:
+    for speaking in floor.given:
         if not goes_on(speaking) or (hall.voting is not None and speaking.kind == "speech"):
             _end(by, hall.session, speaking, now)
             changed = True

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from datetime import datetime
 from typing import Any
 
 from flask import request
@@ -16,6 +18,8 @@ from micro_projects.deliberation.council.speaking import rules as speaking_rules
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
+from micro_projects.web.answering import handle_form
+from micro_projects.web.forms import Form
 from micro_projects.web.refusals import lines
 
 
@@ -38,14 +42,9 @@ def give_word(code: str, number: int) -> Any:
     """The word to the first in order, or to another with a reason."""
     session, form = queries.session(code), OutOfTurn()
     speech = speaking_queries.speech(session.id, number)
-    if not form.validate():
-        return chair_page(code, extra=[e for errors in form.errors.values() for e in errors]), 422
-    try:
-        with act() as at:
-            speaking_actions.give(me(), session, speech, form.reason.data or "", at)
-    except Refused as refused:
-        return chair_page(code, extra=lines(refused)), refused.refusal.status
-    return back(code, False)
+    return _by_chair(
+        code, form, lambda at: speaking_actions.give(me(), session, speech, form.reason.data or "", at)
+    )
 
 
 @bp.post("/sessions/<code>/speeches/<int:number>/end")
@@ -65,11 +64,9 @@ def write_down(code: str, number: int) -> Any:
     """What was said, for the minutes."""
     session, form = queries.session(code), Said()
     speech = speaking_queries.speech(session.id, number)
-    if not form.validate():
-        return chair_page(code, extra=[e for errors in form.errors.values() for e in errors]), 422
-    with act() as at:
-        speaking_actions.write_down(me(), session, speech, form.said.data or "", at)
-    return back(code, False)
+    return _by_chair(
+        code, form, lambda at: speaking_actions.write_down(me(), session, speech, form.said.data or "", at)
+    )
 
 
 @bp.post("/sessions/<code>/speeches/<int:number>/rule")
@@ -78,15 +75,8 @@ def rule_on_point(code: str, number: int) -> Any:
     """The chair rules on a point of order."""
     session, form = queries.session(code), Ruling()
     speech = speaking_queries.speech(session.id, number)
-    if not form.validate():
-        return chair_page(code, extra=[e for errors in form.errors.values() for e in errors]), 422
-    try:
-        with act() as at:
-            ruling = request.form.get("ruling", "")
-            speaking_actions.rule_on(me(), session, speech, ruling, form.reason.data or "", at)
-    except Refused as refused:
-        return chair_page(code, extra=lines(refused)), refused.refusal.status
-    return back(code, False)
+    said = (request.form.get("ruling", ""), form.reason.data or "")
+    return _by_chair(code, form, lambda at: speaking_actions.rule_on(me(), session, speech, *said, at))
 
 
 @bp.post("/sessions/<code>/speeches/<int:number>/withdraw")
@@ -103,3 +93,14 @@ def withdraw_speech(code: str, number: int) -> Any:
 def _own(person_id: int) -> bool:
     """Whether to go back to one's own seat: it is one's own speech, pressed there."""
     return person_id == me().id and request.form.get("from") != "chair"
+
+
+def _by_chair(code: str, form: Form, do: Callable[[datetime], object]) -> Any:
+    """A small form of the chair's page: what is wrong with it stands at the top."""
+
+    def page(refused: Refused | None) -> Any:
+        return chair_page(
+            code, extra=lines(refused) or [e for errors in form.errors.values() for e in errors]
+        )
+
+    return handle_form(form, do, page, lambda _: back(code, False), within=act)

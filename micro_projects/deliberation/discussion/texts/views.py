@@ -6,13 +6,12 @@ import re
 from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import render_template, url_for
 
 from micro_projects.cycles.pack import KINDS
 from micro_projects.deliberation.discussion import queries, rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.forms import AmendForm, MergeForm
-from micro_projects.deliberation.discussion.models import Merge
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.deliberation.discussion.texts.forms import AnswerMergeForm
 from micro_projects.kernel.refusal import found, require
@@ -21,7 +20,6 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.forms import fill_from
 from micro_projects.proposals.proposal.moving import is_worker, require_author
-from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, me_or_none
@@ -48,14 +46,13 @@ def amend_post(code: str) -> Any:
     if not form.validate() or not form.complete():
         return _amend_page(form, code), 422
 
-    def do() -> None:
-        with publish() as at:
-            text_actions.amend(me(), proposal, form.words(), at)
-
-    extra, status = attempt(do)
-    if extra:
-        return _amend_page(form, code, extra), status
-    return redirect(url_for("proposals.version", code=code, number=proposal.version), 303)
+    return handle_form(
+        None,
+        lambda at: text_actions.amend(me(), proposal, form.words(), at),
+        lambda refused: _amend_page(form, code, lines(refused)),
+        lambda _: url_for("proposals.version", code=code, number=proposal.version),
+        within=publish,
+    )
 
 
 def _amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
@@ -88,17 +85,16 @@ def offer(code: str) -> Any:
     form, proposal = MergeForm(), proposals.by_code(code)
     if not form.validate() or not form.complete():
         return _offer_page(form, code), 422
-    made: list[Merge] = []
-
-    def do() -> None:
-        others = [proposals.by_code(one) for one in _codes(form.others.data)]
-        with publish() as at:
-            made.append(text_actions.offer_merge(me(), proposal, others, form.words(), at))
-
-    extra, status = attempt(do)
-    if extra:
-        return _offer_page(form, code, extra), status
-    return redirect(url_for("deliberation.merge", token=made[0].token), 303)
+    others = _codes(form.others.data)
+    return handle_form(
+        None,
+        lambda at: text_actions.offer_merge(
+            me(), proposal, [*map(proposals.by_code, others)], form.words(), at
+        ),
+        lambda refused: _offer_page(form, code, lines(refused)),
+        lambda made: url_for("deliberation.merge", token=made.token),
+        within=publish,
+    )
 
 
 def _codes(typed: str) -> list[str]:

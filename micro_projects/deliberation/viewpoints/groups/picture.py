@@ -37,8 +37,8 @@ class Picture:
 def picture(sizes: Sequence[int]) -> Picture:
     """Circles whose areas are in proportion to the sizes, as large as the frame allows."""
     roots = [sqrt(size) for size in sizes]
-    room = WIDTH - GAP * (len(sizes) - 1)
-    scale = min(room / (2 * sum(roots)), TALLEST / (2 * max(roots))) if roots else 0.0
+    space = WIDTH - GAP * (len(sizes) - 1)
+    scale = min(space / (2 * sum(roots)), TALLEST / (2 * max(roots))) if roots else 0.0
     width = sum(2 * root * scale for root in roots) + GAP * max(0, len(sizes) - 1)
     at, circles = (WIDTH - width) / 2, []
     for name, size, root in zip(NAMES, sizes, roots, strict=False):

@@ -104,10 +104,10 @@ def _statement(of: Element, lines: list[Line]) -> Statement:
 
 def _balances(given: list[Element]) -> tuple[Element | None, Element | None]:
     """The first and the last; some banks call either of them interim."""
-    held = {balance.said("Tp/CdOrPrtry/Cd"): balance for balance in reversed(given)}
+    by_kind = {balance.said("Tp/CdOrPrtry/Cd"): balance for balance in reversed(given)}
     interim = [balance for balance in given if balance.said("Tp/CdOrPrtry/Cd") == "ITBD"]
-    opening = held.get("OPBD", held.get("PRCD"))
-    closing = held.get("CLBD")
+    opening = by_kind.get("OPBD", by_kind.get("PRCD"))
+    closing = by_kind.get("CLBD")
     if opening is None and interim:
         opening = interim.pop(0)
     return opening, closing or (interim[-1] if interim else None)

@@ -143,9 +143,9 @@ def back(
 
     The weights are what each source has in the project now. Besides the moves what a disclosure says of them.
     """
-    pledged = [p for p in queries.of_project(project.id) if p.held]
+    pledged = [p for p in queries.of_project(project.id) if p.balance]
     public = max(Money.sum(ledger.balances(project.id).values()), ZERO)
-    has = [public, *(p.held for p in pledged)]
+    has = [public, *(p.balance for p in pledged)]
     moves: list[Move] = []
     given: Counter[int] = Counter()
     for kind, amount in amounts:
@@ -155,6 +155,6 @@ def back(
             if part:
                 moves.append(Move(kind, "contributed", part, _moved(one.pledge.id, act, part, "", now).id))
                 given[one.pledge.number] += part.fen
-        has = [held - part for held, part in zip(has, (pool, *others), strict=True)]
+        has = [share - part for share, part in zip(has, (pool, *others), strict=True)]
     told = [{"fen": fen, "number": number} for number, fen in sorted(given.items())]
     return moves, {"given_back": told} if told else {}

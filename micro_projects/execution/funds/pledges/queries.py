@@ -23,9 +23,11 @@ class Pledged(NamedTuple):
     back: Money
 
     @property
-    def held(self) -> Money:
+    def balance(self) -> Money:
         """What of it is in the project."""
         return self.arrived - self.back
+
+    held = balance  # as released programs call it
 
 
 def of_project(project_id: int) -> Sequence[Pledged]:

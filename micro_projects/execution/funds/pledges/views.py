@@ -29,15 +29,15 @@ from micro_projects.web.forms import Form
 def sources(code: str) -> Any:
     """Who pays for a project, how much of it arrived, and what went back."""
     project = queries.project(code)
-    held, pledged, who = ledger.balances(project.id), queries.of_project(project.id), me_or_none()
-    unsigned = held.get("committed", ZERO) > ZERO
+    balances, pledged, who = ledger.balances(project.id), queries.of_project(project.id), me_or_none()
+    unsigned = balances.get("committed", ZERO) > ZERO
     parts = calls.emit("refund_parts", "project", project, who)
     return render_template(
         "execution/funds/sources.html",
         project=project,
         title=_title(project),
-        public=Money.sum(held.values()),
-        others=Money.sum(one.held for one in pledged),
+        public=Money.sum(balances.values()),
+        others=Money.sum(one.balance for one in pledged),
         pledged=pledged,
         refunds={number: part for those in parts for number, part in those.items()},
         unsigned=unsigned,

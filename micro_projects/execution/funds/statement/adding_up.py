@@ -23,7 +23,7 @@ class Moved(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class OfProject:
-    """What a project was given and what became of it: `public` + `others` = `paid` + `retention` + `back` + `held`."""
+    """What a project was given, and where it went: `public` + `others` = `paid` + `retention` + `back` + `balance`."""
 
     code: str
     public: int
@@ -36,9 +36,11 @@ class OfProject:
     """To the pool and to those who contributed."""
 
     @property
-    def held(self) -> int:
+    def balance(self) -> int:
         """What is neither paid nor given back yet."""
         return self.public + self.others - self.paid - self.retention - self.back
+
+    held = balance  # as released programs call it
 
 
 @dataclass(frozen=True, slots=True)

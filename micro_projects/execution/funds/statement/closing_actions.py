@@ -60,12 +60,12 @@ def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, no
     """Every posting of a month, once more in one entry, with what each account holds. `since` is local."""
     permit(by, "funds.disclose_month", cycle.place_id, cycle.path)
     lines = queries.between(cycle.id, since, until)
-    held = queries.balances_by_kind(cycle.id)
-    sums = {"pool": held.get("pool", ZERO), "paid": held.get("paid", ZERO)}
+    balances = queries.balances_by_kind(cycle.id)
+    sums = {"pool": balances.get("pool", ZERO), "paid": balances.get("paid", ZERO)}
     facts = {
         "balances_at": now.isoformat(),
         "cycle": cycle.code,
-        "balances": {kind: money.fen for kind, money in held.items()},
+        "balances": {kind: money.fen for kind, money in balances.items()},
         "postings": [
             {
                 "act": line.act,
@@ -97,12 +97,12 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
     if since is None:
         return  # no money ever came
     made = add_up(closing_queries.moved(cycle.id))
-    held = made.balances
+    balances = made.balances
     words = say(
         YEAR,
         year=cycle.year,
         came_in=Money(sum(fen for _, _, fen in made.came_in())),
-        **{kind: Money(held[kind]) for kind in ("paid", "carried", "returned")},
+        **{kind: Money(balances[kind]) for kind in ("paid", "carried", "returned")},
     )
     facts = {"cycle": cycle.code, "since": since.isoformat(), "until": now.isoformat(), **made.told()}
     entry = disclose_about(cycle, "money.year", words, at=now, facts=facts)

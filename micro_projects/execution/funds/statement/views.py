@@ -29,7 +29,7 @@ def _read(place: str, year: int) -> dict[str, Any]:
     community, cycle = places.place(place), cycles.cycle(place, year)
     closed = next((one for one in queries.closings(cycle.id) if one.closing.kind == "year"), None)
     before, after = queries.moved_until(cycle.id, closed.closing.ends_at if closed else None)
-    held = {kind: money.fen for kind, money in ledger.balances_by_kind(cycle.id).items()}
+    balances = {kind: money.fen for kind, money in ledger.balances_by_kind(cycle.id).items()}
     return {
         "place": community,
         "cycle": cycle,
@@ -37,7 +37,7 @@ def _read(place: str, year: int) -> dict[str, Any]:
         "at": closed.closing.ends_at if closed else now(),
         "made": add_up(before),
         "later": bool(after),
-        "balanced": add_up([*before, *after]).balances == dict.fromkeys(rules.ACCOUNTS, 0) | held,
+        "balanced": add_up([*before, *after]).balances == dict.fromkeys(rules.ACCOUNTS, 0) | balances,
         "titles": titles(cycle.id),
     }
 

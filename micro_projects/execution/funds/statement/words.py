@@ -29,14 +29,14 @@ def received(made: Statement) -> Money:
 
 def used(made: Statement) -> list[tuple[str, Money]]:
     """Where all that came in is now; the parts make the whole."""
-    held = made.balances
+    balances = made.balances
     parts = [
-        (_("付给承接单位"), held["paid"]),
-        (_("质保金（到期再付）"), held["retention"]),
-        (_("已经安排给项目（还没有付）"), sum(held[kind] for kind in BOUND)),
-        (_("还没有安排"), sum(held[kind] for kind in FREE)),
-        (_("结转到下一年"), held["carried"]),
-        (_("退回财政"), held["returned"]),
+        (_("付给承接单位"), balances["paid"]),
+        (_("质保金（到期再付）"), balances["retention"]),
+        (_("已经安排给项目（还没有付）"), sum(balances[kind] for kind in BOUND)),
+        (_("还没有安排"), sum(balances[kind] for kind in FREE)),
+        (_("结转到下一年"), balances["carried"]),
+        (_("退回财政"), balances["returned"]),
         (_("退回居民和单位"), made.given_back()),
     ]
     return [(label, Money(fen)) for label, fen in parts if fen]
@@ -60,18 +60,22 @@ def where(made: Statement, year: int) -> str:
 
 def picture(made: Statement) -> dict[str, Any] | None:
     """The way of the money from its sources to what went back; None while nothing came in."""
-    whole, held = received(made), made.balances
+    whole, balances = received(made), made.balances
     if not whole:
         return None
     given = Money(sum(one.public + one.others for one in made.projects))
-    bound = Money(held["contracted"] + held["retention"] + held["paid"])
-    back = Money(held["carried"] + held["returned"] + made.given_back())
+    bound = Money(balances["contracted"] + balances["retention"] + balances["paid"])
+    back = Money(balances["carried"] + balances["returned"] + made.given_back())
     return {
         "stages": [
             (_("到账"), whole, ""),
             (_("安排给项目"), given, _("居民表决、街道审定的金额，加上变更追加和其他出资")),
             (_("签了合同"), bound, _("已付、质保金和待付")),
-            (_("已经付出"), Money(held["paid"]), _("质保金%(sum)s另存", sum=Money(held["retention"]))),
+            (
+                _("已经付出"),
+                Money(balances["paid"]),
+                _("质保金%(sum)s另存", sum=Money(balances["retention"])),
+            ),
         ],
         "sources": sources(made),
         "returned": (_("没有用完，退回或结转"), back) if back else None,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from flask import render_template, request
+from flask import make_response, render_template, request
 from flask_babel import gettext as _
 
 from micro_projects.community.files.views import sent
@@ -23,6 +23,7 @@ from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import line, lines
 from micro_projects.web.show import ZONE
 
@@ -91,9 +92,9 @@ def entry(number: int) -> Any:
     return _entry(number, forms.Unmask())
 
 
-def _entry(number: int, form: forms.Unmask, *, name: str = "", extra: Any = (), status: int = 200) -> Any:
+def _entry(number: int, form: forms.Unmask, *, name: str = "", extra: Any = ()) -> str:
     line = desk_reading.line(desk_reading.audited(me()), number)
-    page = render_template(
+    return render_template(
         "supervision/audits/flags/entry.html",
         line=line,
         form=form,
@@ -101,7 +102,6 @@ def _entry(number: int, form: forms.Unmask, *, name: str = "", extra: Any = (), 
         extra=list(extra),
         words=acts.WORDS,
     )
-    return page, status
 
 
 @bp.post("/audit/journal/<int:number>")
@@ -109,18 +109,19 @@ def _entry(number: int, form: forms.Unmask, *, name: str = "", extra: Any = (), 
 def unmask(number: int) -> Any:
     """The real name behind an act, shown in this answer only."""
     form = forms.Unmask()
-    if not form.validate():
-        return _entry(number, form, status=422)
-    try:
-        with act() as at:
-            line = desk_reading.line(desk_reading.audited(me()), number)
-            person = found(line.person_id, rules.NO_PERSON)
-            where = desk_reading.place_of(line, me())
-            name = unmask_actions.unmask_person(me(), where, person, form.reason.data, at)
-    except Refused as refused:
-        why = lines(refused)
-        return _entry(number, form, extra=why, status=refused.refusal.status)
-    return _entry(number, form, name=name)
+
+    def look(at: datetime) -> str:
+        line = desk_reading.line(desk_reading.audited(me()), number)
+        person, where = found(line.person_id, rules.NO_PERSON), desk_reading.place_of(line, me())
+        return unmask_actions.unmask_person(me(), where, person, form.reason.data, at)
+
+    return handle_form(
+        form,
+        look,
+        lambda refused: _entry(number, form, extra=lines(refused)),
+        lambda name: make_response(_entry(number, form, name=name)),
+        within=act,
+    )
 
 
 @bp.get("/audit/files")

@@ -79,14 +79,14 @@ def share(part: int, whole: int) -> str:
 
 def same_firm(projects: Iterable[Project]) -> list[Firm]:
     """Firms with `SAME_FIRM` contracts in one community or more, and most of its money; most contracts first."""
-    held: dict[tuple[int, str], list[Project]] = defaultdict(list)
+    alike: dict[tuple[int, str], list[Project]] = defaultdict(list)
     spent: dict[str, int] = defaultdict(int)
     for p in projects:
         if p.firm_id is not None and p.contract is not None:
-            held[p.firm_id, p.place].append(p)
+            alike[p.firm_id, p.place].append(p)
             spent[p.place] += p.contract.fen
     found = []
-    for (_firm, place), theirs in held.items():
+    for (_firm, place), theirs in alike.items():
         total = _total(theirs)
         if len(theirs) >= SAME_FIRM and total.fen * 100 >= spent[place] * SAME_FIRM_SHARE:
             codes = sorted(p.code for p in theirs)
@@ -102,14 +102,14 @@ def split(projects: Iterable[Project], compared: Collection[str] = ()) -> list[S
     Only works of one kind whose titles are like one of them: firms have many small contracts, and a year's are all
     signed in one season. Those that were `compared` all the same (codes) evade nothing.
     """
-    held: dict[tuple[int, str, str], list[Project]] = defaultdict(list)
+    alike: dict[tuple[int, str, str], list[Project]] = defaultdict(list)
     for p in projects:
         if p.firm_id is None or p.contract is None or p.signed_on is None or p.code in compared:
             continue
         if p.contract.fen < p.compared_from.fen:
-            held[p.firm_id, p.place, p.kind].append(p)
+            alike[p.firm_id, p.place, p.kind].append(p)
     runs: dict[frozenset[str], Split] = {}
-    for theirs in held.values():
+    for theirs in alike.values():
         theirs.sort(key=lambda p: (p.signed_on, p.code))
         words = _words(theirs)
         for seed in theirs:

@@ -198,10 +198,10 @@ def _end(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
     act = "excuse" if seat.state == "reserve" else "leave"
     move(seat, SEAT, act, by=by, at=now, project=seat.project_id, reason=reason)
     if seat.holding_id is not None:
-        held = db.session.get_one(RoleHolding, seat.holding_id)
-        held.until_on = max(_today(now), held.from_on)
+        holding = db.session.get_one(RoleHolding, seat.holding_id)
+        holding.until_on = max(_today(now), holding.from_on)
         journal.write(
-            by, "people.end_role", None, now, person=seat.person_id, role="supervisor", place=held.place_id
+            by, "people.end_role", None, now, person=seat.person_id, role="supervisor", place=holding.place_id
         )
 
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 
-from flask import redirect, render_template, request, url_for
+from flask import redirect, render_template, url_for
 
 from micro_projects.community.letters.queries import follows
 from micro_projects.community.people.queries import names
@@ -133,28 +133,24 @@ def withdraw(code: str) -> Any:
 def lot(code: str) -> Any:
     """Prepare the lot: name the public number."""
     about, form = projects.project(code), forms.PrepareLot()
-    refused, status = None, 200
-    if request.method == "POST":
-        status = 422
-        if form.validate():
-            try:
-                with act() as at:
-                    due = forms.local(form.number_due_at.data, ZONE)
-                    made = seat_actions.prepare_lot(me(), about, form.number_source.data, due, at)
-                return redirect(f"/lots/{made.code}", 303)
-            except Refused as caught:
-                about, refused, status = projects.project(code), caught, caught.refusal.status
-    page = render_template(
-        "supervision/oversight/supervisors/lot.html",
-        project=about,
-        call=queries.supervision(about.id),
-        form=form,
-        count=queries.consents(about.id),
-        extra=lines(refused),
-        now=now(),
-        rules=rules,
-    )
-    return page, status
+
+    def prepare(at: datetime) -> str:
+        due = forms.local(form.number_due_at.data, ZONE)
+        return seat_actions.prepare_lot(me(), about, form.number_source.data, due, at).code
+
+    def page(refused: Refused | None) -> str:
+        return render_template(
+            "supervision/oversight/supervisors/lot.html",
+            project=about,
+            call=queries.supervision(about.id),
+            form=form,
+            count=queries.consents(about.id),
+            extra=lines(refused),
+            now=now(),
+            rules=rules,
+        )
+
+    return handle_form(form, prepare, page, lambda made: f"/lots/{made}")
 
 
 @bp.post("/projects/<code>/supervise/leave")

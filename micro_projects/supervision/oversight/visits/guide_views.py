@@ -12,13 +12,13 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Project
-from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import forms, queries
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.visits import guide_words, report_actions, report_queries
 from micro_projects.web import paper
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, me_or_none, now
+from micro_projects.web.answering import handle_form
 from micro_projects.web.paper import Document
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -88,16 +88,12 @@ def report_form(code: str) -> Any:
     """Three sentences at the end."""
     about, form = projects.project(code), forms.Report()
     report_queries.seat(about.id, me().id)
-    refused = None
-    if form.is_submitted() and form.validate():
-        try:
-            with publish() as at:
-                said = (form.looked.data, form.good.data, form.wrong.data)
-                report_actions.report(me(), about, *said, at)
-            return redirect(url_for("oversight.project", code=code), 303)
-        except Refused as caught:
-            about, refused = projects.project(code), caught
-    status = refused.refusal.status if refused else 422 if form.errors else 200
-    return render_template(
-        "supervision/oversight/report.html", project=about, form=form, extra=lines(refused)
-    ), status
+    return handle_form(
+        form,
+        lambda at: report_actions.report(me(), about, form.looked.data, form.good.data, form.wrong.data, at),
+        lambda refused: render_template(
+            "supervision/oversight/report.html", project=about, form=form, extra=lines(refused)
+        ),
+        url_for("oversight.project", code=code),
+        within=publish,
+    )

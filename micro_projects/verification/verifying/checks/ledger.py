@@ -45,13 +45,13 @@ def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
         lacks = count - len(known)
         yield cannot(f"{book.cycle[:64]}", "postings_missing", count=lacks, total=count)
         return
-    held: Counter[tuple[str, str]] = Counter()
+    balances: Counter[tuple[str, str]] = Counter()
     sums: Counter[str] = Counter()
     after: dict[int, Counter[str]] = {0: Counter()}
     wanted = {last for _, last in book.months}
     for number in range(1, count + 1):
         one = known[number]
-        yield from _post(book, one, held, sums)
+        yield from _post(book, one, balances, sums)
         if number in wanted:
             after[number] = sums.copy()
     for month, last in book.months:
@@ -60,7 +60,9 @@ def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
         yield from _year(year, [known[number] for number in range(1, last + 1)])
 
 
-def _post(book: Ledger, one: Posting, held: Counter[tuple[str, str]], sums: Counter[str]) -> Iterator[Line]:
+def _post(
+    book: Ledger, one: Posting, balances: Counter[tuple[str, str]], sums: Counter[str]
+) -> Iterator[Line]:
     where = book.where[one.number].where if one.number in book.where else book.cycle[:64]
     if (one.act, one.gives, one.receives) not in FLOWS:
         yield fault(where, "flow", number=one.number, act=one.act[:40])
@@ -69,12 +71,12 @@ def _post(book: Ledger, one: Posting, held: Counter[tuple[str, str]], sums: Coun
     gives, receives = (
         (kind, one.subject if kind in OF_PROJECT else "") for kind in (one.gives, one.receives)
     )
-    held[gives] -= one.fen
-    held[receives] += one.fen
+    balances[gives] -= one.fen
+    balances[receives] += one.fen
     sums[one.gives] -= one.fen
     sums[one.receives] += one.fen
-    if held[gives] < 0 and one.gives not in SOURCES:
-        yield fault(where, "below_zero", number=one.number, account=one.gives[:40], fen=held[gives])
+    if balances[gives] < 0 and one.gives not in SOURCES:
+        yield fault(where, "below_zero", number=one.number, account=one.gives[:40], fen=balances[gives])
     yield Checked(1)
 
 

@@ -10,6 +10,7 @@ from typing import Any
 from micro_projects.execution.funds.rules import OF_PROJECT, split
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.renamed import renamed
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Entry
 from micro_projects.verification.verifying.postings import Posting, posting_of
@@ -28,21 +29,22 @@ class Sources:
     contract: dict[str, Any] = field(default_factory=dict)
 
 
-def returned(entry: Entry, held: Sources) -> Iterator[Line]:
+@renamed(held="sources")
+def returned(entry: Entry, sources: Sources) -> Iterator[Line]:
     """Follow one disclosure about a project's money; those before it were followed."""
     facts = entry.facts
     assert facts is not None
     postings = [posting_of(line, entry.subject) for line in shape.listed(facts, "postings")]
     if entry.kind == "money.penalty":
-        yield from _penalty(entry, sum(one.fen for one in postings), held.contract)
-    elif held.pledged or "given_back" in facts:
-        yield from _shares(entry, postings, held)
+        yield from _penalty(entry, sum(one.fen for one in postings), sources.contract)
+    elif sources.pledged or "given_back" in facts:
+        yield from _shares(entry, postings, sources)
     if entry.kind == "money.contribute":
-        held.pledged[shape.number(facts, "number", 1)] += sum(one.fen for one in postings)
+        sources.pledged[shape.number(facts, "number", 1)] += sum(one.fen for one in postings)
     if entry.kind == "money.contract":
-        held.contract = facts
+        sources.contract = facts
     for one in postings:
-        held.public += one.fen * ((one.gives not in OF_PROJECT) - (one.receives not in OF_PROJECT))
+        sources.public += one.fen * ((one.gives not in OF_PROJECT) - (one.receives not in OF_PROJECT))
 
 
 def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[Line]:
@@ -57,13 +59,13 @@ def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[Line]
     yield Checked(1)
 
 
-def _shares(entry: Entry, postings: list[Posting], held: Sources) -> Iterator[Line]:
+def _shares(entry: Entry, postings: list[Posting], sources: Sources) -> Iterator[Line]:
     left: Counter[str] = Counter()
     for one in postings:
         if one.receives in BACK:
             left[one.gives] += one.fen
-    numbers = sorted(held.pledged)
-    has = [Money(max(held.public, 0)), *(Money(held.pledged[number]) for number in numbers)]
+    numbers = sorted(sources.pledged)
+    has = [Money(max(sources.public, 0)), *(Money(sources.pledged[number]) for number in numbers)]
     right: Counter[int] = Counter()
     for fen in left.values():
         shares = split(Money(fen), has)
@@ -76,6 +78,6 @@ def _shares(entry: Entry, postings: list[Posting], held: Sources) -> Iterator[Li
         if said[number] != right[number]:
             what = f"given_back {number}"
             yield fault(entry.where, "sum_other", what=what, said=str(said[number]), right=right[number])
-    held.pledged.subtract(said)
+    sources.pledged.subtract(said)
     if left:
         yield Checked(1)

@@ -230,15 +230,15 @@ def _edge(
         if high - low <= 1 or not low <= near < high:
             break
         if near > low:
-            held, again = holds(near)
-            if not held:
+            same, again = holds(near)
+            if not same:
                 high, near = near, suggest(near, again)
                 continue
             low = near
         if low + 1 == high:
             break
-        held, again = holds(low + 1)
-        if not held:
+        same, again = holds(low + 1)
+        if not same:
             return low
         low, near = low + 1, suggest(low + 1, again)
     while high - low > 1:

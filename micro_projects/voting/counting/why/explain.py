@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from types import MappingProxyType
 
+from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting.rules import Count
 from micro_projects.voting.counting.why.explained import Explanation
 from micro_projects.voting.counting.why.greedy import explain_greedy
@@ -12,28 +13,31 @@ from micro_projects.voting.counting.why.greedy import explain_greedy
 __all__ = ["EXPLAINERS", "Explanation", "explain"]
 
 
-Tell = Callable[[int, int], object]
+Report = Callable[[int, int], object]
 """Told how many projects are explained, and of how many."""
 
 
-def explain(counted: Count, tell: Tell = lambda done, of: None) -> dict[str, Explanation]:
+@renamed(tell="report")
+def explain(counted: Count, report: Report = lambda done, of: None) -> dict[str, Explanation]:
     """The explanation of every project, in rank order. Under equal shares it takes far longer than counting."""
-    return EXPLAINERS[counted.rule.name](counted, tell)
+    return EXPLAINERS[counted.rule.name](counted, report)
 
 
-def _greedy(counted: Count, _: Tell) -> dict[str, Explanation]:
+def _greedy(counted: Count, _: Report) -> dict[str, Explanation]:
     return explain_greedy(counted)
 
 
-def _shares(counted: Count, tell: Tell) -> dict[str, Explanation]:
+def _shares(counted: Count, report: Report) -> dict[str, Explanation]:
     """numpy is loaded here, and only when a count by equal shares is explained."""
     from micro_projects.voting.counting.why.shares import explain_shares
 
-    return explain_shares(counted, tell)
+    return explain_shares(counted, report)
 
 
-EXPLAINERS: Mapping[str, Callable[[Count, Tell], dict[str, Explanation]]] = MappingProxyType(
+EXPLAINERS: Mapping[str, Callable[[Count, Report], dict[str, Explanation]]] = MappingProxyType(
     dict.fromkeys(("greedy", "greedy_no_skip", "greedy_threshold"), _greedy)
     | dict.fromkeys(("mes", "mes+greedy", "mes_add1", "mes_add1+greedy"), _shares)
 )
 """By the rule's name, as in `rules.RULES`."""
+
+Tell = Report  # as released programs call it

@@ -7,6 +7,7 @@ from dataclasses import replace
 from fractions import Fraction
 from math import ceil, floor
 
+from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting.equal_shares.flows import flows
 from micro_projects.voting.counting.equal_shares.trace import Flow, Trace
 from micro_projects.voting.counting.purse import Turn
@@ -20,8 +21,9 @@ from micro_projects.voting.counting.why.greedy import outset, with_turn
 OVER = ("bought_over", "completed_over")
 
 
-def explain_shares(counted: Count, tell: Callable[[int, int], object]) -> dict[str, Explanation]:
-    """Explanations for `mes`, `mes_add1` and both with ``+greedy``. `tell`: how many, and of how many."""
+@renamed(tell="report")
+def explain_shares(counted: Count, report: Callable[[int, int], object]) -> dict[str, Explanation]:
+    """Explanations for `mes`, `mes_add1` and both with ``+greedy``. `report`: how many, and of how many."""
     trace = counted.allocation.trace
     assert trace is not None
     who = Supporters(counted.data)
@@ -29,7 +31,7 @@ def explain_shares(counted: Count, tell: Callable[[int, int], object]) -> dict[s
     told = _Told(counted, trace, asked, flows(counted))
     found: dict[str, Explanation] = {}
     for place, turn in enumerate(counted.allocation.turns, start=1):
-        tell(place - 1, len(counted.allocation.turns))
+        report(place - 1, len(counted.allocation.turns))
         project = told.projects[turn.project]
         plain = _with_turn(outset(counted, project, turn, place), turn)
         if turn.outcome == "withdrawn":

@@ -1,0 +1,26 @@
+"""Arguments that were renamed still answer to what released programs call them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import wraps
+from typing import Any, TypeVar, cast
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+
+def renamed(**now_called: str) -> Callable[[F], F]:
+    """``@renamed(held="office")``: who says ``held=`` means `office`. On a class, the same of its constructor."""
+
+    def decorate(target: F) -> F:
+        if isinstance(target, type):
+            target.__init__ = decorate(target.__init__)  # type: ignore[misc]
+            return target
+
+        @wraps(target)
+        def call(*args: Any, **named: Any) -> Any:
+            return target(*args, **{now_called.get(name, name): value for name, value in named.items()})
+
+        return cast(F, call)
+
+    return decorate
