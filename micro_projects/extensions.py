@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sqlite3
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -146,7 +147,7 @@ def _connect(dialect: Dialect, record: Any, given: list[Any], named: dict[str, A
 
 @event.listens_for(Engine, "connect")
 def _connected(connection: Any, record: Any) -> None:
-    if type(connection).__module__.startswith("sqlite3"):
+    if isinstance(connection, sqlite3.Connection):
         sqlite.prepare(connection)
 
 

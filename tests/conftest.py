@@ -86,8 +86,8 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 
 def pytest_collection_finish(session: pytest.Session) -> None:
-    """From here on the garbage is looked for between tests only."""
-    quick.no_garbage()
+    """From here on the garbage is looked for seldom."""
+    quick.little_garbage()
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -126,11 +126,6 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     """Say what is missing instead of failing for it."""
     if item.get_closest_marker("postgres") and postgres.binaries() is None:
         pytest.skip("PostgreSQL's binaries are not installed (Debian: postgresql)")
-
-
-def pytest_runtest_logfinish(nodeid: str) -> None:
-    """Between two tests."""
-    quick.after_a_test()
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -10,19 +10,22 @@ import itertools
 import os
 import shutil
 import sqlite3
+from collections import defaultdict
 from collections.abc import Callable
 from pathlib import Path
 
 from psycopg import sql
 from sqlalchemy import NullPool, create_engine
 
-from support import postgres, rundir
+from support import postgres, rundir, warm
 
 KINDS = ("sqlite", "postgres")
 _COUNT = itertools.count(1)
 """No name comes twice in a process: what the application keeps in memory, it keeps by the database's address."""
 BESIDE = ("", "-wal", "-shm", ".queue", ".moved")
 """What lies there of a SQLite database, after its name."""
+_FREE: dict[Path, list[warm.Slot]] = defaultdict(list)
+"""By the run's folder."""
 Fill = Callable[[str], None]
 """Given the URL of a database with tables and no rows, puts rows in."""
 
@@ -34,6 +37,12 @@ def make_tables(url: str) -> None:
     engine = create_engine(url, poolclass=NullPool)
     create_all(engine)
     engine.dispose()
+
+
+def _version(database: Path) -> bytes:
+    """How often the tables of a SQLite file were changed: it stands in its header."""
+    with database.open("rb", buffering=0) as file:
+        return file.read(44)[40:]
 
 
 class Databases:
@@ -52,6 +61,8 @@ class Databases:
         """
         source = self._template(kind, template, fill)
         name = f"t{os.getpid()}_{next(_COUNT)}"
+        if kind == "sqlite":
+            (self.folder / name).symlink_to(self._free_slot().folder)
         self._copy(kind, source, name)
         self._made.append((kind, name))
         self.origins[self._url(kind, name)] = f"{kind} {template}"
@@ -86,7 +97,8 @@ class Databases:
     def bring_back(self, url: str, kept: str) -> None:
         """The database is again what it was at `keep`; nobody may be connected to it."""
         kind, name = self._of(url)
-        self._drop(kind, name)
+        if not self._slot(name):
+            self._drop(kind, name)
         self._copy(kind, kept, name)
 
     def _of(self, url: str) -> tuple[str, str]:
@@ -137,24 +149,44 @@ class Databases:
             self._say("CREATE DATABASE {}", name)
 
     def _copy(self, kind: str, source: str, name: str) -> None:
-        if kind == "sqlite":
+        if slot := self._slot(name):
+            usual = _version(self._file("template_empty"))
+            slot.fill(self._file(source), usual if _version(self._file(source)) == usual else b"")
+        elif kind == "sqlite":
             shutil.copyfile(self._file(source), self._file(name))
         else:
             self._say("CREATE DATABASE {} TEMPLATE {}", name, source, since_15=" STRATEGY file_copy")
 
     def _drop(self, kind: str, name: str) -> None:
-        if kind == "sqlite":
+        if slot := self._slot(name):
+            (self.folder / name).unlink()
+            if slot.emptied():
+                _FREE[self.folder].append(slot)
+        elif kind == "sqlite":
             for beside in BESIDE:
                 Path(f"{self._file(name)}{beside}").unlink(missing_ok=True)
         elif (self.folder / "postgres.json").exists():
             self._say("DROP DATABASE IF EXISTS {} WITH (FORCE)", name)
 
     def _file(self, name: str) -> Path:
-        return self.folder / f"{name}.sqlite3"
+        slot = self.folder / name
+        return slot / warm.FILE if slot.is_symlink() else self.folder / f"{name}.sqlite3"
+
+    def _slot(self, name: str) -> warm.Slot | None:
+        return warm.of(str(self._file(name)))
+
+    def _free_slot(self) -> warm.Slot:
+        free = _FREE[self.folder]
+        while free:
+            if (slot := free.pop()).emptied():
+                return slot
+        return warm.Slot(self.folder / f"slot{os.getpid()}_{next(_COUNT)}")
 
     @staticmethod
     def _fold_wal(path: Path) -> bool:
         """Bring everything into the one file that is copied; whether nobody kept us from it."""
+        if not (log := Path(f"{path}-wal")).exists() or not log.stat().st_size:
+            return True
         connection = sqlite3.connect(path, timeout=0.5)
         busy = connection.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()[0]
         connection.close()

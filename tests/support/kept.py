@@ -34,7 +34,7 @@ from micro_projects import extensions
 from micro_projects.community.people.vault import Vault
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import Base, db
-from support import application, boards, chance, naming, rundir
+from support import application, boards, chance, naming, rundir, warm
 from support.databases import Databases
 
 if TYPE_CHECKING:
@@ -243,6 +243,7 @@ def _committed(connection: Any) -> None:
 
 def _starting() -> None:
     _WRITERS[0] += 1
+    warm.share_all()
 
 
 @functools.wraps(subprocess.Popen.__init__)
@@ -266,3 +267,9 @@ event.remove(
 )  # whoever gives a connection ends the asking: we come first
 event.listen(Engine, "do_connect", _connecting)
 event.listen(Engine, "do_connect", extensions._connect)
+
+
+@event.listens_for(Engine, "do_connect")
+def _warm(dialect: Any, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
+    slot = warm.of(given[0])
+    return slot.connect(**named) if slot and not slot.shared else None

@@ -1,9 +1,8 @@
-"""What makes every test cheaper: passwords hashed at the lowest cost, and the garbage collected between tests only."""
+"""What makes every test cheaper: passwords hashed at the lowest cost, and the garbage collected seldom."""
 
 from __future__ import annotations
 
 import gc
-from itertools import count
 from pathlib import Path
 
 from argon2 import PasswordHasher
@@ -14,8 +13,6 @@ from micro_projects.community.people import actions as people
 
 REAL = people._HASHER
 """What the application hashes passwords with; `tests/community/people/test_passwords.py` asks it."""
-EVERY = 25
-_TESTS = count(1)
 
 
 def passwords() -> None:
@@ -30,15 +27,8 @@ def templates(folder: Path) -> None:
     Flask.jinja_options = {"bytecode_cache": FileSystemBytecodeCache(str(folder))}
 
 
-def no_garbage() -> None:
-    """What was imported and collected stays for good, and nothing is looked for while a test runs."""
+def little_garbage() -> None:
+    """What was imported and collected stays for good; the rest is looked through seldom."""
     gc.collect()
     gc.freeze()
-    gc.disable()
-
-
-def after_a_test() -> None:
-    """Now and then look for what tests left; what is there to stay is not looked at again."""
-    if next(_TESTS) % EVERY == 0:
-        gc.collect()
-        gc.freeze()
+    gc.set_threshold(100_000, 10, 100)
