@@ -23,7 +23,7 @@ from micro_projects.layout import top
 from micro_projects.settings import Settings, from_environment
 from micro_projects.web import access, language, numbers, once, preview, refusals, security, show, templating
 from micro_projects.web.acting import leapt, me_or_none
-from micro_projects.web.routing import LazyRule
+from micro_projects.web.routing import Application
 
 TOP = top()
 MAX_REQUEST = 33 * 1024 * 1024
@@ -41,7 +41,9 @@ _FRAME = "micro_projects.frame"
 def create_app(settings: Settings | None = None, clock: Clock | None = None) -> Flask:
     """The application, for these settings and this clock (default: from the environment)."""
     settings = settings or from_environment()
-    app = Flask("micro_projects", root_path=str(TOP), template_folder="templates", static_folder="static")
+    app = Application(
+        "micro_projects", root_path=str(TOP), template_folder="templates", static_folder="static"
+    )
     app.config.update(
         SECRET_KEY=settings.secret_key,
         SQLALCHEMY_DATABASE_URI=settings.database_url,
@@ -67,7 +69,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
         )
     if settings.database_url.startswith("sqlite:///"):
         Path(settings.database_url.removeprefix("sqlite:///")).parent.mkdir(parents=True, exist_ok=True)
-    app.url_rule_class, app.jinja_environment = LazyRule, templating.Templates
+    app.jinja_environment = templating.Templates
     app.url_map.converters.update(numbers.CONVERTERS)
     packages.load_models()
     db.init_app(app)
@@ -103,7 +105,10 @@ def _engine_options(url: str) -> dict[str, Any]:
     """
     every = {"hide_parameters": True, "query_cache_size": 2000}
     if url.startswith("sqlite"):
-        return {**every, "connect_args": {"timeout": 10, "check_same_thread": False}}
+        return {
+            **every,
+            "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 400},
+        }
     return {**every, "pool_size": 8, "max_overflow": 8, "pool_pre_ping": True}
 
 

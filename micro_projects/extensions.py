@@ -11,6 +11,7 @@ from typing import Any
 
 import sqlalchemy as sa
 from flask_sqlalchemy import SQLAlchemy
+from flask_sqlalchemy.session import Session as FlaskSession
 from sqlalchemy import event
 from sqlalchemy.engine import Connection, Dialect, Engine
 from sqlalchemy.exc import OperationalError
@@ -81,7 +82,17 @@ class Base(DeclarativeBase):
     )
 
 
-db = SQLAlchemy(model_class=Base, session_options={"expire_on_commit": False})
+class OneDatabase(FlaskSession):
+    """A session that does not ask, at every statement, which database its tables are in."""
+
+    def get_bind(
+        self, mapper: Any = None, clause: Any = None, bind: Any = None, **more: Any
+    ) -> Engine | Connection:
+        """The application's."""
+        return bind or self._db.engines[None]
+
+
+db = SQLAlchemy(model_class=Base, session_options={"expire_on_commit": False, "class_": OneDatabase})
 
 
 def index_of_given(name: str, *columns: str) -> sa.Index:
@@ -157,7 +168,7 @@ def _begun(connection: Connection) -> None:
     if connection.dialect.name == "sqlite":
         connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
     else:
-        connection.exec_driver_sql(_postgresql().begin(write))
+        connection.exec_driver_sql(_postgresql().begin(write, direct=connection.connection.direct))
 
 
 def _postgresql() -> Any:

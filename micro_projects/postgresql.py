@@ -1,7 +1,7 @@
 """PostgreSQL as acts rely on it, whatever the server, the role, the database or a pooler in between are set to.
 
-Settings go with each transaction and end with it, and nothing is prepared on the server: so PgBouncer may hand
-connections round after every transaction (docs/postgresql.md).
+Behind a pooler, which may hand connections round after every transaction, settings go with each transaction and nothing
+is prepared on the server. A connection to the server itself is told once, and keeps its plans (docs/postgresql.md).
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 import psycopg
 import sqlalchemy as sa
+from psycopg.pq import TransactionStatus
 
 from micro_projects.turns import ACTS
 
@@ -24,6 +25,8 @@ READING_SECONDS = 600
 """The same for whoever only reads, and keeps nobody waiting."""
 ASKING_SECONDS = 15
 """How long the server is asked what became of a COMMIT that it did not answer."""
+PREPARED = 200
+"""Statements whose plans a connection to the server itself keeps: planning takes longer than most of them."""
 
 NETWORK = {
     "connect_timeout": 10,
@@ -55,14 +58,20 @@ SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synch
 """`synchronous_commit`: what is acknowledged is on the disk; whether on a second machine too is the server's say."""
 
 
-def begin(write: bool) -> str:
-    """What a transaction begins with: one message to the server."""
-    idle = IDLE_SECONDS if write else READING_SECONDS
-    return (
-        f"BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;{_ALWAYS}"
-        f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s';"
-        f"SET LOCAL idle_in_transaction_session_timeout = '{idle}s'"
-    )
+def begin(write: bool, *, direct: bool = False) -> str:
+    """What a transaction begins with: one message to the server. A `direct` connection was told how to read."""
+    begun = "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;"
+    if direct:
+        return begun + _patience(IDLE_SECONDS) * write
+    return begun + _told(IDLE_SECONDS if write else READING_SECONDS)
+
+
+def _told(idle: int) -> str:
+    return _ALWAYS + _patience(idle)
+
+
+def _patience(idle: int) -> str:
+    return f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s';SET LOCAL idle_in_transaction_session_timeout = '{idle}s'"
 
 
 class Turn(NamedTuple):
@@ -97,6 +106,8 @@ class Connection(psycopg.Connection[Any]):
     turn: Turn | None = None
     again: Callable[[], psycopg.Connection[Any]]
     """Connects anew, to the same."""
+    direct = False
+    """Whether no pooler stands in between: one would not let us know the server's process by its own number."""
 
     @classmethod
     def to(cls, arguments: dict[str, Any]) -> Connection:
@@ -104,7 +115,14 @@ class Connection(psycopg.Connection[Any]):
         given = {**NETWORK, "application_name": "micro-projects", **arguments}
         given |= {"client_encoding": "utf8", "autocommit": True, "prepare_threshold": None}
         made = cls.connect(**given)
-        made.execute(_AND_BACK)
+        made.direct = made.execute(f"SELECT pg_backend_pid();{_AND_BACK}").fetchone() == (
+            made.info.backend_pid,
+        )
+        if made.direct:
+            made.execute(
+                _told(READING_SECONDS).replace("SET LOCAL", "SET").replace("'on', true", "'on', false")
+            )
+            made.prepare_threshold, made.prepared_max = 2, PREPARED
         made.again = partial(psycopg.connect, **given)
         return made
 
@@ -118,8 +136,11 @@ class Connection(psycopg.Connection[Any]):
                 raise
 
     def rollback(self) -> None:
-        """Take all back."""
+        """Take all back. The driver would forget what is prepared, after every page: it may after an error."""
         self.turn = None
+        if self.direct and self.info.transaction_status == TransactionStatus.INTRANS:
+            with self.lock:
+                self.wait(self._exec_command(b"ROLLBACK"))
         super().rollback()
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import gc
 import logging
 import os
 import signal
@@ -32,6 +33,8 @@ TICK_SECONDS = 5
 SHARED_MEMORY = Path("/dev/shm")  # nosec B108
 HEAD_START = 1.0
 """Seconds for the first page."""
+GARBAGE = 10_000
+"""New objects after which garbage is looked for: a page makes thousands, and Python would look after 700."""
 PATIENCE = 20
 """Seconds that children are given to finish their requests."""
 
@@ -48,6 +51,8 @@ def serve(app: Flask) -> int:
         print(exposed, file=sys.stderr)  # noqa: T201 - for the person who started it
         return 2
     configure_mappers()  # once, not in each process at its first request
+    gc.freeze()
+    gc.set_threshold(GARBAGE)
     with app.app_context():
         redaction_keeping.carry_out(settings.common)  # a database put back by hand shows nothing of it either
         db.session.remove()

@@ -7,6 +7,7 @@ def test_something(client, clock): …            SQLite
 
 from __future__ import annotations
 
+import gc
 import os
 import shutil
 import socket
@@ -61,6 +62,7 @@ def pytest_configure(config: pytest.Config) -> None:
     given = getattr(config, "workerinput", {}).get("run_folder")
     config.stash[_RUN] = Path(given) if given else rundir.make()
     rundir.compile_once(config.stash[_RUN])
+    gc.disable()  # until all is collected
     os.umask(0o022)
 
 

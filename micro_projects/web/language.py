@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import cache
 from io import BytesIO
@@ -48,6 +48,7 @@ def in_english(msgid: str) -> str:
 
 
 _AS_WRITTEN = NullTranslations()
+_g: Callable[[], Any] = g._get_current_object  # asked at every message: without the proxy in between
 
 
 class Catalogue(Domain):  # type: ignore[misc]  # the library has no types
@@ -67,7 +68,7 @@ def language() -> str:
     """``zh`` or ``en``: chosen by the person (cookie), else what their browser asks for, else the setting."""
     if not has_request_context():
         return "zh"
-    said: str | None = g.get("language")
+    said: str | None = _g().get("language")
     if said is None:
         usual = current_app.extensions["settings"].locale
         chosen = request.cookies.get(COOKIE, "")

@@ -1,10 +1,16 @@
-"""Addresses are put together by code that werkzeug makes for each route: here only once somebody asks for one."""
+"""Putting addresses together: a page has some thirty, nearly all the same as on the page before."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import cached_property, lru_cache
 from typing import Any
 
+from flask import Flask, has_request_context, request
 from werkzeug.routing import Rule
+
+KEPT = 2048
+_PLAIN = frozenset({str, int})
 
 
 class LazyRule(Rule):
@@ -24,3 +30,22 @@ class LazyRule(Rule):
             return answer
 
         return build
+
+
+class Application(Flask):
+    """Flask that remembers the paths it built last."""
+
+    url_rule_class = LazyRule
+
+    @cached_property
+    def _built(self) -> Callable[..., str]:
+        build = super().url_for
+        return lru_cache(KEPT)(lambda _root, endpoint, *values: build(endpoint, **dict(values)))
+
+    def url_for(self, /, endpoint: str, **values: Any) -> str:
+        """As Flask's; remembered where nothing but words and numbers decide it."""
+        given = [value for value in values.items() if value[1] is not None]
+        plain = all(type(value) in _PLAIN and name[0] != "_" for name, value in given)
+        if not plain or endpoint.startswith(".") or not has_request_context():
+            return super().url_for(endpoint, **values)
+        return self._built(request.root_path, endpoint, *given)

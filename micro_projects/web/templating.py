@@ -13,7 +13,7 @@ from jinja2.nodes import EvalContext
 from jinja2.runtime import Context, Macro
 from markupsafe import Markup
 
-from micro_projects.web.language import catalogue
+from micro_projects.web.language import catalogue, language
 
 
 class MacroContext(Context):
@@ -30,7 +30,7 @@ class MacroContext(Context):
 
 @pass_eval_context
 def _gettext(evaluated: EvalContext, message: str, /, **values: Any) -> str:
-    found = catalogue().gettext(message)
+    found = message if language() == "zh" else catalogue().gettext(message)
     return _filled(evaluated, found, values)
 
 
@@ -53,6 +53,11 @@ class Templates(Environment):
     """Templates share the application's globals: Jinja's chain of them is copied key by key at each import."""
 
     context_class = MacroContext
+
+    def __init__(self, app: Flask, **options: Any) -> None:
+        super().__init__(
+            app, **{"cache_size": -1, **options}
+        )  # there are more than the 400 that it would keep
 
     def make_globals(self, d: MutableMapping[str, Any] | None) -> MutableMapping[str, Any]:
         """What a template knows without being given it."""

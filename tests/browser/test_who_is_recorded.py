@@ -110,6 +110,15 @@ PRESS = """(form, word) => {
 WORDS = {"赞成": "yes", "反对": "no", "弃权": "abstain"}
 
 
+def renews(page: Page) -> None:
+    """It asks for news now instead of within a second, and shows what it is told."""
+    with page.expect_response("**/state*") as asked:
+        page.evaluate("dispatchEvent(new Event('online'))")
+    if asked.value.status == 200:
+        old = asked.value.request.headers["if-none-match"]
+        page.locator(f"[data-live][data-tag={old}]").wait_for(state="detached")
+
+
 def test_two_hundred_presses_at_the_same_moment_are_recorded_as_seen(
     council: Council, arrive: Arrive
 ) -> None:
@@ -124,12 +133,15 @@ def test_two_hundred_presses_at_the_same_moment_are_recorded_as_seen(
         form.evaluate(TICK, chance.random())
         with ExitStack() as answers:
             own = {name: chance.choice(list(WORDS)) for name in phones}
+            told = [
+                answers.enter_context(one.expect_response(f"**{at}/motions/1/vote"))
+                for one in phones.values()
+            ]
             for name, phone in phones.items():
-                told = answers.enter_context(phone.expect_response(f"**{at}/motions/1/vote"))
                 phone.locator("form.vote-form:not([data-new])").evaluate(PRESS, own[name])
-                assert told is not None
             if chance.random() < 0.5:  # late enough for the page to be another by now
-                chair.wait_for_timeout(1200)
+                assert [one.value.status for one in told] == [303] * 3
+                renews(chair)
             word = chance.choice(list(WORDS))
             answer = answers.enter_context(chair.expect_response(f"**{at}/motions/1/votes"))
             seen = chair.locator("form[action$='/votes']:not([data-new])").first.evaluate(PRESS, f"为{word}")

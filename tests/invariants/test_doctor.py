@@ -11,7 +11,7 @@ import sqlalchemy as sa
 from flask import Flask
 
 from micro_projects import doctor
-from micro_projects.extensions import TRIGGERS, db
+from micro_projects.extensions import db
 
 pytestmark = [pytest.mark.played, pytest.mark.slow]
 
@@ -138,8 +138,14 @@ def examined(inside: Flask, monkeypatch: pytest.MonkeyPatch) -> Callable[[], dic
 def guards_off() -> None:
     """As somebody with the file would: every guard dropped, no check asked."""
     db.session.execute(sa.text("PRAGMA ignore_check_constraints = ON"))
-    for name in TRIGGERS.keys() - {"proposal_listed", "proposal_listed_anew"}:  # these refuse nothing
-        db.session.execute(sa.text(f"DROP TRIGGER IF EXISTS {name}"))
+    version = db.session.scalar(sa.text("PRAGMA schema_version"))
+    for statement in (
+        "PRAGMA writable_schema = ON",
+        "DELETE FROM sqlite_master WHERE type = 'trigger' AND name NOT LIKE 'proposal_listed%'",  # these refuse nothing
+        f"PRAGMA schema_version = {version + 1}",
+        "PRAGMA writable_schema = RESET",
+    ):
+        db.session.execute(sa.text(statement))
     db.session.commit()
 
 

@@ -13,9 +13,9 @@ if TYPE_CHECKING:
 def violations(page: Page) -> list[str]:
     """Each rule that is broken, with the first elements that break it."""
     if not page.evaluate("'axe' in window"):
-        page.evaluate(AXE_SCRIPT)
-    found = page.evaluate("axe.run({ resultTypes: ['violations'] })")
-    return [f"{v['id']}: {[n['html'][:120] for n in v['nodes']][:3]}" for v in found["violations"]]
+        page.evaluate(f"{AXE_SCRIPT};0")
+    found = page.evaluate("axe.run({ resultTypes: ['violations'] }).then((all) => all.violations)")
+    return [f"{v['id']}: {[n['html'][:120] for n in v['nodes']][:3]}" for v in found]
 
 
 def too_wide(page: Page) -> list[str]:

@@ -31,6 +31,10 @@ ARGUMENTS = [
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
+    "--in-process-gpu",  # fewer processes, and none started ahead: a page costs a third less
+    "--enable-features=NetworkServiceInProcess2",
+    "--disable-site-isolation-trials",
+    "--js-flags=--no-opt --no-maglev",  # no script runs long enough to be worth it
     "--accept-lang=zh-CN",  # pages follow the browser's language
 ]
 

@@ -47,7 +47,7 @@ P = ParamSpec("P")
 R = TypeVar("R")
 ROOMY = 2 * 1024**3
 """Free bytes below which nothing more is kept."""
-WORTH = {"sqlite": 0.15, "postgresql": 0.5}
+WORTH = {"sqlite": 0.05, "postgresql": 0.4}
 """Seconds of work since the last kept state that make another worth its copy (3 MB, 25 MB); less is done again."""
 
 

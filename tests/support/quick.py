@@ -29,6 +29,6 @@ def templates(folder: Path) -> None:
 
 def little_garbage() -> None:
     """What was imported and collected stays for good; the rest is looked through seldom."""
-    gc.collect()
     gc.freeze()
+    gc.enable()
     gc.set_threshold(100_000, 10, 100)

@@ -68,10 +68,10 @@ def test_every_part_is_accessible_and_fits(browser: Any, site: str, name: str) -
         if message.type == "error":
             faults.append(message.text)
 
+    page = browser.new_page()
+    page.on("console", heard)
     for lang, large, scheme in LOOKS[:1] if name in PLAIN else LOOKS:
-        context = browser.new_context(color_scheme=scheme)
-        page = context.new_page()
-        page.on("console", heard)
+        page.emulate_media(color_scheme=scheme)
         look = f"{name}-{lang}{'-large' if large else ''}"
         page.goto(f"{site}/{look}.html")
         for width in WIDTHS:
@@ -82,7 +82,7 @@ def test_every_part_is_accessible_and_fits(browser: Any, site: str, name: str) -
             if width != 390 and not (width == 1280 and look == f"{name}-zh" and scheme == "light"):
                 continue
             faults += [f"{look} {scheme} {width}: {one}" for one in axe.violations(page)]
-        context.close()
+    page.close()
     assert not faults, "\n".join(faults)
 
 

@@ -7,9 +7,6 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from hypothesis.extra.numpy import arrays
-from sklearn.cluster import KMeans
-from sklearn.decomposition import PCA
-from sklearn.metrics import adjusted_rand_score, silhouette_score
 
 from micro_projects.deliberation.viewpoints.groups import grouping, results
 from micro_projects.deliberation.viewpoints.groups.grouping import AGREE, DISAGREE, MISSING, PASS, Matrix
@@ -39,8 +36,17 @@ def people(n: int, statements: int, camps: int, density: float, seed: int = 7) -
     return np.where(r.random((n, statements)) < diligence[:, None] * late, said, MISSING).astype(np.int8)
 
 
+def same_groups(one, other) -> bool:
+    """The same people together, whatever the groups are called."""
+    return len(set(zip(one, other, strict=True))) == len(set(one)) == len(set(other))
+
+
 def reference(matrix: Matrix) -> tuple[np.ndarray, np.ndarray, dict[int, float]]:
     """Who is grouped, their labels, each k's silhouette: nothing of ours, the libraries' own way."""
+    from sklearn.cluster import KMeans  # takes seconds to load: not for whoever only collects
+    from sklearn.decomposition import PCA
+    from sklearn.metrics import silhouette_score
+
     values = np.where(matrix == MISSING, np.nan, matrix.astype(float))
     enough = (~np.isnan(values)).sum(axis=1) >= grouping.ENOUGH
     values = values[enough]
@@ -63,7 +69,7 @@ def test_equal_to_the_reference(n: int, statements: int, camps: int, density: fl
     assert max(found.silhouettes, key=found.silhouettes.__getitem__) == max(scores, key=scores.__getitem__)
     k = len(set(labels))
     assert found.silhouettes[k] == pytest.approx(scores[k], abs=1e-9)
-    assert adjusted_rand_score(labels, found.of[enough]) == 1.0
+    assert same_groups(labels, found.of[enough])
     sizes = np.bincount(labels)
     assert found.sizes == tuple(sorted((int(size) for size in sizes), reverse=True))
 
@@ -102,7 +108,7 @@ def test_groups_are_whole(matrix: Matrix) -> None:
 def test_the_order_of_statements_names_other_columns_only() -> None:
     matrix = people(120, 30, 3, 0.6)
     order = np.random.default_rng(1).permutation(30)
-    assert adjusted_rand_score(grouping.find(matrix).of, grouping.find(matrix[:, order]).of) == 1.0
+    assert same_groups(grouping.find(matrix).of, grouping.find(matrix[:, order]).of)
 
 
 def test_nothing_to_tell_apart_is_one_group() -> None:

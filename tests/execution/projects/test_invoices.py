@@ -50,14 +50,12 @@ def test_a_tax_free_invoice_has_no_tax() -> None:
     assert read(invoices.xml(tax="***"))[0].tax == Money(0)
 
 
-BOMB = invoices.packed({"a.xml": b"<a>" + b" " * (60 * LARGEST_PART) + b"</a>"})
 LAUGHS = b'<!DOCTYPE a [<!ENTITY a "aa"><!ENTITY b "&a;&a;">]>' + invoices.xml()
 
 
 @pytest.mark.parametrize(
     "body",
     [
-        BOMB,
         invoices.packed({"a.xml": LAUGHS}),
         LAUGHS,
         invoices.packed({f"{n}.xml": b"<a/>" for n in range(500)}),
@@ -68,12 +66,18 @@ LAUGHS = b'<!DOCTYPE a [<!ENTITY a "aa"><!ENTITY b "&a;&a;">]>' + invoices.xml()
         invoices.xml(total="-4000.00"),
         invoices.xml().replace(b"2026-03-02", b"2026-13-42"),
     ],
+    ids=lambda body: str(len(body)),
 )
 def test_what_is_no_invoice_is_refused_at_once(body: bytes) -> None:
     began = time.process_time()
     with pytest.raises(Refused, match="not_an_invoice"):
         read(body)
     assert time.process_time() - began < 1
+
+
+def test_a_bomb_is_refused_at_once() -> None:
+    bomb = invoices.packed({"a.xml": b"<a>" + b" " * (60 * LARGEST_PART) + b"</a>"})
+    test_what_is_no_invoice_is_refused_at_once(bomb)
 
 
 def sent(body: bytes, name: str = "发票.xml", **typed: Any) -> dict[str, Any]:
