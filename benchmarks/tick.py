@@ -9,6 +9,7 @@ from pathlib import Path
 
 from conftest import START
 from flask import Flask
+from pages import relisted
 from sqlalchemy import insert
 
 from config import from_environment
@@ -59,6 +60,7 @@ def fill(communities: int) -> None:
     above = db.session.query(Place).filter_by(level="subdistrict").first()
     author = db.session.query(Person).first()
     assert above is not None and author is not None
+    db.session.expunge_all()
     place, subject = 100_000, 1_000_000
     rows: dict[type, list[dict[str, object]]] = {t: [] for t in (Place, SubjectRow, Cycle, Phase, Proposal)}
     ahead = {"proposing": (-9, 30), "deliberating": (40, 60), "voting": (70, 90), "executing": (95, None)}
@@ -91,6 +93,7 @@ def fill(communities: int) -> None:
             subject += 1
             rows[SubjectRow].append(_subject(subject, "proposal", f"{code}-2026-{k:03d}", place, path, cycle))
             rows[Proposal].append(_proposal(subject, k, author.id))
+    db.session.rollback()
     connection = db.session.connection(execution_options={"write": True})
     for trigger in connection.exec_driver_sql(
         "SELECT name FROM sqlite_master WHERE type = 'trigger'"
@@ -101,6 +104,8 @@ def fill(communities: int) -> None:
     connection.exec_driver_sql("PRAGMA defer_foreign_keys = ON")  # a cycle and its subject name each other
     for model, values in rows.items():
         connection.execute(insert(model), values)
+    for statement in relisted():
+        connection.exec_driver_sql(statement)
     db.session.commit()
 
 

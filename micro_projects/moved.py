@@ -15,6 +15,8 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
+from micro_projects.reshaped import RESHAPED
+
 HERE = "micro_projects"
 RENAMED = {
     "bp": "room",
@@ -81,6 +83,8 @@ class _Moved(MetaPathFinder, Loader):
         for where, names in ELSEWHERE.get(new.removeprefix(f"{HERE}."), {}).items():
             for name in names:
                 setattr(module, name, getattr(import_module(f"{HERE}.{where}"), name))
+        for name, reshape in RESHAPED.get(new.removeprefix(f"{HERE}."), {}).items():
+            setattr(module, name, reshape(getattr(module, name)))
         return module
 
     def exec_module(self, module: ModuleType) -> None:

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from sqlalchemy import Select, select
+from sqlalchemy import Exists, Select, Text, cast, exists, select
 
 from micro_projects.community.delivery import actions as delivery
+from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.delivery.queries import announced
 from micro_projects.community.journal.waiting import NOW, Moment, any_of
 from micro_projects.community.places.models import Place
@@ -35,9 +36,17 @@ def _windows(now: Moment) -> Select[Phase]:
     )
 
 
+def _untold(now: Moment) -> Select[Phase]:
+    def told(occasion: str) -> Exists:
+        return exists().where(Announcement.key == cast(Phase.cycle_id, Text) + f"-{occasion}")
+
+    ends_soon = (Phase.ends_at <= now + SOON) & ~told("proposing-ends")
+    return _windows(now).where(~told("proposing-began") | ends_soon)
+
+
 def proposing(now: datetime) -> Iterator[Due]:
     """Open cycles whose residents were not told yet that ideas are asked for, or soon no longer."""
-    open_ = db.session.scalars(_windows(now)).all()
+    open_ = db.session.scalars(_untold(now)).all()
     due = {f"{one.cycle_id}-proposing-began": one.starts_at for one in open_}
     due |= {
         f"{one.cycle_id}-proposing-ends": one.ends_at - SOON
@@ -61,4 +70,4 @@ def tell(due: Due, now: datetime) -> None:
     )
 
 
-JOB = Job("cycle.tell", proposing, tell, among=any_of(_windows(NOW)))
+JOB = Job("cycle.tell", proposing, tell, among=any_of(_untold(NOW)))

@@ -57,7 +57,7 @@ def notice(code: str) -> Any:
         glance=facts_view.overview(facts or {}),
         block=showing.content(posted.entry.kind, facts or {}),
         pack=showing.pack_shown(facts or {}),
-        limits=posted.of_cycle.pack,
+        limits=posted.of_cycle and posted.of_cycle.pack,
         parts=disclosed,
         part_name=part_name,
         subjects=subjects,

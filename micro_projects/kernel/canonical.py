@@ -8,6 +8,7 @@ keys that is plain order, so the question never comes up.
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable
 from hashlib import sha256
 from typing import TypeAlias
@@ -22,6 +23,7 @@ ENTRY_BYTES = 65_535
 """The longest log entry: its length is a uint16 in the tiles (C2SP tlog-tiles)."""
 DEEPEST = 64
 """Levels of lists and dicts: far more than any document of ours, and few enough for any reader's stack."""
+_SURROGATE = re.compile("[\ud800-\udfff]")
 
 
 class NotCanonical(ValueError):  # noqa: N818 - reads as what it says
@@ -76,8 +78,12 @@ def _check(value: object, where: str, depth: int) -> None:
     if depth >= DEEPEST and isinstance(value, list | dict):
         raise NotCanonical(f"{where[:80]}…: nested deeper than {DEEPEST}")
     if isinstance(value, list):
+        if {*map(type, value)} == {str} and "".join(
+            value
+        ).isascii():  # tens of thousands of codes may be listed
+            return
         for place, item in enumerate(value):
-            if not _is_ascii(item):  # most are, and tens of thousands of codes may be listed
+            if not _is_ascii(item):
                 _check(item, f"{where}[{place}]", depth + 1)
     elif isinstance(value, dict):
         for key, item in value.items():
@@ -106,7 +112,7 @@ def _check_plain(value: object, where: str) -> None:
 def _check_string(value: str, where: str) -> None:
     # Lone surrogates have no UTF-8; NFC is made where people type (kernel.text), so that what was
     # hashed is what was said.
-    if any("\ud800" <= c <= "\udfff" for c in value):
+    if _SURROGATE.search(value):
         raise NotCanonical(f"{where}: half a surrogate pair")
     if not is_normalized("NFC", value):
         raise NotCanonical(f"{where}: a string that is not NFC")

@@ -21,6 +21,7 @@ def renamed(**now_called: str) -> Callable[[F], F]:
         def call(*args: Any, **named: Any) -> Any:
             return target(*args, **{now_called.get(name, name): value for name, value in named.items()})
 
+        call.renamed = now_called  # type: ignore[attr-defined]
         return cast(F, call)
 
     return decorate

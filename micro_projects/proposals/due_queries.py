@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, Text, cast, exists, func, select
+from sqlalchemy import ColumnElement, Select, SQLColumnExpression, Text, cast, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
@@ -14,6 +14,7 @@ from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
+from micro_projects.proposals.listing.models import ProposalCount
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
 
@@ -37,6 +38,33 @@ def past_window(states: Sequence[str], now: datetime) -> list[Waiting]:
         .order_by(Proposal.id)
     )
     return [Waiting(row[0], row[1], row[2]) for row in db.session.execute(query) if row[1]]
+
+
+def short_of_seconds(now: datetime) -> list[tuple[Cycle, datetime]]:
+    """Cycles past their window in which proposals still seek seconds; since when."""
+    return [(row[0], _later(row[1])) for row in db.session.execute(select_short_of_seconds(now))]
+
+
+def select_short_of_seconds(now: Moment) -> Select[Cycle, datetime | None]:
+    """The statement for it."""
+    return (
+        select(Cycle, Phase.ends_at)
+        .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
+        .where(Phase.ends_at <= now, _some(Cycle.id, ("submitted",)))
+    )
+
+
+def of_cycles(cycle_ids: Collection[int], state: str) -> list[tuple[int, int]]:
+    """Their proposals in a state, each with its cycle."""
+    query = select(Proposal.id, SubjectRow.cycle_id).join(SubjectRow, SubjectRow.id == Proposal.id)
+    query = query.where(SubjectRow.cycle_id.in_(cycle_ids), Proposal.state == state)
+    return [(row[0], row[1] or 0) for row in db.session.execute(query.order_by(Proposal.id))]
+
+
+def _some(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnElement[bool]:
+    """That a cycle has submitted proposals in one of `states`."""
+    count = ProposalCount
+    return exists().where(count.cycle_id == cycle_id, count.in_state.in_(states), count.proposals > 0)
 
 
 def in_state(state: str) -> list[Waiting]:
@@ -66,15 +94,9 @@ def appeals() -> list[Waiting]:
 
 def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
     """That a cycle's proposals, as `rules.unfinished` reads their states, still hold it."""
-
-    def some(states: Sequence[str]) -> ColumnElement[bool]:
-        rows = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
-        rows = rows.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "proposal")
-        return rows.where(Proposal.submitted_at.is_not(None), Proposal.state.in_(states)).exists()
-
-    before = some(rules.BEFORE_BALLOT) & ~some(rules.AFTER_BALLOT)
+    before = _some(cycle_id, rules.BEFORE_BALLOT) & ~_some(cycle_id, rules.AFTER_BALLOT)
     undisclosed = ~exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D1")
-    return some(rules.UNFINISHED) | before | undisclosed
+    return undisclosed | _some(cycle_id, rules.UNFINISHED) | before
 
 
 def without_d1(now: datetime) -> list[tuple[int, datetime]]:

@@ -32,12 +32,13 @@ def lapse_draft(due: Due, now: datetime) -> None:
 
 def not_seconded(now: datetime) -> Iterator[Due]:
     """Proposals still short of seconds when the time is over (P3)."""
-    working_days = calendar()
-    for waiting in due_queries.past_window(("submitted",), now):
-        last = rules.window_last(waiting.since)
-        until = add_working_days(last, waiting.cycle.pack.seconding_days, working_days)
+    working_days, over = calendar(), {}
+    for cycle, ended in due_queries.short_of_seconds(now):
+        until = add_working_days(rules.window_last(ended), cycle.pack.seconding_days, working_days)
         if until <= now:
-            yield Due(str(waiting.id), until)
+            over[cycle.id] = until
+    for proposal_id, cycle_id in due_queries.of_cycles(over.keys(), "submitted") if over else ():
+        yield Due(str(proposal_id), over[cycle_id])
 
 
 def fail_seconding(due: Due, now: datetime) -> None:
@@ -151,7 +152,12 @@ def refusal_stands(due: Due, now: datetime) -> None:
 
 JOBS = (
     Job("proposal.lapse_draft", stale_drafts, lapse_draft, among=Proposal.state == "draft"),
-    Job("proposal.fail_seconding", not_seconded, fail_seconding, among=Proposal.state == "submitted"),
+    Job(
+        "proposal.fail_seconding",
+        not_seconded,
+        fail_seconding,
+        among=any_of(due_queries.select_short_of_seconds(NOW)),
+    ),
     Job("proposal.screening_overdue", screening_late, note_screening, among=Proposal.state == "seconded"),
     Job("proposal.d1", d1_ready, post_d1, among=any_of(due_queries.select_without_d1(NOW))),
     Job(rules.APPEALS_CLOSED, appeals_over, close_appeals, among=any_of(due_queries.select_d1_over(NOW))),

@@ -98,9 +98,9 @@ def asked(table: Table, found: HasUnread | Refused, said: Mapping[str, str]) -> 
     return Asked(headings, [(c.key, c.heading) for c in table.columns], said) if headings else None
 
 
-def fault(one: Fault) -> str:
+def fault(fault: Fault) -> str:
     """What is wrong with a row, and which."""
-    return str(_("第 %(line)d 行：%(why)s", line=one.line, why=_filled(one.why, one.facts)))
+    return str(_("第 %(line)d 行：%(why)s", line=fault.line, why=_filled(fault.why, fault.facts)))
 
 
 def note(one: Note) -> str:

@@ -115,9 +115,9 @@ def _filled(rule: Rule, ask: Callable[[str], str | None]) -> str | None:
 
 
 def _statement(endpoint: str, name: str) -> str:
-    room = endpoint.partition(".")[0]
+    package = endpoint.partition(".")[0]
     table = _NEWEST | _CODES if name == "code" else _OTHERS
-    for key in (endpoint, f"{room}.{name}", room, name):
+    for key in (endpoint, f"{package}.{name}", package, name):
         if key in table:
             return table[key].format(last="ORDER BY 1 DESC LIMIT 1", last_r="ORDER BY r.id DESC LIMIT 1")
     return "SELECT NULL"

@@ -22,6 +22,33 @@ for line in open(sys.argv[1]):
     missing += [f"{module}.{name}" for name in names.split() if not (name.isupper() or hasattr(found, name))]
 print("\\n".join(missing))
 """
+ARGUMENTS = NAMES.with_name("public_arguments.txt")
+"""``name(first,second=,*named=)``: with ``=`` it may be left out, with ``*`` it is given by name only."""
+CALL = """
+import inspect, re, sys, warnings
+warnings.simplefilter("ignore")
+from functools import reduce
+from importlib import import_module
+from micro_projects.reshaped import RESHAPED
+for line in open(sys.argv[1]):
+    module, said = line.split(": ", 1)
+    found = import_module(f"micro_projects.{module}")
+    for name, arguments in re.findall(r"(\\S+)\\((\\S+)\\)", said):
+        if name in RESHAPED.get(found.__name__.removeprefix("micro_projects."), ()):
+            continue
+        one = reduce(getattr, name.split("."), found)
+        renamed = getattr(one.__init__ if isinstance(one, type) else one, "renamed", {})
+        every = {renamed.get(a.strip("*="), a.strip("*=")): a for a in arguments.split(",")}
+        placed = [a for a, how in every.items() if how[0] != "*"]
+        try:
+            bind, takes = inspect.signature(one).bind, inspect.signature(one).parameters.values()
+            first = [a.name for a in takes if a.kind is a.POSITIONAL_ONLY]
+            bind(*first, **{a: a for a, how in every.items() if how[-1] != "=" and a not in first})
+            bound = bind(*placed, **{a: a for a in every if a not in placed}).arguments
+            assert all(bound.get(a) == a for a in placed), "they have other places"
+        except (TypeError, AssertionError) as wrong:
+            print(module, name, wrong)
+"""
 
 
 def test_every_public_name_is_still_there() -> None:
@@ -49,3 +76,10 @@ def test_an_argument_answers_to_the_name_it_was_released_with() -> None:
     from micro_projects.kernel.money import Money
 
     assert split(Money(30), held=[Money(100), Money(200)]) == [Money(10), Money(20)]
+
+
+def test_everything_is_called_as_it_was_released() -> None:
+    asked = subprocess.run(
+        [sys.executable, "-c", CALL, ARGUMENTS], capture_output=True, text=True, check=False
+    )
+    assert asked.stdout + asked.stderr == ""

@@ -29,7 +29,8 @@ def test_no_file_is_named_for_nothing() -> None:
 
 
 def test_each_word_means_one_thing() -> None:
-    rows = re.findall(r"^\| ([a-z_, ]+) \|", (ROOT / "docs" / "words.md").read_text(), re.M)
+    pages = "".join(page.read_text() for page in (ROOT / "docs").glob("words*.md"))
+    rows = re.findall(r"^\| ([a-z_, ]+) \|", pages, re.M)
     words = [word.strip() for row in rows for word in row.split(",") if word.strip() != "code"]
     assert len(words) > 80
     assert sorted(words) == sorted(set(words))

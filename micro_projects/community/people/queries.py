@@ -268,12 +268,12 @@ class RoleTerm(NamedTuple):
     """A term in a place as its administrator sees it, with the account."""
 
     id: int
-    token: str
     name: str
     login: str | None
     role: str
     from_on: date
     until_on: date | None
+    token: str = ""
 
 
 def terms_in(place_id: int, now: datetime) -> list[RoleTerm]:
@@ -282,12 +282,12 @@ def terms_in(place_id: int, now: datetime) -> list[RoleTerm]:
     query = (
         select(
             RoleHolding.id,
-            Person.token,
             Person.public_name,
             Account.login,
             RoleHolding.role,
             RoleHolding.from_on,
             RoleHolding.until_on,
+            Person.token,
         )
         .join(Person, Person.id == RoleHolding.person_id)
         .outerjoin(Account, Account.person_id == Person.id)
@@ -311,7 +311,7 @@ class Listed(NamedTuple):
     name: str
     grid: str | None
     login: str | None
-    token: str
+    token: str = ""
     """The person's."""
 
 

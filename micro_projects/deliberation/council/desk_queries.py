@@ -23,6 +23,8 @@ from micro_projects.deliberation.council.sessions.rules import head_count, share
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.web.acting import now
+from micro_projects.web.show import ZONE
 
 
 class SessionLine(NamedTuple):
@@ -37,10 +39,10 @@ class SessionLine(NamedTuple):
     drawn: int
     open_corrections: int
     must_sign: bool
-    third: bool
-    quorum: int
-    members: int
-    apologies: int
+    third: bool = False
+    quorum: int = 0
+    members: int = 0
+    apologies: int = 0
 
     @property
     def too_few(self) -> bool:
@@ -49,7 +51,7 @@ class SessionLine(NamedTuple):
         return self.state == "convened" and self.apologies > 0 and not count.met
 
 
-def sessions(actor: Actor, on: date) -> Sequence[SessionLine]:
+def sessions(actor: Actor, on: date | None = None) -> Sequence[SessionLine]:
     """Sessions of the actor's places that wait for somebody; members as of a day."""
     drawn = (
         select(func.count())
@@ -90,7 +92,7 @@ def sessions(actor: Actor, on: date) -> Sequence[SessionLine]:
             must_sign,
             CouncilSession.kind == "third",
             CouncilSession.quorum,
-            _members(on),
+            _members(on or now().astimezone(ZONE).date()),
             _apologies(),
         )
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)

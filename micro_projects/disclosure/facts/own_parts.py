@@ -40,7 +40,7 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
     counts: dict[str, int] = {}
 
     def walk(value: Any) -> Any:
-        if type(value) is str:  # most are, and tens of thousands of codes may be listed
+        if type(value) is str:
             return value
         if isinstance(value, OwnPart):
             counts[value.about] = counts.get(value.about, 0) + 1
@@ -50,7 +50,8 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
         if isinstance(value, Mapping):
             return {key: walk(value[key]) for key in sorted(value)}
         if isinstance(value, list | tuple):
-            return [walk(item) for item in value]
+            plain = {*map(type, value)} == {str}  # tens of thousands of codes may be listed
+            return list(value) if plain else [walk(item) for item in value]
         return value
 
     return walk(facts), parts

@@ -50,7 +50,7 @@ class Posted(NamedTuple):
     place: Place
     made: str | None
     """The forms of its sheet that were made, with their sizes: ``a4:78123,a3:79001``."""
-    of_cycle: Cycle
+    of_cycle: Cycle | None = None
     """Whose rules its deadlines follow."""
 
     def sheets(self, disclosed: Mapping[str, ContentPart]) -> dict[str, int]:

@@ -43,6 +43,9 @@ class Proof:
         )
 
 
+_USUAL = Pack()
+
+
 def grouped(digest: str) -> str:
     """Hexadecimal in groups of eight, for comparing by eye."""
     return " ".join(digest[n : n + 8] for n in range(0, len(digest), 8))
@@ -133,7 +136,7 @@ def _text(cell: Shown | None) -> str:
 # -- the sheets -------------------------------------------------------------------------------------------
 
 
-def ways(base_url: str, code: str, place: Any, pack: Pack) -> Data:
+def ways(base_url: str, code: str, place: Any, pack: Pack = _USUAL) -> Data:
     """How to object, and until when it is answered."""
     address = place.address or str(_("社区服务窗口"))
     ways_ = [

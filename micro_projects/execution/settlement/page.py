@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -55,7 +56,7 @@ class Account:
     """Of a contract that ended before its end: the part of the advance that no verified work earned."""
     owed: Money
     """Of such a contract: what verified work earned and was not paid."""
-    before: list[Replaced]
+    before: Sequence[Replaced] = ()
     """Firms that worked before this one."""
 
     @property

@@ -173,12 +173,12 @@ class Sheet(NamedTuple):
     carried_from: str | None
     copied_from: str | None
     """The past project whose words it began with."""
-    reported_as: str | None
-    """The matter that it was made of."""
     d1_ends: datetime | None
     owed: bool
     seconded: bool
     has_photos: bool = False
+    reported_as: str | None = None
+    """The matter that it was made of."""
 
 
 def sheet(code: str, entry_id: int = 0) -> Sheet:
@@ -209,11 +209,11 @@ def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
             into.code,
             carried.code,
             case((copied.kind != "matter", copied.code)),
-            case((copied.kind == "matter", copied.code)),
             d1.correlate(Cycle).scalar_subquery(),
             owed,
             seconded,
             photos.first(Proposal.id).is_not(None),
+            case((copied.kind == "matter", copied.code)),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
@@ -89,8 +89,8 @@ class OpenActs:
     own: bool = False
     edit: bool = False
     point: bool = False
-    photos: bool = False
-    correct: bool = False
+    photos: bool = field(default=False, kw_only=True)
+    correct: bool = field(default=False, kw_only=True)
     withdraw: bool = False
     appeal: bool = False
     carry: bool = False

@@ -113,28 +113,28 @@ def project_findings(project_id: int) -> list[dict[str, Any]]:
     ]
 
 
-def funded(project: Project, by: Actor, at: datetime) -> None:
+def funded(project: Project, by: Actor, now: datetime) -> None:
     """X2 begins."""
-    supervision_actions.open_call(project, by, at)
+    supervision_actions.open_call(project, by, now)
 
 
-def drawn(lot: Lot, members: Sequence[int], by: Actor, at: datetime) -> None:
+def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     """The lot for supervisors was drawn."""
-    seat_actions.drawn(lot, members, by, at)
+    seat_actions.drawn(lot, members, by, now)
 
 
-def silent(project_id: int, what: str, by: Actor, at: datetime) -> None:
+def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
     """Supervisors let a limit pass (X8): as many are replaced as stand by; without any, those in office stay."""
     seats = queries.seats(project_id)
     standing_by = sum(seat.state == "reserve" for seat in seats)
     out = [seat.person_id for seat in seats if seat.state == "serving"][:standing_by]
     if out:
-        seat_actions.replace(by, project_id, out, "silent", at)
+        seat_actions.replace(by, project_id, out, "silent", now)
 
 
-def marks_denied(round_: SubjectRow, text: str, by: Actor, at: datetime) -> None:
+def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> None:
     """In an auditor's sample somebody marked as having voted says that they did not."""
-    finding_actions.raise_finding(by, round_, "serious", text, at)
+    finding_actions.raise_finding(by, round_, "serious", text, now)
 
 
 ANSWERS = {

@@ -79,7 +79,7 @@ class Log:
     """The content's hash of every such disclosure."""
     withheld: list[tuple[int, str, str]] = field(default_factory=list)
     """Index, part, where: parts that are not shown."""
-    told: list[tuple[Entry, dict[str, bytes]]] = field(default_factory=list)
+    told: list[tuple[Entry, dict[str, bytes]]] = field(default_factory=list, kw_only=True)
     """Of a bundle, each disclosure that is what was hashed, with those of its parts that people read."""
     whole: bool = False
     """Whether every entry of the log is in the record."""
@@ -97,7 +97,7 @@ class Case:
     cosignatures: bytes | None = None
     manifest: dict[str, Any] | None = None
     logs: dict[str, Log] = field(default_factory=dict)
-    doubted: set[str] = field(default_factory=set)
+    doubted: set[str] = field(default_factory=set, kw_only=True)
     """Files that are not what they should be: nothing is made out of them."""
     periods: dict[str, list[tuple[Place, Stated]]] = field(default_factory=dict)
     """By a notice's code its period, and from which entry on each later one; filled by `period`."""

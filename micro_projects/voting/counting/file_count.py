@@ -9,6 +9,7 @@ from types import MappingProxyType
 from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting.figures import exact, json_number
 from micro_projects.voting.counting.pabulib.problems import Note, note
 from micro_projects.voting.counting.pabulib.reading import differences, read
@@ -54,18 +55,21 @@ NO_LOT = Refusal(
 )
 
 
+@renamed(explanations="explained")
 @dataclass(frozen=True)
 class FileCount:
     """A counted file, its count, and everything odd on the way."""
 
     file: RoundFile
     count: Count
+    explained: Mapping[str, Explanation] | None
+    """None: not before somebody asks for `explanations`."""
     notes: tuple[Note, ...]
 
     @cached_property
     def explanations(self) -> Mapping[str, Explanation]:
         """Why each project was funded or not: found when first asked for, as it takes longer than the count."""
-        return explain(self.count)
+        return explain(self.count) if self.explained is None else self.explained
 
 
 def read_file(source: bytes) -> RoundFile:
@@ -87,7 +91,7 @@ def count_file(
     chosen = _rule(file, rule, notes)
     counted = count(file.data(budget_of(budget)), chosen, _ties(file, ties, chosen))
     notes += differences(file, counted.votes, counted.scores)
-    return FileCount(file, counted, tuple(notes))
+    return FileCount(file, counted, None, tuple(notes))
 
 
 def named(file: RoundFile) -> tuple[Rule, Ties, list[Note]]:

@@ -118,12 +118,12 @@ def _text(value: str) -> str:
 def _folded(lines: Sequence[tuple[str, str]]) -> bytes:
     out = bytearray()
     for name, value in lines:
-        left, room = f"{name}:{value}".encode(), OCTETS
-        while len(left) > room:
-            cut = room
+        left, space = f"{name}:{value}".encode(), OCTETS
+        while len(left) > space:
+            cut = space
             while left[cut] & 0xC0 == 0x80:  # never within a character
                 cut -= 1
             out += left[:cut] + b"\r\n "
-            left, room = left[cut:], OCTETS - 1
+            left, space = left[cut:], OCTETS - 1
         out += left + b"\r\n"
     return bytes(out)

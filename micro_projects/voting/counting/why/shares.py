@@ -22,7 +22,9 @@ OVER = ("bought_over", "completed_over")
 
 
 @renamed(tell="report")
-def explain_shares(counted: Count, report: Callable[[int, int], object]) -> dict[str, Explanation]:
+def explain_shares(
+    counted: Count, report: Callable[[int, int], object] = lambda done, of: None
+) -> dict[str, Explanation]:
     """Explanations for `mes`, `mes_add1` and both with ``+greedy``. `report`: how many, and of how many."""
     trace = counted.allocation.trace
     assert trace is not None

@@ -1,0 +1,27 @@
+"""What a program written against the first release calls with other arguments than today's still does its work."""
+
+import sys
+from importlib import import_module
+from types import SimpleNamespace
+
+import pytest
+
+from micro_projects.community.letters.models import Letter
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+
+
+@pytest.mark.founded
+def test_what_takes_several_people_today_still_takes_one(inside, founded, clock) -> None:
+    sys.modules.pop("micro_projects.voting.paper_letters", None)
+    with pytest.warns(DeprecationWarning, match="is now"):
+        letters = import_module("micro_projects.voting.paper_letters")
+    one, other = (founded.actor(login, clock.now()).id for login in ("resident01", "resident02"))
+    round_ = SimpleNamespace(code="FT-LH-2026-R1", unit="person")
+    with act() as now:
+        letters.handed_in(one, round_, now)
+        letters.handed_in([other], round_, now)
+    assert {letter.person_id for letter in db.session.query(Letter) if round_.code in letter.url} == {
+        one,
+        other,
+    }
