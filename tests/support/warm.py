@@ -123,6 +123,7 @@ class Slot:
     def take_back(self, connection: Warm) -> None:
         """Let it wait if it can."""
         if self.tables and not self.shared and connection.is_as_new():
+            connection.execute("PRAGMA shrink_memory")  # it keeps no page of this database
             connection.used = True
             self.idle.append(connection)
             if not self.busy:

@@ -18,7 +18,7 @@ def test_every_route_names_an_act_of_the_table(app: Flask) -> None:
     }
     assert not unguarded, "each view needs @allow"
     unknown = {act for view in app.view_functions.values() if (act := GUARDED.get(view)) and act not in TABLE}
-    assert not unknown, "each act needs a line in its room's access.ACTS"
+    assert not unknown, "each act needs a line in its package's access.ACTS"
 
 
 def test_who_may_is_one_of_the_known_answers(app: Flask) -> None:

@@ -66,15 +66,15 @@ def project(tmp_path: Path, code: str = CODE, template: str = "", **po: str) -> 
     ("change", "said"),
     [
         ({}, []),
-        ({"room": GOOD.replace('"Public notice"', '""')}, ["room.po: no English: 公示"]),
+        ({"part": GOOD.replace('"Public notice"', '""')}, ["part.po: no English: 公示"]),
         (
-            {"room": GOOD.replace('msgid "公示"\nmsgstr "Public notice"\n', "")},
+            {"part": GOOD.replace('msgid "公示"\nmsgstr "Public notice"\n', "")},
             ["micro_projects/rules.py:4: no English: 公示"],
         ),
-        ({"room": "#, fuzzy" + GOOD}, ["room.po: fuzzy: 需要%(n)s人附议。"]),
-        ({"room": GOOD.replace("%(n)s people", "%(m)s people")}, ["its places are ['m'], not ['n']"]),
-        ({"room": GOOD + '\nmsgid "旧的"\nmsgstr "Old"\n'}, ["room.po: obsolete: 旧的"]),
-        ({"room": GOOD.replace("Public notice", "公示 notice")}, ["Chinese in the English"]),
+        ({"part": "#, fuzzy" + GOOD}, ["part.po: fuzzy: 需要%(n)s人附议。"]),
+        ({"part": GOOD.replace("%(n)s people", "%(m)s people")}, ["its places are ['m'], not ['n']"]),
+        ({"part": GOOD + '\nmsgid "旧的"\nmsgstr "Old"\n'}, ["part.po: obsolete: 旧的"]),
+        ({"part": GOOD.replace("Public notice", "公示 notice")}, ["Chinese in the English"]),
         ({"other": '\nmsgid "公示"\nmsgstr "Notice"\n'}, ["two different English texts: 公示"]),
         ({"template": "<p>{{ _('公示') }}</p>{# 注 #}<b lang='zh-CN'>中文</b>"}, []),
         ({"template": "<p>公示</p>"}, ["templates/page.html:1: Chinese outside _(): <p>公示</p>"]),
@@ -89,7 +89,7 @@ def project(tmp_path: Path, code: str = CODE, template: str = "", **po: str) -> 
 def test_the_check_finds(
     translations: ModuleType, tmp_path: Path, change: dict[str, str], said: list[str]
 ) -> None:
-    found = translations.faults(project(tmp_path, **{"room": GOOD, **change}))
+    found = translations.faults(project(tmp_path, **{"part": GOOD, **change}))
     assert len(found) == len(said)
     assert all(part in line for part, line in zip(said, found, strict=True))
 
@@ -98,14 +98,14 @@ def test_a_missing_entry_names_the_file_that_its_neighbours_are_in(
     translations: ModuleType, tmp_path: Path
 ) -> None:
     root = project(
-        tmp_path, CODE + 'D = _("新的一句")', room=GOOD, other='msgid "别处"\nmsgstr "Elsewhere"\n'
+        tmp_path, CODE + 'D = _("新的一句")', part=GOOD, other='msgid "别处"\nmsgstr "Elsewhere"\n'
     )
-    assert "# ---- paste into micro_projects/translations/en/room.po" in translations.missing(root)
+    assert "# ---- paste into micro_projects/translations/en/part.po" in translations.missing(root)
 
 
 def test_missing_entries_can_be_pasted(translations: ModuleType, tmp_path: Path) -> None:
     root = project(tmp_path)
     stanzas = translations.missing(root)
     assert "#: micro_projects/rules.py:4" in stanzas
-    (root / "micro_projects" / "translations" / "en" / "room.po").write_text(stanzas)
+    (root / "micro_projects" / "translations" / "en" / "part.po").write_text(stanzas)
     assert {line.split(":")[1].strip() for line in translations.faults(root)} == {"no English"}
