@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 from machine import show, table
 from micro_projects import packages
 from micro_projects.community.journal.models import DueWork, JournalEntry
+from micro_projects.serving import GARBAGE
 from micro_projects.web import acting
 from support import rundir, year
 from support.databases import Databases
@@ -41,6 +42,7 @@ class Watch:
         acting.write_transaction = self.write_transaction
         list(packages.blueprints())
         gc.freeze()  # as `serve` does with all that it has loaded
+        gc.set_threshold(*GARBAGE)
 
     @contextmanager
     def write_transaction(self, session: Session, *, shared: bool = False) -> Iterator[None]:

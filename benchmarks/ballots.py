@@ -135,7 +135,7 @@ def voters(served: Served) -> list[Request]:
 @contextmanager
 def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
     """The bare endpoint under gunicorn, with workers, threads and cores as `serve` has them."""
-    from micro_projects.serving import THREADS
+    from micro_projects.serving import threads
 
     engine = create_engine(url)
     with engine.begin() as connection:
@@ -143,7 +143,14 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
     engine.dispose()
     with socket.create_server(("127.0.0.1", 0)) as held:
         port = held.getsockname()[1]
-    command = ["-m", "gunicorn", f"-w{workers}", f"--threads={THREADS}", "-kgthread", f"-b127.0.0.1:{port}"]
+    command = [
+        "-m",
+        "gunicorn",
+        f"-w{workers}",
+        f"--threads={threads(url)}",
+        "-kgthread",
+        f"-b127.0.0.1:{port}",
+    ]
     with log.open("ab") as out:
         process = subprocess.Popen(
             [
@@ -223,7 +230,7 @@ def main() -> None:
             for row in compare(kind, workers, turn, databases, folder)
         ]
         print(
-            f"{CLIENTS} clients on the same machine, 4 threads a worker, {TURNS} turns of {turn:.0f} s by turns "
+            f"{CLIENTS} clients on the same machine, `serve`'s threads, {TURNS} turns of {turn:.0f} s by turns "
             f"after a second of warm-up; a durable write where the databases are takes {durable_write(folder)}.\n"
         )
         heads = ["what", "requests a second (least / median / most)", "p50", "p95", "p99", "errors", "share"]

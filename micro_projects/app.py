@@ -109,7 +109,7 @@ def _engine_options(url: str) -> dict[str, Any]:
             **every,
             "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 400},
         }
-    return {**every, "pool_size": 8, "max_overflow": 8, "pool_pre_ping": True}
+    return {**every, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True}
 
 
 def _limit_text() -> None:

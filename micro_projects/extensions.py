@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sqlite3
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -14,7 +14,7 @@ from flask_sqlalchemy import SQLAlchemy
 from flask_sqlalchemy.session import Session as FlaskSession
 from sqlalchemy import event
 from sqlalchemy.engine import Connection, Dialect, Engine
-from sqlalchemy.exc import OperationalError
+from sqlalchemy.exc import InvalidatePoolError, OperationalError
 from sqlalchemy.orm import DeclarativeBase, Session, registry
 
 from micro_projects import sqlite
@@ -164,11 +164,26 @@ def _connected(connection: Any, record: Any) -> None:
 
 @event.listens_for(Engine, "begin")
 def _begun(connection: Connection) -> None:
-    write = bool(connection.get_execution_options().get("write"))
-    if connection.dialect.name == "sqlite":
+    options = connection.get_execution_options()
+    write, sqlite_ = bool(options.get("write")), connection.dialect.name == "sqlite"
+    if options.get("alone") and (sqlite_ or connection.connection.direct):
+        return
+    if sqlite_:
         connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
     else:
         connection.exec_driver_sql(_postgresql().begin(write, direct=connection.connection.direct))
+
+
+@event.listens_for(Engine, "checkout")
+def _taken(connection: Any, record: Any, proxy: Any) -> None:
+    if not isinstance(connection, sqlite3.Connection) and not connection.answers():
+        raise InvalidatePoolError("the database server is gone")
+
+
+def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[sa.Row[Any]]:
+    """One statement without a transaction around it, for who will begin an act next: a third of the messages."""
+    with db.engine.connect().execution_options(alone=True) as connection:
+        return connection.execute(question, values).all()
 
 
 def _postgresql() -> Any:

@@ -6,6 +6,7 @@ is prepared on the server. A connection to the server itself is told once, and k
 
 from __future__ import annotations
 
+import select
 import time
 from collections.abc import Callable, Iterator
 from functools import partial
@@ -25,6 +26,8 @@ READING_SECONDS = 600
 """The same for whoever only reads, and keeps nobody waiting."""
 ASKING_SECONDS = 15
 """How long the server is asked what became of a COMMIT that it did not answer."""
+TRUSTED_SECONDS = 0.1
+"""For so long after a transaction a connection is used without asking whether the server is still there."""
 PREPARED = 200
 """Statements whose plans a connection to the server itself keeps: planning takes longer than most of them."""
 
@@ -106,6 +109,8 @@ class Connection(psycopg.Connection[Any]):
     turn: Turn | None = None
     again: Callable[[], psycopg.Connection[Any]]
     """Connects anew, to the same."""
+    used = 0.0
+    """When its last transaction ended."""
     direct = False
     """Whether no pooler stands in between: one would not let us know the server's process by its own number."""
 
@@ -126,9 +131,19 @@ class Connection(psycopg.Connection[Any]):
         made.again = partial(psycopg.connect, **given)
         return made
 
+    def answers(self) -> bool:
+        """Whether it still can be used. One that answered just now, and has said nothing since, is not asked."""
+        try:
+            if time.monotonic() - self.used < TRUSTED_SECONDS and not _has_spoken(self.fileno()):
+                return True
+            self.execute("SELECT", prepare=False)
+        except psycopg.Error:
+            return False
+        return True
+
     def commit(self) -> None:
         """Commit; an answer that is lost is asked for again, and what is written is a success."""
-        turn, self.turn = self.turn, None
+        turn, self.turn, self.used = self.turn, None, time.monotonic()
         try:
             super().commit()
         except psycopg.Error:
@@ -137,11 +152,18 @@ class Connection(psycopg.Connection[Any]):
 
     def rollback(self) -> None:
         """Take all back. The driver would forget what is prepared, after every page: it may after an error."""
-        self.turn = None
+        self.turn, self.used = None, time.monotonic()
         if self.direct and self.info.transaction_status == TransactionStatus.INTRANS:
             with self.lock:
                 self.wait(self._exec_command(b"ROLLBACK"))
         super().rollback()
+
+
+def _has_spoken(socket: int) -> bool:
+    """Unasked, a server speaks only to say goodbye."""
+    watched = select.poll()
+    watched.register(socket, select.POLLIN)
+    return bool(watched.poll(0))
 
 
 def is_written(turn: Turn, connect: Callable[[], psycopg.Connection[Any]]) -> bool:

@@ -27,14 +27,16 @@ from micro_projects.extensions import db
 from micro_projects.settings import Settings
 from micro_projects.turns import CLOCK, turn_if_free
 
-THREADS = 4
+THREADS = 6
+THREADS_POSTGRESQL = 12
+"""There a thread waits for the server at every statement; who wait together have their ballots written together."""
 TICK_SECONDS = 5
 """Between two ticks: what is due counts from its own instant, however late the tick; each asks a hundred questions."""
 SHARED_MEMORY = Path("/dev/shm")  # nosec B108
 HEAD_START = 1.0
 """Seconds for the first page."""
-GARBAGE = 10_000
-"""New objects after which garbage is looked for: a page makes thousands, and Python would look after 700."""
+GARBAGE = (10_000, 10, 100)
+"""When garbage is looked for. A page makes thousands of objects; looking through all stops a worker for 0.2 s."""
 PATIENCE = 20
 """Seconds that children are given to finish their requests."""
 
@@ -52,7 +54,7 @@ def serve(app: Flask) -> int:
         return 2
     configure_mappers()  # once, not in each process at its first request
     gc.freeze()
-    gc.set_threshold(GARBAGE)
+    gc.set_threshold(*GARBAGE)
     with app.app_context():
         redaction_keeping.carry_out(settings.common)  # a database put back by hand shows nothing of it either
         db.session.remove()
@@ -141,7 +143,7 @@ def _web(app: Flask, settings: Settings) -> None:
     options: dict[str, Any] = {
         "bind": [f"{where}:{settings.port}" for where in _addresses(settings)],
         "workers": settings.workers,
-        "threads": THREADS,
+        "threads": threads(settings.database_url),
         "worker_class": "gthread",
         "pre_fork": cores.pre_fork,
         "post_fork": cores.post_fork,
@@ -151,6 +153,11 @@ def _web(app: Flask, settings: Settings) -> None:
     if os.access(SHARED_MEMORY, os.W_OK):
         options["worker_tmp_dir"] = str(SHARED_MEMORY)
     _Web(app, options).run()
+
+
+def threads(database_url: str) -> int:
+    """How many requests a worker answers at a time."""
+    return THREADS if database_url.startswith("sqlite") else THREADS_POSTGRESQL
 
 
 def _addresses(settings: Settings) -> list[str]:

@@ -51,7 +51,8 @@ def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused
 
     `do` answers each in turn, a refusal included, of which it has written nothing. It may run in another's thread.
     """
-    db.session.rollback()  # nobody waits with a question open
+    if db.session.registry.has():
+        db.session.rollback()  # nobody waits with a question open
     mine, others = _Wish(sent), waiting(do)
     others.wishes.append(mine)
     with others.turn:

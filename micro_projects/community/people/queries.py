@@ -37,7 +37,7 @@ from micro_projects.community.people.sealed_queries import (
     vault,
 )
 from micro_projects.community.places.models import Place
-from micro_projects.extensions import db
+from micro_projects.extensions import db, read_alone
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found
@@ -52,9 +52,13 @@ def actor(person_id: int, now: datetime) -> Actor | None:
     return _actor_of(person_id, db.session.execute(*_actor(person_id, now.astimezone(ZONE).date())).all())
 
 
-def signed_in(person_id: int, epoch: int, now: datetime) -> Actor | None:
-    """The same, if their account is open and sign-ins of `epoch` still hold: what every request begins with."""
-    rows = db.session.connection().execute(*_actor(person_id, now.astimezone(ZONE).date())).all()
+def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False) -> Actor | None:
+    """The same, if their account is open and sign-ins of `epoch` still hold: what every request begins with.
+
+    `alone`: no page is read afterwards, so no transaction is begun for it.
+    """
+    asked = _actor(person_id, now.astimezone(ZONE).date())
+    rows = read_alone(*asked) if alone else db.session.connection().execute(*asked).all()
     return _actor_of(person_id, rows) if any(r[0] == "-" and r[3] == epoch for r in rows) else None
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import secrets
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -16,9 +15,10 @@ from micro_projects.deliberation.forums import actions, draw_rules, letters, que
 from micro_projects.deliberation.forums.draw_rules import Cell, Quota
 from micro_projects.deliberation.forums.models import Forum, ForumCell, ForumParticipant
 from micro_projects.disclosure.log import lots
+from micro_projects.disclosure.log.drawing import Members
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
-from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
@@ -46,17 +46,18 @@ class Frozen:
 def frozen(forum: Forum) -> Frozen:
     """Give everybody on the roll a code and a cell: slow for a large one, so better before the act."""
     since, people, dimensions = seen.last(), queries.population(forum.place_id), forum.dimensions.split()
-    codes = dict(sorted((secrets.token_hex(8), one) for one in people))
-    cells = draw_rules.merged({code: _cell(one, dimensions) for code, one in codes.items()})
+    listed = {one.person_id: one for one in people}
+    codes = Population.of(listed)
+    cells = draw_rules.merged({code: _cell(listed[person], dimensions) for code, person in codes.items()})
     facts: dict[str, Any] = {}
     if cells:
         limits = draw_rules.quotas(cells, dimensions, forum.places)
         facts = {
             "cells": _shown(cells, dimensions),
-            "population": draws.population_hash(codes).hex(),
+            "population": codes.hash.hex(),
             "quotas": [quota_facts(q) for q in limits],
         }
-    return Frozen(since, {code: one.person_id for code, one in codes.items()}, cells, facts)
+    return Frozen(since, codes, cells, facts)
 
 
 def prepare(
@@ -78,8 +79,11 @@ def prepare(
     )
     journal.move(forum, rules.FORUM, "prepare_draw", by=by, at=now)
     db.session.flush()
-    rows = [(forum.id, code, "|".join(cell)) for code, cell in sorted(made.cells.items())]
-    writing.put(ForumCell, "forum_id code cell", rows)
+    rows = [
+        (forum.id, one["codes"][0], " ".join(one["codes"][1:]), "|".join(made.cells[one["codes"][0]]))
+        for one in made.facts["cells"]
+    ]
+    writing.put(ForumCell, "forum_id code others cell", rows)
     actions.disclose_of(
         forum,
         "forum.population",
@@ -125,11 +129,11 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     forum = db.session.get_one(Forum, lot.subject_id)
     if forum.lot_id != lot.id or forum.state != "drawing":
         return
-    order = queries.lot_order(lot.id)
+    order = member_ids.codes if isinstance(member_ids, Members) else [c for c, _ in queries.lot_order(lot.id)]
     cells, dimensions = queries.cells(forum.id), forum.dimensions.split()
     limits = draw_rules.quotas(cells, dimensions, forum.places)
-    picked = draw_rules.pick([code for code, _ in order], cells, dimensions, limits, forum.places)
-    people = dict(order)
+    picked = draw_rules.pick(order, cells, dimensions, limits, forum.places)
+    people = {code: member_ids[order.index(code)] for code in picked.chosen}
     until = rules.reply_until(now, forum.starts_at)
     for code in picked.chosen:
         actions.new_participant(forum, now, person_id=people[code], code=code, reply_until=until)

@@ -63,9 +63,11 @@ def merged(cells: Mapping[str, Cell]) -> dict[str, Cell]:
 
 def quotas(cells: Mapping[str, Cell], dimensions: Sequence[str], seats: int) -> tuple[Quota, ...]:
     """Each category's share of the seats, rounded down and up, in the order of dimensions and categories."""
-    found = []
+    found, sizes = [], Counter(cells.values())
     for at, by in enumerate(dimensions):
-        counts = Counter(cell[at] for cell in cells.values())
+        counts: Counter[str] = Counter()
+        for cell, size in sizes.items():
+            counts[cell[at]] += size
         for category in sorted(counts):
             share = counts[category] * seats
             found.append(Quota(by, category, share // len(cells), -(-share // len(cells))))
@@ -81,10 +83,16 @@ def pick(
 ) -> Picked:
     """Walk the order: who still fits every upper bound is in; then lower bounds are filled, late ones giving way."""
     chosen: list[str] = []
+    full: set[Cell] = set()
     for code in order:
-        if len(chosen) < seats and _fits(code, chosen, cells, dimensions, limits):
+        if len(chosen) >= seats:
+            break
+        if cells[code] in full:
+            continue
+        if _fits(code, chosen, cells, dimensions, limits):
             chosen.append(code)
-    rank = {code: n for n, code in enumerate(order)}
+        else:
+            full.add(cells[code])
     for quota in limits:
         at = dimensions.index(quota.by)
         for code in order:
@@ -92,7 +100,7 @@ def pick(
                 break
             if code not in chosen and cells[code][at] == quota.category:
                 chosen = _with(code, chosen, cells, dimensions, limits, seats)
-                chosen.sort(key=rank.__getitem__)
+                chosen.sort(key=order.index)
     return Picked(tuple(chosen), _unmet(chosen, cells, dimensions, limits))
 
 
@@ -106,7 +114,10 @@ def replacement(
 ) -> str | None:
     """Who is asked next for those that are gone: of whom nobody asked yet the first who fits, lower bounds first."""
     known = set(asked) | set(kept)
-    fitting = [c for c in order if c not in known and _fits(c, kept, cells, dimensions, limits)]
+    first = {cells[code]: code for code in reversed(order) if code not in known}  # of a cell all fit, or none
+    fitting = [
+        c for c in sorted(first.values(), key=order.index) if _fits(c, kept, cells, dimensions, limits)
+    ]
     short = [
         (dimensions.index(q.by), q.category)
         for q in limits

@@ -96,7 +96,7 @@ class ForumParticipant(HasState, Base):
 
 
 class ForumCell(Base):
-    """The cell of one code of the lot, after merging, as it was disclosed."""
+    """A cell and codes of the lot that stand in it, after merging, as it was disclosed."""
 
     __tablename__ = "forum_cell"
 
@@ -104,6 +104,8 @@ class ForumCell(Base):
     code: Mapped[str] = mapped_column(primary_key=True)
     cell: Mapped[str]
     """Categories in the order of the forum's dimensions, separated by a bar."""
+    others: Mapped[str] = mapped_column(server_default="")
+    """More codes of the same cell, separated by spaces."""
 
 
 class ForumPoint(Base):

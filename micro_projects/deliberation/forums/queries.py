@@ -21,6 +21,7 @@ from micro_projects.deliberation.forums.models import (
 )
 from micro_projects.deliberation.forums.refusals import NO_FORUM
 from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
@@ -214,20 +215,22 @@ def population(place_id: int) -> list[Listed]:
 
 def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
     """Each code's cell, as disclosed."""
-    query = select(ForumCell.code, ForumCell.cell).where(ForumCell.forum_id == forum_id)
-    return {row[0]: tuple(row[1].split("|")) for row in db.session.execute(query.order_by(ForumCell.code))}
+    found: dict[str, tuple[str, ...]] = {}
+    for row in db.session.scalars(select(ForumCell).where(ForumCell.forum_id == forum_id)):
+        found |= dict.fromkeys([row.code, *row.others.split()], tuple(row.cell.split("|")))
+    return found
 
 
 def lot_order(lot_id: int) -> list[tuple[str, int]]:
     """A drawn lot's codes with whose they are, first drawn first."""
     query = select(LotPlace.code, LotPlace.member_id).where(LotPlace.lot_id == lot_id)
-    return [(row[0], row[1]) for row in db.session.execute(query.order_by(LotPlace.rank))]
+    return [(row[0], row[1]) for row in db.session.connection().execute(query.order_by(LotPlace.rank))]
 
 
 def my_code(lot_id: int, person_id: int) -> str | None:
     """Under which code somebody stands in a lot."""
     query = select(LotPlace.code).where(LotPlace.lot_id == lot_id, LotPlace.member_id == person_id)
-    return db.session.scalar(query)
+    return db.session.scalar(query) or waiting_code(lot_id, person_id)
 
 
 def owing(now: datetime) -> Sequence[Forum]:

@@ -7,14 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime
-from typing import cast
+from typing import NamedTuple, cast
 
-from sqlalchemy import Table, and_, bindparam, func, select, update
+from sqlalchemy import Table, and_, bindparam, delete, func, select, update
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
-from micro_projects.disclosure.log import disclosing
-from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.community.people.roll import writing
+from micro_projects.disclosure.log import disclosing, population
+from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
@@ -28,7 +29,7 @@ from micro_projects.web.sentence import say
 DRAWN = N_("%(subject)s公开抽签完成：公开号码%(number)s，共%(size)d个签号，顺序已公布，任何人可以重算。")
 AT_ONCE = 1000
 """So many places are drawn in the act that enters the number; more by the clock."""
-RANKS = 2500
+RANKS = 1500
 """So many ranks are written in one act of the clock."""
 WAITS = and_(Lot.second_entered_by.is_not(None), Lot.drawn_at.is_(None))
 """Two people entered the number, and the order is not known yet."""
@@ -40,24 +41,46 @@ _RANK = (
 )
 
 
+class Members(list[int]):
+    """A lot's members, first drawn first; `codes` are theirs."""
+
+    codes: Sequence[str] = ()
+
+
+class Ordered(NamedTuple):
+    """A draw, whose its codes are, and whether their places are still to be written."""
+
+    draw: Draw
+    members: Members
+    unwritten: bool
+
+
 def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
     """Draw as many of these lots as others can wait for; the clock draws the rest."""
     sizes = _sizes([lot.id for lot in lots])
     space = AT_ONCE
     for lot in lots:
-        space -= sizes.get(lot.id, 0)
+        space -= sizes.get(lot.id, AT_ONCE + 1)  # a large one has no places yet
         if space >= 0:
-            drawn = order(lot)
-            _rank(lot, drawn, 0, len(drawn.order))
+            drawn = ordered(lot)
+            _rank(lot, drawn, 0, len(drawn.members))
             _finish(by, lot, drawn, now)
 
 
 def order(lot: Lot) -> Draw:
     """Who comes when. Population, root and number are frozen, so no lock is needed."""
+    return ordered(lot).draw
+
+
+def ordered(lot: Lot) -> Ordered:
+    """The same, with whose the codes are."""
     assert lot.number is not None
-    return draws.draw(
-        db.session.scalars(select(LotPlace.code).where(LotPlace.lot_id == lot.id)), lot.log_root, lot.number
-    )
+    unwritten = population.waiting(lot.id)
+    codes = unwritten or population.of_lot(lot.id)
+    drawn = draws.draw(codes, lot.log_root, lot.number)
+    members = Members(map(codes.__getitem__, drawn.order))
+    members.codes = drawn.order
+    return Ordered(drawn, members, bool(unwritten))
 
 
 def _sizes(ids: Sequence[int]) -> dict[int, int]:
@@ -65,15 +88,20 @@ def _sizes(ids: Sequence[int]) -> dict[int, int]:
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
-def _rank(lot: Lot, drawn: Draw, start: int, end: int) -> None:
-    ranks = [
-        {"lot": lot.id, "place": code, "at": at} for at, code in enumerate(drawn.order[start:end], start + 1)
-    ]
-    db.session.connection().execute(_RANK, ranks)
+def _rank(lot: Lot, drawn: Ordered, start: int, end: int) -> None:
+    ranks = list(enumerate(drawn.draw.order[start:end], start + 1))
+    if drawn.unwritten:
+        rows = sorted((lot.id, code, drawn.members[at - 1], at) for at, code in ranks)
+        writing.put(LotPlace, "lot_id code member_id rank", rows)
+    else:
+        db.session.connection().execute(
+            _RANK, [{"lot": lot.id, "place": code, "at": at} for at, code in ranks]
+        )
 
 
-def _finish(by: Actor, lot: Lot, drawn: Draw, now: datetime) -> None:
+def _finish(by: Actor, lot: Lot, whole: Ordered, now: datetime) -> None:
     """All ranks are written: the order is disclosed, and whoever waits for it goes on."""
+    drawn = whole.draw
     lot.seed, lot.drawn_at = drawn.seed, now
     subject = db.session.get_one(SubjectRow, lot.subject_id)
     disclosing.disclose(
@@ -95,8 +123,9 @@ def _finish(by: Actor, lot: Lot, drawn: Draw, now: datetime) -> None:
         },
     )
     db.session.flush()
-    query = select(LotPlace.member_id).where(LotPlace.lot_id == lot.id).order_by(LotPlace.rank)
-    calls.emit("lot_drawn", lot.purpose, lot, db.session.scalars(query).all(), by, now)
+    if whole.unwritten:
+        db.session.execute(delete(LotPopulation).where(LotPopulation.lot_id == lot.id))
+    calls.emit("lot_drawn", lot.purpose, lot, whole.members, by, now)
 
 
 # -- by the clock ------------------------------------------------------------------------------------------
@@ -104,7 +133,7 @@ def _finish(by: Actor, lot: Lot, drawn: Draw, now: datetime) -> None:
 
 def _waiting(now: datetime) -> Iterator[Due]:
     """Each lot that waits, with how many ranks are written."""
-    query = select(Lot, func.count(LotPlace.rank)).join(LotPlace, LotPlace.lot_id == Lot.id)
+    query = select(Lot, func.count(LotPlace.rank)).outerjoin(LotPlace, LotPlace.lot_id == Lot.id)
     for lot, ranked in db.session.execute(query.where(WAITS).group_by(Lot.id).order_by(Lot.id)):
         yield Due(f"{lot.id}:{ranked}", lot.number_due_at)
 
@@ -114,13 +143,13 @@ def _of(due: Due) -> tuple[Lot, int]:
     return db.session.get_one(Lot, lot_id), ranked
 
 
-def _go_on(due: Due, now: datetime, drawn: Draw) -> None:
+def _go_on(due: Due, now: datetime, drawn: Ordered) -> None:
     lot, ranked = _of(due)
-    if ranked < len(drawn.order):
+    if ranked < len(drawn.members):
         _rank(lot, drawn, ranked, ranked + RANKS)
         return
     assert lot.second_entered_by is not None
     _finish(people.actor(lot.second_entered_by, now) or CLOCK_ACTOR, lot, drawn, now)
 
 
-JOB = Job("lot.draw", _waiting, _go_on, ahead=lambda due: order(_of(due)[0]), among=WAITS)
+JOB = Job("lot.draw", _waiting, _go_on, ahead=lambda due: ordered(_of(due)[0]), among=WAITS)

@@ -11,7 +11,8 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.roll import writing
 from micro_projects.disclosure.log import disclosing, drawing, queries, rules
 from micro_projects.disclosure.log.drawing import DRAWN as DRAWN  # where other programs look for it
-from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
+from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import Actor
@@ -48,13 +49,13 @@ def prepare(
 ) -> Lot:
     """Freeze and disclose a lot's population under fresh codes, naming a public number not known yet.
 
-    `members` are person ids (or subject ids, for ties); or `codes` gives each member's own code (64 hex digits). The
-    package that acts on the result listens to ``lot_drawn`` for `purpose`. Lots, procedure: the seed is taken over the
-    log's root *after* this entry.
+    `members` are person ids (or subject ids, for ties); or `codes` gives each member's own code, best as a
+    `Population` made before the act. The package that acts on the result listens to ``lot_drawn`` for `purpose`. Lots,
+    procedure: the seed is taken over the log's root *after* this entry.
     """
-    if codes is None:
-        codes = {secrets.token_hex(8): member for member in members}
-    population, code = draws.population_hash(codes), secrets.token_hex(6)
+    if not isinstance(codes, Population):
+        codes = Population.of(members) if codes is None else Population(codes)
+    population, code = codes.hash or draws.population_hash(codes), secrets.token_hex(6)
     ref = Subject(subject.kind, subject.id)
     disclosing.disclose(
         "lot.prepared",
@@ -65,7 +66,7 @@ def prepare(
         ref=ref,
         code=subject.code,
         facts={
-            "codes": sorted(codes),
+            "codes": list(codes),
             "lot": code,
             "number_due_at": number_due_at.isoformat(),
             "number_source": number_source,
@@ -88,7 +89,10 @@ def prepare(
     )
     db.session.add(lot)
     db.session.flush()
-    writing.put(LotPlace, "lot_id code member_id", [(lot.id, *one) for one in sorted(codes.items())])
+    if len(codes) > drawing.AT_ONCE:
+        db.session.add(LotPopulation(lot_id=lot.id, places=codes.packed))
+    else:
+        writing.put(LotPlace, "lot_id code member_id", [(lot.id, *one) for one in codes.items()])
     journal.write(by, "lot.prepare", ref, now, lot=lot.code, purpose=purpose, size=len(codes))
     return lot
 

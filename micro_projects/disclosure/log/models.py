@@ -201,6 +201,16 @@ class LotPlace(Base):
     rank: Mapped[int | None]
 
 
+class LotPopulation(Base):
+    """A large lot's population in one row, until it is drawn: then each place has its own, with its rank."""
+
+    __tablename__ = "lot_population"
+
+    lot_id: Mapped[int] = mapped_column(ForeignKey("lot.id"), primary_key=True)
+    places: Mapped[str]
+    """As `population.Population.packed` writes them."""
+
+
 append_only("log_node")
 for table in ("log", "log_entry", "content_part", "notice", "notice_subject", "lot", "lot_place"):
     never_deleted(table)
@@ -270,6 +280,13 @@ guard(
     "lot",
     when="UPDATE",
     sqlite_if="OLD.drawn_at IS NOT NULL OR NEW.population_hash <> OLD.population_hash",
+)
+guard("lot_population_fixed", "lot_population", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+guard(
+    "lot_population_stays",
+    "lot_population",
+    when="DELETE",
+    sqlite_if="(SELECT drawn_at FROM lot WHERE id = OLD.lot_id) IS NULL",
 )
 guard(
     "lot_place_fixed",

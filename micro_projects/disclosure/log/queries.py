@@ -12,6 +12,7 @@ from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
+from micro_projects.disclosure.log import population
 from micro_projects.disclosure.log.models import (
     ContentPart,
     Log,
@@ -238,5 +239,7 @@ def lots_of_number(lot: Lot) -> Sequence[Lot]:
 
 def lot_places(lot_id: int) -> Sequence[LotPlace]:
     """A lot's population, in the order drawn, else by code."""
+    if waiting := population.waiting(lot_id):
+        return [LotPlace(lot_id=lot_id, code=code, member_id=member) for code, member in waiting.items()]
     query = select(LotPlace).where(LotPlace.lot_id == lot_id)
     return db.session.scalars(query.order_by(LotPlace.rank, LotPlace.code)).all()

@@ -18,6 +18,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.boards.models import SheetDown
 from micro_projects.disclosure.facts import own_parts
+from micro_projects.disclosure.log import population
 from micro_projects.disclosure.log.models import (
     ContentPart,
     Log,
@@ -316,9 +317,9 @@ def lot_page(code: str) -> LotPage:
 
 def lot_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:
     """A lot's codes with their rank, in the order drawn; before all of it is known, by code."""
-    query = select(LotPlace.code, LotPlace.rank).where(LotPlace.lot_id == lot_id)
     if db.session.get_one(Lot, lot_id).drawn_at is None:
-        return [(r[0], None) for r in db.session.execute(query.order_by(LotPlace.code))]
+        return [(code, None) for code in population.of_lot(lot_id)]
+    query = select(LotPlace.code, LotPlace.rank).where(LotPlace.lot_id == lot_id)
     return [(r[0], r[1]) for r in db.session.execute(query.order_by(LotPlace.rank))]
 
 

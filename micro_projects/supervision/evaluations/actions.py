@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime, timedelta
+from typing import NamedTuple
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import send
+from micro_projects.community.people.roll import seen
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.population import Population
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.project import closing, parties, waiting
 from micro_projects.execution.project.actions import pack_of
@@ -38,14 +42,33 @@ RESULT_FEW = N_(
 )
 
 
+class Frozen(NamedTuple):
+    """Who may be drawn, under their codes, and of which grids; `since`: the journal's last number then."""
+
+    since: int
+    codes: Population
+    grids: Sequence[str]
+
+
+def frozen(project: Project) -> Frozen:
+    """Slow for a large roll, so better before the act."""
+    since, there = seen.last(), queries.population(project, pack_of(project).evaluation_asked)
+    return Frozen(since, Population.of(there.people), there.grids)
+
+
 def prepare_draw(
-    by: Actor, project: Project, number: int, asks_at: datetime, now: datetime
+    by: Actor, project: Project, number: int, asks_at: datetime, now: datetime, ahead: Frozen | None = None
 ) -> EvaluationDraw:
-    """Freeze and disclose who may be drawn; the number named is next month's first, for every project alike."""
+    """Freeze and disclose who may be drawn; the number named is next month's first, for every project alike.
+
+    `ahead`: as `frozen` before the act; done again when the roll has changed since.
+    """
     permit(by, "evaluation.draw", project.place_id, project.path)
-    there = queries.population(project, pack_of(project).evaluation_asked)
+    there = ahead if ahead is not None and seen.same(ahead.since) else frozen(project)
     due = rules.number_due(now.astimezone(ZONE))
-    lot = lots.prepare(by, rules.PURPOSE, project.subject, there.people, rules.number_source(due), due, now)
+    lot = lots.prepare(
+        by, rules.PURPOSE, project.subject, [], rules.number_source(due), due, now, codes=there.codes
+    )
     made = EvaluationDraw(
         project_id=project.id, number=number, lot_id=lot.id, grids=" ".join(there.grids), asks_at=asks_at
     )

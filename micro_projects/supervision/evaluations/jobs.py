@@ -22,11 +22,15 @@ def draws(now: datetime) -> Iterator[Due]:
         yield Due(f"{project_id}:{number}:{asks_at.isoformat()}", asks_at - rules.LEAD)
 
 
-def prepare_draw(due: Due, now: datetime) -> None:
+def _frozen(due: Due) -> actions.Frozen:
+    return actions.frozen(projects.by_id(int(due.key.partition(":")[0])))
+
+
+def prepare_draw(due: Due, now: datetime, ahead: actions.Frozen | None = None) -> None:
     """Freeze one."""
     project_id, number, asks_at = due.key.split(":", 2)
     project = projects.by_id(int(project_id))
-    actions.prepare_draw(CLOCK_ACTOR, project, int(number), datetime.fromisoformat(asks_at), now)
+    actions.prepare_draw(CLOCK_ACTOR, project, int(number), datetime.fromisoformat(asks_at), now, ahead)
 
 
 def without_number(now: datetime) -> Iterator[Due]:
@@ -84,7 +88,7 @@ def _made(due: Due) -> tuple[Project, Evaluation]:
 
 
 JOBS = (
-    Job("evaluation.draw", draws, prepare_draw, among=Project.in_use_on.is_not(None)),
+    Job("evaluation.draw", draws, prepare_draw, ahead=_frozen, among=Project.in_use_on.is_not(None)),
     Job(
         "evaluation.await_number",
         without_number,

@@ -12,6 +12,7 @@ from micro_projects.community.people.models import Person, PersonSecret, RollEnt
 from micro_projects.community.places import map_queries
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
@@ -246,7 +247,7 @@ class Mine(NamedTuple):
 
 
 def mine(course: Course, person_id: int, entry_id: int) -> Mine:
-    """One resident's own part: one statement."""
+    """One resident's own part."""
     evaluation_id = course.evaluation.id if course.evaluation else 0
     lot_id = course.lot.id if course.lot else 0
     lot_code = (
@@ -261,7 +262,9 @@ def mine(course: Course, person_id: int, entry_id: int) -> Mine:
         EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.entry_id == entry_id
     )
     row = db.session.execute(select(lot_code, drawn.exists(), answered.exists())).one()
-    return Mine(row[0], bool(row[1]), bool(row[2]))
+    undrawn = course.lot is not None and course.lot.drawn_at is None
+    code = waiting_code(lot_id, person_id) if undrawn and row[0] is None else row[0]
+    return Mine(code, bool(row[1]), bool(row[2]))
 
 
 def next_to_call(evaluation_id: int, before: datetime) -> EvaluationAsked | None:

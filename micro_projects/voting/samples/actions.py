@@ -15,6 +15,7 @@ from micro_projects.community.letters.actions import send
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -44,7 +45,7 @@ ASKED_HOME = N_(
 
 def marks(round_: Round) -> Mapping[str, int] | None:
     """Every mark's fingerprint and whose it is; None before the closing. From then on they stay: no lock is needed."""
-    return sample_queries.fingerprints(round_.id) if round_.state in rules.AFTER else None
+    return Population(sample_queries.fingerprints(round_.id)) if round_.state in rules.AFTER else None
 
 
 def draw(
@@ -82,7 +83,7 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     """The lot's number is known: the first so many are asked."""
     sample = sample_queries.of_lot(lot.id)
     round_ = queries.by_id(sample.round_id)
-    chosen = list(members)[: sample.size]
+    chosen = list(members[: sample.size])
     db.session.add_all(
         MarkAsked(sample_id=sample.id, rank=rank, entry_id=entry, answer=None, answered_at=None, by_id=None)
         for rank, entry in enumerate(chosen, start=1)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from flask import current_app
+from flask import current_app, has_request_context, request
 from flask_login import UserMixin
 
 from micro_projects.community.people import queries
@@ -44,7 +44,8 @@ def load(session_id: str) -> SignedIn | None:
     if whole(person_id) is None or whole(epoch) is None:
         return None
     at = now()
-    actor, since = queries.signed_in(int(person_id), int(epoch), at), int(two_steps or 0) or None
+    acts = has_request_context() and request.method == "POST"
+    actor, since = queries.signed_in(int(person_id), int(epoch), at, alone=acts), int(two_steps or 0) or None
     if actor is None or (since and _asked_of(actor) and at.timestamp() - since > WORKING_DAY.total_seconds()):
         return None
     return SignedIn(actor, int(epoch), since)

@@ -1,0 +1,48 @@
+"""Who stands in a lot, under which code: put in order before the act, since that takes long for a whole roll."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Iterable, Mapping
+from typing import Self
+
+from sqlalchemy import select
+
+from micro_projects.disclosure.log.models import LotPlace, LotPopulation
+from micro_projects.extensions import db
+from micro_projects.kernel.lot import population_hash
+
+
+class Population(dict[str, int]):
+    """Members by their codes, in the order of the codes."""
+
+    def __init__(self, codes: Mapping[str, int]) -> None:
+        super().__init__(sorted(codes.items()))
+        self.hash = population_hash(self) if self else b""
+        self.packed = "".join(f"{code} {member}\n" for code, member in self.items())
+
+    @classmethod
+    def of(cls, members: Iterable[int]) -> Self:
+        """Each under a fresh code."""
+        return cls({secrets.token_hex(8): member for member in members})
+
+
+def waiting(lot_id: int) -> dict[str, int]:
+    """The population of a large lot that is not drawn yet; nothing of any other."""
+    words = (
+        db.session.scalar(select(LotPopulation.places).where(LotPopulation.lot_id == lot_id)) or ""
+    ).split()
+    return dict(zip(words[::2], map(int, words[1::2]), strict=True))
+
+
+def of_lot(lot_id: int) -> dict[str, int]:
+    """Any lot's members by their codes, in the order of the codes."""
+    query = select(LotPlace.code, LotPlace.member_id).where(LotPlace.lot_id == lot_id).order_by(LotPlace.code)
+    return waiting(lot_id) or {row[0]: row[1] for row in db.session.execute(query)}
+
+
+def waiting_code(lot_id: int, member: int) -> str | None:
+    """Under which code somebody stands in a large lot that is not drawn yet."""
+    packed = db.session.scalar(select(LotPopulation.places).where(LotPopulation.lot_id == lot_id)) or ""
+    before, there, _ = packed.partition(f" {member}\n")
+    return before.rpartition("\n")[2] if there else None
