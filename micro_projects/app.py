@@ -107,6 +107,8 @@ def _engine_options(url: str) -> dict[str, Any]:
     if url.startswith("sqlite"):
         return {
             **every,
+            "pool_size": 6,  # one for each thread: a new one reads all tables first
+            "pool_use_lifo": True,
             "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 400},
         }
     return {**every, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True}

@@ -5,7 +5,18 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, CompoundSelect, Executable, and_, exists, literal, or_, select, union
+from sqlalchemy import (
+    ColumnElement,
+    CompoundSelect,
+    Executable,
+    Select,
+    and_,
+    exists,
+    literal,
+    or_,
+    select,
+    union,
+)
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.machine import KEPT, MACHINE
@@ -96,7 +107,12 @@ def resolved_cost(proposal_id: int) -> Money | None:
 
 def of_proposal(proposal_id: int) -> Project | None:
     """The project a proposal became."""
-    return db.session.scalar(select(Project).where(Project.proposal_id == proposal_id))
+    return db.session.scalar(*_of_proposal(proposal_id))
+
+
+@built_once
+def _of_proposal(proposal_id: int) -> Select[Project]:
+    return select(Project).where(Project.proposal_id == proposal_id)
 
 
 def variations_for_council(place_id: int) -> Sequence[tuple[Project, Variation]]:
