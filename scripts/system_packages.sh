@@ -31,6 +31,8 @@ for part in "$@"; do
             ;;
         nginx)
             command -v nginx >/dev/null 2>&1 || [ -x /usr/sbin/nginx ] || wanted="$wanted nginx-light"
+            # The machines behind it each get a network of their own.
+            [ "$(uname)" != Linux ] || command -v ip >/dev/null 2>&1 || wanted="$wanted iproute2"
             ;;
         venv)
             for python in python3 /usr/bin/python3; do

@@ -24,7 +24,7 @@ from hypothesis import HealthCheck
 from hypothesis import settings as hypothesis_settings
 
 from micro_projects.kernel.clock import ManualClock
-from support import application, asleep, belonging, boards, disclosed, order, postgres, quick, rundir
+from support import application, asleep, belonging, boards, disclosed, network, order, postgres, quick, rundir
 from support import founded as founded_support
 from support import year as year_support
 from support.browser import browser, listening, live_server, page
@@ -132,11 +132,16 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 @pytest.fixture(scope="session", autouse=True)
 def no_network() -> Iterator[None]:
-    """Tests reach this machine only."""
+    """Tests reach this machine only, and the machines of a network of their own."""
     connect = socket.socket.connect
 
     def guarded(self: socket.socket, address: Any) -> None:
-        if self.family != socket.AF_UNIX and address[0] not in ("127.0.0.1", "::1", "localhost"):
+        if self.family != socket.AF_UNIX and address[0] not in (
+            "127.0.0.1",
+            "::1",
+            "localhost",
+            *network.OWN,
+        ):
             raise AssertionError(f"a test reached for the network: {address}")
         connect(self, address)
 

@@ -1,4 +1,8 @@
-"""Two machines behind one nginx: one dies, each gets a newer release, and whoever is clicking notices nothing."""
+"""Two machines behind one nginx: one dies, each gets a newer release, and whoever is clicking notices nothing.
+
+Each has a network namespace and an address of its own, as in docs/several-machines.md. Where the account can make none,
+they stand side by side on the loopback.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +12,7 @@ import threading
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import ExitStack
 from datetime import datetime
 from io import BytesIO
 from pathlib import Path
@@ -30,7 +35,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.models import MatterTurn
 from micro_projects.web.acting import act
-from support import ballot
+from support import ballot, network
 from support.bucket import Storage
 from support.founded import PASSWORD
 from support.proxy import Proxy, proxy
@@ -68,17 +73,24 @@ class Host(Served):
     """One machine: what is its own lies in `home`; `release` is where its migrations are."""
 
     release = migrating.FOLDER
+    there: tuple[str, ...] = ()
+    """What runs a command on it."""
 
     def __init__(self, environment: dict[str, str], home: Path, at: datetime) -> None:
         home.mkdir()
         super().__init__(environment | {"MICRO_PROJECTS_HOME": str(home)}, home / "log", at)
         self.environment["MICRO_PROJECTS_BASE_URL"] = environment["MICRO_PROJECTS_BASE_URL"]
-        self.port = int(self.environment["MICRO_PROJECTS_PORT"])
+
+    def move_to(self, lan: network.Network, address: str) -> None:
+        """Become a machine of that network."""
+        self.there = lan.machine(address)
+        self.environment["MICRO_PROJECTS_LISTEN"] = address
+        self.address = self.address.replace("127.0.0.1", address)
 
     @property
     def command(self) -> tuple[str, ...]:
         """Started anew: a machine has nothing of the test's process, neither its connections nor its threads."""
-        return sys.executable, "-c", RELEASE.format(folder=str(self.release)) + COMMAND
+        return *self.there, sys.executable, "-c", RELEASE.format(folder=str(self.release)) + COMMAND
 
 
 class Clicking:
@@ -140,7 +152,14 @@ def hosts(
     told |= {"MICRO_PROJECTS_BASE_URL": "https://127.0.0.1", "MICRO_PROJECTS_TRUSTED_PROXIES": "1"}
     told |= {"MICRO_PROJECTS_WORKERS": "1"}
     made = [Host(told, tmp_path / name, clock.now()) for name in ("one", "other")]
-    yield made
+    with ExitStack() as end:
+        if network.possible():
+            lan = end.enter_context(network.own())
+            files = lan.brought_in(storage.server)
+            for host, address in zip(made, ("10.0.0.5", "10.0.0.6"), strict=True):
+                host.move_to(lan, address)
+                host.environment["MICRO_PROJECTS_STORAGE_ENDPOINT"] = f"http://{files}"
+        yield made
     for host in made:
         said = host.log.read_text()[-4000:] if host.log.exists() else ""
         request.node.add_report_section("teardown", host.log.parent.name, said)
@@ -164,7 +183,7 @@ def test_nobody_is_refused_and_nothing_is_done_twice(
     try:
         one.start()
         other.start()
-        with proxy(tmp_path, one.port, other.port) as behind:
+        with proxy(tmp_path, *(host.address.removeprefix("http://") for host in hosts)) as behind:
             people = [Clicking(behind, [f"resident{n:02d}" for n in range(at, 60, 2)]) for at in (1, 2)]
             try:
                 _while_machines_come_and_go(one, other, later, lambda: [who.goes_on() for who in people])

@@ -32,9 +32,9 @@ http {{
 
 
 class Proxy:
-    """nginx in front of what listens at these ports; `http` and `https` are its addresses."""
+    """nginx in front of what listens at these ports or addresses; `http` and `https` are its addresses."""
 
-    def __init__(self, folder: Path, *upstream: int) -> None:
+    def __init__(self, folder: Path, *upstream: int | str) -> None:
         self.folder = folder
         with ExitStack() as held:
             free = [held.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(2)]
@@ -46,7 +46,7 @@ class Proxy:
         user = "user root;" if os.geteuid() == 0 else ""
         (folder / "nginx.conf").write_text(MAIN.format(user=user, folder=folder, temporary=temporary))
 
-    def _here(self, site: str, upstream: tuple[int, ...]) -> str:
+    def _here(self, site: str, upstream: tuple[int | str, ...]) -> str:
         """The file as it is, but for ports and folders."""
         http, https = self.ports
         for there, here in (
@@ -58,7 +58,7 @@ class Proxy:
             ("/var/log/nginx/", f"{self.folder}/site-"),
             (
                 "server 127.0.0.1:8000 fail_timeout=2s;",
-                " ".join(f"server 127.0.0.1:{port} fail_timeout=2s;" for port in upstream),
+                " ".join(f"server {_whole(one)} fail_timeout=2s;" for one in upstream),
             ),
         ):
             assert there in site, there
@@ -80,8 +80,12 @@ class Proxy:
         return context.wrap_socket(socket.create_connection(("127.0.0.1", self.ports[1])))
 
 
+def _whole(upstream: int | str) -> str:
+    return f"127.0.0.1:{upstream}" if isinstance(upstream, int) else upstream
+
+
 @contextmanager
-def proxy(folder: Path, *upstream: int) -> Iterator[Proxy]:
+def proxy(folder: Path, *upstream: int | str) -> Iterator[Proxy]:
     """Start it; it listens once the command returned."""
     program = shutil.which("nginx") or shutil.which("nginx", path="/usr/sbin")
     if program is None:

@@ -78,7 +78,10 @@ class Served:
         until = time.monotonic() + seconds
         while time.monotonic() < until:
             try:
-                if httpx.get(f"{self.address}/healthz", timeout=2, verify=False).status_code == 200:
+                asked = httpx.get(
+                    f"{self.address}/healthz", headers={"Host": "127.0.0.1"}, timeout=2, verify=False
+                )
+                if asked.status_code == 200:
                     return True
             except httpx.TransportError:
                 time.sleep(0.02)

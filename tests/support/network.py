@@ -1,0 +1,101 @@
+"""A network of a test's own: machines in network namespaces, joined by a bridge that nothing else can reach.
+
+The test's thread, and whatever it starts, is the machine in front. Only root can make one, and only on Linux.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import os
+import shutil
+import socket
+import subprocess
+import threading
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager, suppress
+from functools import cache
+
+FRONT = "10.0.0.3"
+OWN: set[str] = set()
+"""Addresses that tests may reach at this moment, beside the loopback."""
+_NEW_NETWORK = 0x40000000
+
+
+@cache
+def possible() -> bool:
+    """Whether this account can make one here."""
+    asked = ["unshare", "--net", "ip", "link", "add", "lan", "type", "bridge"]
+    there = all(map(shutil.which, ("ip", "unshare")))
+    return there and subprocess.run(asked, capture_output=True, check=False).returncode == 0
+
+
+class Network:
+    """Its machines are taken away with it."""
+
+    def __init__(self, until_the_end: ExitStack, outside: ThreadPoolExecutor) -> None:
+        self._end, self._outside = until_the_end, outside
+
+    def machine(self, address: str) -> tuple[str, ...]:
+        """A machine at this address: what to put before a command so that it runs there."""
+        name, wire = f"micro-projects-{os.getpid()}-{address}", f"to{address.rpartition('.')[2]}"
+        _ip(f"netns add {name}")
+        self._end.callback(_ip, f"netns delete {name}")
+        _ip(f"link add {wire} type veth peer name eth0 netns {name}", f"link set {wire} master lan up")
+        _ip(
+            *(
+                f"-n {name} {said}"
+                for said in (f"address add {address}/24 dev eth0", "link set eth0 up", "link set lo up")
+            )
+        )
+        OWN.add(address)
+        return "ip", "netns", "exec", name
+
+    def brought_in(self, server: str) -> str:
+        """Where the machines reach a server that listens on the loopback outside."""
+        listening = self._end.enter_context(socket.create_server((FRONT, 0)))
+        self._end.callback(listening.shutdown, socket.SHUT_RDWR)
+        port = int(server.rpartition(":")[2])
+
+        def accept() -> None:
+            with suppress(OSError, RuntimeError):
+                while True:
+                    near = self._end.enter_context(listening.accept()[0])
+                    far = self._outside.submit(socket.create_connection, ("127.0.0.1", port)).result()
+                    self._end.enter_context(far)
+                    for ends in ((near, far), (far, near)):
+                        threading.Thread(target=_carry, args=ends, daemon=True).start()
+
+        threading.Thread(target=accept, daemon=True).start()
+        return f"{FRONT}:{listening.getsockname()[1]}"
+
+
+@contextmanager
+def own() -> Iterator[Network]:
+    """Leave the machine's network for as long as this lasts."""
+    libc = ctypes.CDLL(None)
+    with (
+        ThreadPoolExecutor(1) as outside,
+        open("/proc/thread-self/ns/net", "rb") as before,
+        ExitStack() as end,
+    ):
+        outside.submit(int).result()  # its thread stays where we are now
+        assert libc.unshare(_NEW_NETWORK) == 0
+        end.callback(libc.setns, before.fileno(), _NEW_NETWORK)
+        end.callback(OWN.clear)
+        _ip(
+            "link set lo up", "link add lan type bridge", f"address add {FRONT}/24 dev lan", "link set lan up"
+        )
+        yield Network(end, outside)
+
+
+def _ip(*commands: str) -> None:
+    for command in commands:
+        subprocess.run(["ip", *command.split()], check=True)
+
+
+def _carry(source: socket.socket, target: socket.socket) -> None:
+    with suppress(OSError):
+        while data := source.recv(65536):
+            target.sendall(data)
+        target.shutdown(socket.SHUT_WR)
