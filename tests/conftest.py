@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any
 os.environ.update(OPENBLAS_NUM_THREADS="1", OMP_NUM_THREADS="1")  # before numpy comes: one worker, one core
 
 import pytest
+from _pytest import runner
 from hypothesis import HealthCheck
 from hypothesis import settings as hypothesis_settings
 
@@ -122,6 +123,12 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
             metafunc.fixturenames.append("database_kind")
         kinds = [pytest.param(kind, marks=[pytest.mark.postgres] * (kind == "postgres")) for kind in KINDS]
         metafunc.parametrize("database_kind", kinds, indirect=True)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool:
+    """As pytest does it."""
+    return quick.with_deep_stack(runner.pytest_runtest_protocol, item, nextitem)
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:

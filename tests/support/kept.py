@@ -18,7 +18,7 @@ import shutil
 import struct
 import subprocess
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from io import BytesIO
 from pathlib import Path
 from time import process_time
@@ -175,7 +175,7 @@ class Stand:
 
     def _written(self) -> object:
         """Changes when anybody writes: files say it themselves; for PostgreSQL we watch this process."""
-        files = sorted((str(path), path.stat().st_mtime_ns) for path in self.settings.home.rglob("*"))
+        files = sorted(_stamps(self.settings.home))
         if not self.url.startswith("sqlite"):
             return files, _WRITERS[0]
         database = Path(self.url.removeprefix("sqlite:///"))
@@ -187,6 +187,14 @@ class Stand:
             head = b""
         frames = struct.unpack_from("=I", head, 16)[0] if len(head) == 48 else 0
         return files, found.st_mtime_ns, found.st_size, frames and head
+
+
+def _stamps(folder: Path | str) -> Iterator[tuple[str, int]]:
+    with os.scandir(folder) as listed:
+        for one in listed:
+            yield one.path, one.stat().st_mtime_ns
+            if one.is_dir(follow_symlinks=False):
+                yield from _stamps(one.path)
 
 
 # -- what makers tell: values as they are, rows with their columns, so that nobody need ask for them --------

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import gc
+from collections.abc import Callable
 from pathlib import Path
+from typing import TypeVar
 
 from argon2 import PasswordHasher
 from flask import Flask
@@ -11,6 +13,7 @@ from jinja2 import FileSystemBytecodeCache
 
 from micro_projects.community.people import actions as people
 
+T = TypeVar("T")
 REAL = people._HASHER
 """What the application hashes passwords with; `tests/community/people/test_passwords.py` asks it."""
 
@@ -32,3 +35,15 @@ def little_garbage() -> None:
     gc.freeze()
     gc.enable()
     gc.set_threshold(100_000, 10, 100)
+
+
+def with_deep_stack(work: Callable[..., T], *given: object) -> T:
+    """Call it where Python's stack has room.
+
+    Python asks the system for 16 kB whenever a call crosses the end of what it has, and gives them back at the return:
+    thousands of times a second under a test. A frame that says it needs over 1 MB makes it ask for 2 MB, once.
+    """
+    return work(*given)
+
+
+with_deep_stack.__code__ = with_deep_stack.__code__.replace(co_stacksize=2**17)
