@@ -45,9 +45,6 @@ NOW = BEGAN + timedelta(days=49)
 
 
 WHY = {
-    "forum.prepare_draw": "everybody gets a code and a cell, all disclosed in the act that names the number",
-    "lot.prepare": "every code of the population is kept and disclosed in the act that names the number",
-    "lot.draw": "the last act of the chain discloses the whole order; a forum fills its quotas in it",
     "round.unseal": "a sealed ballot goes in the very act that keeps what it says: never one without the other",
     "round.count": "each of the projects takes its step, and whoever follows it is told",
     "proposal.ballot": "a round is frozen whole: roll, list and money, and each project takes its step",

@@ -69,7 +69,6 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
         )
     if settings.database_url.startswith("sqlite:///"):
         Path(settings.database_url.removeprefix("sqlite:///")).parent.mkdir(parents=True, exist_ok=True)
-    app.jinja_environment = templating.Templates
     app.url_map.converters.update(numbers.CONVERTERS)
     packages.load_models()
     db.init_app(app)

@@ -180,7 +180,7 @@ def _taken(connection: Any, record: Any, proxy: Any) -> None:
         raise InvalidatePoolError("the database server is gone")
 
 
-def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[sa.Row[Any]]:
+def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:
     """One statement without a transaction around it, for who will begin an act next: a third of the messages."""
     with db.engine.connect().execution_options(alone=True) as connection:
         return connection.execute(question, values).all()

@@ -9,6 +9,8 @@ from typing import Any
 from flask import Flask, has_request_context, request
 from werkzeug.routing import Rule
 
+from micro_projects.web.templating import Templates
+
 KEPT = 2048
 _PLAIN = frozenset({str, int})
 
@@ -33,9 +35,10 @@ class LazyRule(Rule):
 
 
 class Application(Flask):
-    """Flask that remembers the paths it built last."""
+    """Flask with our routes and templates, that remembers the paths it built last."""
 
     url_rule_class = LazyRule
+    jinja_environment = Templates
 
     @cached_property
     def _built(self) -> Callable[..., str]:

@@ -115,7 +115,7 @@ def _left_out(announcement: Announcement, entries: Sequence[int]) -> Iterable[in
 def _by_message(
     announcement: Announcement, told: Sequence[int], facts: canonical.Value, now: datetime
 ) -> None:
-    reached = reached_by(told)
+    reached = reached_by(told, ADDRESSES)
     if not reached:
         return
     lines: list[canonical.Value] = [{"facts": facts, "msgid": announcement.msgid, "url": announcement.url}]

@@ -15,11 +15,12 @@ from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import Account, Person, PersonSecret
+from micro_projects.community.people.own_data.rules import CONTACTS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
 
-MOVED = ("national_id", "phone", "address", "mail", "wecom")
+MOVED = ("national_id", *CONTACTS)
 REASON = N_("重复登记，已合并")
 
 

@@ -107,7 +107,7 @@ def resolved_cost(proposal_id: int) -> Money | None:
 
 def of_proposal(proposal_id: int) -> Project | None:
     """The project a proposal became."""
-    return db.session.scalar(*_of_proposal(proposal_id))
+    return db.session.scalars(*_of_proposal(proposal_id)).first()
 
 
 @built_once

@@ -10,9 +10,10 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
+from micro_projects import migrating
 from micro_projects.clockwork import tick
 from micro_projects.disclosure import checks
-from micro_projects.disclosure.log import disclosing, drawing, lots, queries
+from micro_projects.disclosure.log import disclosing, drawing, lots, population, queries
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.signing.signer import sign_due
@@ -22,6 +23,7 @@ from micro_projects.kernel.lot import draw
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
+from support.ballot import stamp
 
 pytestmark = pytest.mark.founded
 
@@ -247,6 +249,13 @@ def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
         made = lots.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, members, "骰子", now, now
         )
+    before = {place.code: place.member_id for place in queries.lot_places(made.id)}
+    assert sorted(before.values()) == members
+    assert [before[population.waiting_code(made.id, one)] for one in (1, 10, 3000)] == [1, 10, 3000]
+    assert population.waiting_code(made.id, 3001) is None
+    for statement in ("UPDATE lot_population SET places = ''", "DELETE FROM lot_population"):
+        with pytest.raises(DBAPIError, match="refused"), act():
+            db.session.execute(text(statement))
     assert story.do(lots.enter_number, "worker1", made, "0305") is False
     assert story.do(lots.enter_number, "moderator", made, "0305") is True
     refused("already_drawn", story.do, lots.enter_number, "affairs", made, "0305")
@@ -263,6 +272,8 @@ def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
     places = {place.code: place.rank for place in queries.lot_places(made.id)}
     assert sorted(places, key=places.get) == list(draw(places, made.log_root, "0305").order)
     assert sorted(places.values()) == list(range(1, 3001))
+    assert population.of_lot(made.id) == before
+    assert population.waiting(made.id) == {}
     assert "本页刚才重算过，结果一致" in client.get(f"/lots/{made.code}").text
 
 
@@ -299,3 +310,16 @@ def test_the_lots_page_takes_the_number_and_redraws(story, client):
     assert "重算过，结果一致" in page
     assert "06" in page
     assert client.post(f"{url}/number", data={"number": "06"}).status_code == 409
+
+
+def test_going_back_a_release_a_large_lot_keeps_everybody(story, database_url):
+    with act() as now:
+        made = lots.prepare(
+            story.actor("worker1"), "notice_test", story.cycle.subject, range(1, 1202), "骰子", now, now
+        )
+    before = population.of_lot(made.id)
+    db.session.rollback()
+    stamp(database_url)
+    migrating.downgrade(db.engine, "0026")
+    assert dict(db.session.execute(text("SELECT code, member_id FROM lot_place")).all()) == before
+    assert len(before) == 1201

@@ -43,8 +43,7 @@ def send_to_asker(by: Actor, place: Place, person_id: int, now: datetime) -> Non
 def _send(
     by: Actor, place: Place, person_ids: Collection[int], now: datetime, *, waited_for: bool, life: timedelta
 ) -> int:
-    reached = queries.reached_by(list(person_ids))
-    channels = {one: channel for one, channel in reached.items() if channel in rules.CODES_GO_BY}
+    channels = queries.reached_by(list(person_ids))
     require(channels, rules.NOT_REACHED)
     drawn = actions.draw(channels)
     macs = {person_id: queries.mac(code) for person_id, code in drawn.items()}

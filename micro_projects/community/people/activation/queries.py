@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
@@ -12,7 +12,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation.models import Activation
-from micro_projects.community.people.activation.rules import ADDRESSES, LIFE
+from micro_projects.community.people.activation.rules import ADDRESSES, CODES_GO_BY, LIFE
 from micro_projects.community.people.models import Account, Person, PersonSecret, RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.people.rules import Ties
@@ -121,9 +121,13 @@ def open_channels() -> list[str]:
     return [channel for channel in ADDRESSES if channel in current_app.extensions["settings"].channels]
 
 
-def reached_by(person_ids: Sequence[int]) -> dict[int, str]:
-    """The channel that brings a code to each of these people, where one is open: a statement for each 500."""
-    kinds = [ADDRESSES[channel] for channel in open_channels()]
+def reached_by(person_ids: Sequence[int], among: Collection[str] = CODES_GO_BY) -> dict[int, str]:
+    """The channel that brings a code to each of these people, where one is open: a statement for each 500.
+
+    `among`: other channels too, for what is no secret.
+    """
+    channels = [channel for channel in open_channels() if channel in among]
+    kinds = [ADDRESSES[channel] for channel in channels]
     known: dict[int, set[str]] = {}
     for start in range(0, len(person_ids) if kinds else 0, 500):
         query = select(PersonSecret.person_id, PersonSecret.kind).where(
@@ -132,7 +136,7 @@ def reached_by(person_ids: Sequence[int]) -> dict[int, str]:
         for person_id, kind in db.session.execute(query):
             known.setdefault(person_id, set()).add(kind)
     return {
-        one: next(channel for channel in open_channels() if ADDRESSES[channel] in known[one])
+        one: next(channel for channel in channels if ADDRESSES[channel] in known[one])
         for one in person_ids
         if one in known
     }
@@ -151,7 +155,7 @@ def an_address(kinds: Sequence[str]) -> ColumnElement[bool]:
 
 def _can_reach(now: datetime) -> ColumnElement[bool]:
     """A message can bring this person a code, and the last one did not fail to."""
-    kinds = [ADDRESSES[channel] for channel in open_channels()]
+    kinds = [ADDRESSES[channel] for channel in open_channels() if channel in CODES_GO_BY]
     address = select(PersonSecret.id).where(PersonSecret.person_id == Person.id, an_address(kinds))
     return and_(address.exists(), ~_undelivered(now))
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.kernel.refusal import N_, Refusal
 
 KEPT = timedelta(days=3 * 365)
 """After somebody left the last roll: objections, accounts and audits of a year they took part in are over by then."""
-CONTACTS = ("phone", "address", "mail", "wecom")
+CONTACTS = (*ADDRESSES.values(), "address")
 """What one is reached by: nobody but oneself needs it."""
 HOLDS_OFFICE = Refusal(
     "holds_office",

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from itertools import chain
 from typing import Any, cast
 
 from sqlalchemy import Table, func, select, text
 
 from micro_projects.extensions import UtcDateTime, db
+
+AT_ONCE = 50
+"""Rows in one statement of SQLite's: beginning and ending one takes as long as a row."""
 
 
 def numbers(model: Any, count: int) -> Sequence[int]:
@@ -35,8 +39,14 @@ def put(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
     names = columns.split()
     assert set(names) <= set(table.c.keys())
     if connection.dialect.name == "sqlite":
-        places = ", ".join("?" * len(names))
-        connection.exec_driver_sql(f"INSERT INTO {table.name} ({', '.join(names)}) VALUES ({places})", rows)  # noqa: S608  # nosec B608 - names of ours
+        into = f"INSERT INTO {table.name} ({', '.join(names)}) VALUES "  # noqa: S608  # nosec B608 - names of ours
+        places = f"({', '.join('?' * len(names))})"
+        whole = len(rows) - len(rows) % AT_ONCE
+        if whole:
+            many = [tuple(chain.from_iterable(rows[at : at + AT_ONCE])) for at in range(0, whole, AT_ONCE)]
+            connection.exec_driver_sql(into + ", ".join([places] * AT_ONCE), many)
+        if rows[whole:]:
+            connection.exec_driver_sql(into + places, rows[whole:])
         return
     cursor: Any = connection.connection.cursor()
     with cursor, cursor.copy(f"COPY {table.name} ({', '.join(names)}) FROM STDIN") as copy:

@@ -36,7 +36,7 @@ ROWS: dict[str, Callable[[Dataset], Iterable[Row]]] = {
     "findings": public_rows.findings,
     "disclosures": public_rows.disclosures,
 }
-assert list(ROWS) == list(TABLES)
+assert list(ROWS) == list(TABLES), "the same tables as in dictionary.toml, in the same order"
 BOM = "\ufeff"
 """Excel takes a CSV for the machine's own encoding without it, and shows Chinese as rubbish."""
 MADE_BY_US = ("integer", "percent", "money", "day", "instant", "boolean")

@@ -27,7 +27,10 @@ class Pledged(NamedTuple):
         """What of it is in the project."""
         return self.arrived - self.back
 
-    held = balance  # as released programs call it
+    @property
+    def held(self) -> Money:
+        """`balance`, as released programs call it."""
+        return self.balance
 
 
 def of_project(project_id: int) -> Sequence[Pledged]:
