@@ -33,7 +33,7 @@ from support import founded, rundir
 from support.ballot import stamp
 from support.databases import Databases
 from support.founded import PASSWORD
-from support.serving import PATIENCE, Served
+from support.serving import COMMAND, PATIENCE, Served
 
 WATCHERS = 100
 SECONDS = 30.0
@@ -257,6 +257,7 @@ def main() -> None:
         }
         code, at = running_session({**environment, "MICRO_PROJECTS_BASE_URL": "http://127.0.0.1"})
         served = Served({**environment, "MICRO_PROJECTS_WORKERS": "2"}, folder / "serve.log", at)
+        served.command = (sys.executable, "-c", COMMAND)  # forked, it would have our memory too
         served.start()
         try:
             measure(served, code, seconds)

@@ -32,8 +32,11 @@ def lapse_draft(due: Due, now: datetime) -> None:
 
 def not_seconded(now: datetime) -> Iterator[Due]:
     """Proposals still short of seconds when the time is over (P3)."""
-    working_days, over = calendar(), {}
-    for cycle, ended in due_queries.short_of_seconds(now):
+    short, over = due_queries.short_of_seconds(now), {}
+    if not short:
+        return
+    working_days = calendar()
+    for cycle, ended in short:
         until = add_working_days(rules.window_last(ended), cycle.pack.seconding_days, working_days)
         if until <= now:
             over[cycle.id] = until

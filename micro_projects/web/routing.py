@@ -7,6 +7,7 @@ from functools import cached_property, lru_cache
 from typing import Any
 
 from flask import Flask, has_request_context, request
+from flask.templating import Environment
 from werkzeug.routing import Rule
 
 from micro_projects.web.templating import Templates
@@ -39,6 +40,11 @@ class Application(Flask):
 
     url_rule_class = LazyRule
     jinja_environment = Templates
+
+    def create_jinja_environment(self) -> Environment:
+        """It keeps all templates: there are more than the 400 that it would."""
+        self.jinja_options = {"cache_size": -1, **self.jinja_options}
+        return super().create_jinja_environment()
 
     @cached_property
     def _built(self) -> Callable[..., str]:

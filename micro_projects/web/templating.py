@@ -54,11 +54,6 @@ class Templates(Environment):
 
     context_class = MacroContext
 
-    def __init__(self, app: Flask, **options: Any) -> None:
-        super().__init__(
-            app, **{"cache_size": -1, **options}
-        )  # there are more than the 400 that it would keep
-
     def make_globals(self, d: MutableMapping[str, Any] | None) -> MutableMapping[str, Any]:
         """What a template knows without being given it."""
         return super().make_globals(d) if d else self.globals
