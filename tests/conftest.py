@@ -82,9 +82,11 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     quick.templates(session.config.stash[_RUN] / "templates")
 
 
-@pytest.hookimpl(trylast=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """After they were shuffled: what takes long comes first."""
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> Iterator[None]:
+    """Before the workers' groups are read, each file is one; after they were shuffled, what takes long comes first."""
+    order.grouped(items)
+    yield
     items[:] = order.arranged(items)
 
 

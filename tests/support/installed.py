@@ -22,6 +22,7 @@ class Installed:
         self.program, self.folder = program, folder
         self.environment = {
             **{k: v for k, v in os.environ.items() if not k.startswith(("MICRO_PROJECTS_", "PYTHON"))},
+            "PYTHONPYCACHEPREFIX": sys.pycache_prefix or "",  # what the run compiled of the libraries
             **environment,
         }
 
@@ -57,7 +58,7 @@ def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
     venv.create(folder / "venv", with_pip=False)
     python = folder / "venv" / "bin" / "python"
     wheel = next(folder.glob("*.whl"))
-    into = ["--python", str(python), "install", "--no-deps", "--no-index", str(wheel)]
+    into = ["--python", str(python), "install", "--no-compile", "--no-deps", "--no-index", str(wheel)]
     subprocess.run([*pip, *into], check=True, timeout=120)
     packages = next((folder / "venv" / "lib").glob("python*/site-packages"))
     assert sorted(one.name.split("-")[0] for one in packages.iterdir()) == [

@@ -6,7 +6,7 @@ year comes after those. Within each part the order is the random one, and a file
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 import pytest
 
@@ -35,3 +35,10 @@ def arranged(items: Sequence[pytest.Item]) -> list[pytest.Item]:
         ranks[item.path] = min(ranks.get(item.path, 9), rank(item))
     first = next((item for item in items if item.get_closest_marker("seeded")), None)
     return sorted(items, key=lambda item: (item is not first, ranks[item.path]))
+
+
+def grouped(items: Iterable[pytest.Item]) -> None:
+    """A file is one worker's: two would each make what it stands on, or wait for each other to make it."""
+    for item in items:
+        if item.get_closest_marker("xdist_group") is None:
+            item.add_marker(pytest.mark.xdist_group(f"{item.path.parent.name}-{item.path.stem}"))
