@@ -12,8 +12,8 @@ from werkzeug.routing import Rule
 
 from micro_projects.web.templating import Templates
 
-KEPT = 2048
-_PLAIN = frozenset({str, int})
+KEPT, LONGEST = 2048, 200
+"""So many paths are remembered, of values no longer than this."""
 
 
 class LazyRule(Rule):
@@ -54,7 +54,11 @@ class Application(Flask):
     def url_for(self, /, endpoint: str, **values: Any) -> str:
         """As Flask's; remembered where nothing but words and numbers decide it."""
         given = [value for value in values.items() if value[1] is not None]
-        plain = all(type(value) in _PLAIN and name[0] != "_" for name, value in given)
+        plain = all(name[0] != "_" and _is_short(value) for name, value in given)
         if not plain or endpoint.startswith(".") or not has_request_context():
             return super().url_for(endpoint, **values)
         return self._built(request.root_path, endpoint, *given)
+
+
+def _is_short(value: object) -> bool:
+    return type(value) is int or (type(value) is str and len(value) <= LONGEST)

@@ -102,6 +102,23 @@ class TestOddSettings:
         first, *others = at_once(bank.app, [read] * 4)
         assert others == [first] * 3
 
+    def test_plans_are_kept_from_page_to_page_unless_a_pooler_is_in_between(
+        self, inside: Flask, client: Client, request: pytest.FixtureRequest
+    ) -> None:
+        for _ in range(4):
+            assert client.get("/c/FT-LH").status_code == 200
+        kept = db.session.scalar(
+            text("SELECT count(*) FROM pg_prepared_statements WHERE statement LIKE '%place%'")
+        )
+        assert (kept > 0) is ("directly" in request.node.name)
+
+    def test_a_connection_that_the_server_ended_just_now_is_not_used(self, inside: Flask, say: Say) -> None:
+        assert db.session.scalar(select(Place.code).order_by(Place.id).limit(1)) == "QH"
+        own = db.session.scalar(text("SELECT pg_backend_pid()"))
+        db.session.rollback()
+        say(f"SELECT pg_terminate_backend({own}, 10000)")
+        assert db.session.scalar(select(Place.code).order_by(Place.id).limit(1)) == "QH"
+
 
 @pytest.fixture
 def district(run_folder: Path, say: Say, databases: Databases) -> Iterator[str]:

@@ -1,0 +1,24 @@
+"""A path that is remembered is the one that Flask would have built."""
+
+import pytest
+from flask import Flask, url_for
+
+ASKED = [
+    ("front.community", {"place": "FT-LH"}),
+    ("front.search", {"q": "路灯 & 扶手", "after": None}),
+    ("front.search", {"q": 1}),
+    ("front.search", {"q": True}),
+    ("front.search", {"q": ["一", "二"]}),
+    ("front.search", {"q": "长" * 5000}),
+    ("front.home", {"_anchor": "main"}),
+    ("front.home", {"_external": True}),
+    (".search", {}),
+]
+
+
+@pytest.mark.parametrize("base", ["http://127.0.0.1", "https://localhost/district"])
+def test_at_any_address_and_asked_again(app: Flask, base: str) -> None:
+    for where in ("http://127.0.0.1/elsewhere", base, base):
+        with app.test_request_context("/", base_url=where):
+            for endpoint, values in ASKED:
+                assert url_for(endpoint, **values) == Flask.url_for(app, endpoint, **values)
