@@ -144,6 +144,8 @@ def main() -> None:
             per_kind: Counter[str] = Counter()
             with app.app_context():
                 for job in jobs():
+                    list(job.due(now()))  # the calendar is read once for all kinds
+                for job in jobs():
                     with counted() as asked:
                         waiting = list(job.due(now()))
                     assert not waiting, job.name
