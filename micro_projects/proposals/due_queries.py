@@ -105,9 +105,9 @@ def without_d1(now: datetime) -> list[tuple[int, datetime]]:
 
 
 def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
-    """The statement for it."""
+    """The statement for it; proposals are asked by the phase, so only where that is over."""
     of_cycle = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
-    of_cycle = of_cycle.where(SubjectRow.cycle_id == Cycle.id).correlate(Cycle)
+    of_cycle = of_cycle.where(SubjectRow.cycle_id == Phase.cycle_id).correlate(Phase)
     pending = of_cycle.where(Proposal.state.in_(("draft", "submitted", "seconded"))).exists()
     last = (
         select(func.max(Proposal.state_since))
@@ -116,7 +116,7 @@ def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
         .correlate(Cycle)
         .scalar_subquery()
     )
-    posted = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
+    posted = exists().where(Notice.cycle_id == Phase.cycle_id, Notice.kind == "D1")
     return (
         select(Cycle.id, Phase.ends_at, last)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
@@ -147,6 +147,12 @@ def owing() -> list[Rerun]:
         .where(Rerun.settled_at.is_(None), Proposal.state.in_(("screened_in", "deliberating")))
     )
     return list(db.session.scalars(query.order_by(Rerun.at, Rerun.id)))
+
+
+def select_not_begun(now: Moment) -> Select[Phase]:
+    """Phases of deliberating that have come while proposals of their cycle are still only screened in."""
+    come = select(Phase).where(Phase.name == "deliberating", Phase.starts_at <= now)
+    return come.where(_some(Phase.cycle_id, ("screened_in",)))
 
 
 def may_begin(now: datetime) -> list[tuple[int, datetime]]:

@@ -164,7 +164,7 @@ JOBS = (
     Job("proposal.screening_overdue", screening_late, note_screening, among=Proposal.state == "seconded"),
     Job("proposal.d1", d1_ready, post_d1, among=any_of(due_queries.select_without_d1(NOW))),
     Job(rules.APPEALS_CLOSED, appeals_over, close_appeals, among=any_of(due_queries.select_d1_over(NOW))),
-    Job("proposal.begin", ready_to_begin, begin, among=any_of(due_queries.select_may_begin(NOW))),
+    Job("proposal.begin", ready_to_begin, begin, among=any_of(due_queries.select_not_begun(NOW))),
     Job("proposal.remind_version", version_owed, remind_version, among=Rerun.settled_at.is_(None)),
     Job("proposal.expire", versions_late, expire, among=Rerun.settled_at.is_(None)),
     Job("proposal.approval_overdue", approval_late, note_approval, among=Proposal.state == "selected"),

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import Select, func, or_, select
+from sqlalchemy import Select, exists, func, or_, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 
@@ -35,13 +36,15 @@ def without_agenda_opinion() -> list[tuple[int, datetime]]:
 
 
 def select_without_agenda_opinion() -> Select[int, datetime]:
-    """The statement for it."""
+    """The statement for it; nothing is begun before D1, so the journal of other cycles is not read."""
     noted = select(AgendaOpinion.cycle_id)
+    disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     return (
         select(Cycle.id, func.min(JournalEntry.at))
         .select_from(JournalEntry)
         .join(SubjectRow, SubjectRow.id == JournalEntry.subject_id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(JournalEntry.act == "proposal.begin", Cycle.state == "open", Cycle.id.not_in(noted))
+        .where(disclosed)
         .group_by(Cycle.id)
     )

@@ -41,8 +41,8 @@ def select_without_round(before: Moment) -> Select[int, datetime, int]:
         select(func.count())
         .select_from(Round)
         .join(SubjectRow, SubjectRow.id == Round.id)
-        .where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == Round.KIND)
-        .correlate(Cycle)
+        .where(SubjectRow.cycle_id == Phase.cycle_id, SubjectRow.kind == Round.KIND)
+        .correlate(Phase)
     )
     busy = taken.where(Round.state.in_((*RUNNING, "adopted"))).scalar_subquery()
     return (
