@@ -11,8 +11,9 @@ from sqlalchemy import ColumnElement, and_, case, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.people import queries
+from micro_projects.community.people.activation import rules
 from micro_projects.community.people.activation.models import Activation
-from micro_projects.community.people.activation.rules import ADDRESSES, CODES_GO_BY, LIFE
+from micro_projects.community.people.activation.rules import ADDRESSES, LIFE
 from micro_projects.community.people.models import Account, Person, PersonSecret, RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.people.rules import Ties
@@ -121,12 +122,12 @@ def open_channels() -> list[str]:
     return [channel for channel in ADDRESSES if channel in current_app.extensions["settings"].channels]
 
 
-def reached_by(person_ids: Sequence[int], among: Collection[str] = CODES_GO_BY) -> dict[int, str]:
+def reached_by(person_ids: Sequence[int], among: Collection[str] | None = None) -> dict[int, str]:
     """The channel that brings a code to each of these people, where one is open: a statement for each 500.
 
     `among`: other channels too, for what is no secret.
     """
-    channels = [channel for channel in open_channels() if channel in among]
+    channels = [channel for channel in open_channels() if channel in (among or rules.CODES_GO_BY)]
     kinds = [ADDRESSES[channel] for channel in channels]
     known: dict[int, set[str]] = {}
     for start in range(0, len(person_ids) if kinds else 0, 500):
@@ -155,7 +156,7 @@ def an_address(kinds: Sequence[str]) -> ColumnElement[bool]:
 
 def _can_reach(now: datetime) -> ColumnElement[bool]:
     """A message can bring this person a code, and the last one did not fail to."""
-    kinds = [ADDRESSES[channel] for channel in open_channels() if channel in CODES_GO_BY]
+    kinds = [ADDRESSES[channel] for channel in open_channels() if channel in rules.CODES_GO_BY]
     address = select(PersonSecret.id).where(PersonSecret.person_id == Person.id, an_address(kinds))
     return and_(address.exists(), ~_undelivered(now))
 
