@@ -132,6 +132,7 @@ def head_counts() -> Iterator[Finding]:
     """At each call of the roll, each declaration, and at closing heads were counted, and were enough."""
     for occasion in ("call", "declaration"):
         counted = exists().where(
+            QuorumCheck.session_id == Motion.session_id,
             QuorumCheck.motion_id == Motion.id,
             QuorumCheck.occasion == occasion,
             QuorumCheck.present >= QuorumCheck.needed,

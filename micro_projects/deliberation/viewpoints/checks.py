@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cache
 
-from sqlalchemy import case, func, select
+from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
@@ -29,18 +30,19 @@ CHECK = "opinions"
 def counters() -> Iterator[Finding]:
     """Statements' counters equal the answers, while they stand under entries and after."""
     for table, state in ((Stance, "open"), (StanceKept, "closed")):
-        value = table.value
-        sums = [func.coalesce(func.sum(case((value == one, 1), else_=0)), 0) for one in (1, -1, 0)]
+        answers = select(table.statement_id, table.value, func.count())
+        given = {
+            row[:2]: row[2] for row in db.session.execute(answers.group_by(table.statement_id, table.value))
+        }
         query = (
-            select(SubjectRow.code, Statement, *sums)
+            select(SubjectRow.code, Statement)
             .join(Conversation, Conversation.id == Statement.conversation_id)
             .join(SubjectRow, SubjectRow.id == Conversation.id)
-            .outerjoin(table, table.statement_id == Statement.id)
             .where(Conversation.state == state)
-            .group_by(SubjectRow.code, *Statement.__table__.columns)
         )
-        for code, statement, *counted in db.session.execute(query):
-            if (statement.agree, statement.disagree, statement.passed) != tuple(counted):
+        for code, statement in db.session.execute(query):
+            counted = tuple(given.get((statement.id, value), 0) for value in (1, -1, 0))
+            if (statement.agree, statement.disagree, statement.passed) != counted:
                 yield Finding(CHECK, f"statement {statement.number} of {code} does not count its answers")
 
 
@@ -88,10 +90,9 @@ def ranks() -> Iterator[Finding]:
     """Each argument has its place, and the marks that stand there."""
     query = select(Argument, ArgumentRank.agree, ArgumentRank.disagree)
     query = query.outerjoin(ArgumentRank, ArgumentRank.argument_id == Argument.id)
-    totals: dict[int, dict[int, Marks]] = {}
+    totals = cache(argument_queries.totals)
     for argument, agree, disagree in db.session.execute(query).all():
-        of = totals.setdefault(argument.proposal_id, argument_queries.totals(argument.proposal_id))
-        total = of.get(argument.id, Marks())
+        total = totals(argument.proposal_id).get(argument.id, Marks())
         if (agree, disagree) != (total.right, total.wrong):
             yield Finding(CHECK, f"argument {argument.id} does not count its marks")
 

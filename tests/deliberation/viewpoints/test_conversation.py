@@ -217,6 +217,21 @@ def test_the_clock_finds_groups_when_enough_take_part_and_answers_changed(talk: 
     assert not [found for check in checks.CHECKS for found in check()]
 
 
+@pytest.mark.each_database
+@pytest.mark.parametrize(("days", "state"), [(0, "open"), (11, "closed")])
+def test_doctor_finds_a_counter_that_is_not_the_answers(talk: Talk, days: int, state: str) -> None:
+    talk.answer("resident01", s1="agree", s2="disagree")
+    talk.answer("resident02", s1="agree", s2="pass")
+    talk.pass_time(days=days)
+    assert (talk.row.state, list(checks.counters())) == (state, [])
+    with act():
+        db.session.execute(sa.update(Statement).where(Statement.number == 2).values(passed=0, agree=1))
+        db.session.execute(sa.update(Statement).where(Statement.number == 3).values(disagree=1))
+    assert sorted(text for _check, text in checks.counters()) == [
+        f"statement {number} of {talk.code} does not count its answers" for number in (2, 3)
+    ]
+
+
 def test_the_desk_asks_who_has_not_taken_part(talk: Talk) -> None:
     me = talk.as_("resident01")
     assert [item.what for item in desk_queries.desk(me, talk.now)] == [desk_queries.ANSWER]
