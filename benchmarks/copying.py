@@ -272,10 +272,9 @@ def _drawn(column: sa.Column[Any], name: str, one: Copy) -> str:
     if column.type.python_type is int:
         return f"{name} + {one.number} * 1000"
     if column.name == "token":  # of a fixed length
-        start = 1 if one.years else 5
-        return (
-            f"substr({name}, 1, {start - 1}) || printf('%04d', {one.number}) || substr({name}, {start + 4})"
-        )
+        start, mark = 1 if one.years else 5, f"'{one.number:04d}'"
+        other = f"CASE substr({name}, {start}, 4) WHEN {mark} THEN '9999' ELSE {mark} END"  # there by chance
+        return f"substr({name}, 1, {start - 1}) || {other} || substr({name}, {start + 4})"
     return f"{name} || '-{'Y' if one.years else 'C'}{one.number}'"
 
 
