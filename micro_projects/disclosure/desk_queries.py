@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import case, exists, func, or_, select
+from sqlalchemy import Executable, case, exists, func, or_, select
 from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.disclosure.boards import queries as down_queries
@@ -14,6 +14,9 @@ from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject, Pos
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.statements import built_once, in_or_below
+
+ENTER_NUMBERS = ("moderator", "worker", "affairs", "officer")
 
 
 class AtBoard(NamedTuple):
@@ -26,21 +29,24 @@ class AtBoard(NamedTuple):
 
 def at_board(actor: Actor, now: datetime) -> Sequence[AtBoard]:
     """Running notices not reported posted, ended ones whose letter box is not confirmed while a gate waits."""
-    paths = [h.path for h in actor.holdings if h.role == "worker"]
-    if not paths:
+    if "worker" not in actor.roles:
         return []
+    return [AtBoard(row[0], row[1]) for row in db.session.execute(*_at_board(actor, now))]
+
+
+@built_once
+def _at_board(actor: Actor, now: datetime) -> Executable:
     waiting = exists().where(NoticeSubject.notice_id == Notice.id, NoticeSubject.released_at.is_(None))
     to_post = (Notice.ends_at > now) & ~down_queries.hangs()
     to_look = (Notice.ends_at > now) & down_queries.hinted()
     to_renew = (Notice.ends_at > now) & down_queries.hangs() & _outdated()
     to_empty = (Notice.ends_at <= now) & Notice.letter_box_at.is_(None) & waiting
-    query = (
+    return (
         select(Notice, case((to_look, "look"), (to_post, "post"), (to_renew, "new"), else_="box"))
-        .where(_below(Notice.path, paths), or_(to_look, to_post, to_renew, to_empty))
+        .where(in_or_below(Notice.path, actor.paths("worker")), or_(to_look, to_post, to_renew, to_empty))
         .order_by(Notice.ends_at, Notice.id)
         .limit(200)
     )
-    return [AtBoard(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def _outdated() -> ColumnElement[bool]:
@@ -53,18 +59,17 @@ def _outdated() -> ColumnElement[bool]:
 
 def lots_without_number(actor: Actor) -> Sequence[Lot]:
     """Lots whose number somebody with this role has still to enter: not one they entered first."""
-    roles = ("moderator", "worker", "affairs", "officer")
-    paths = [h.path for h in actor.holdings if h.role in roles]
-    if not paths:
+    if not actor.paths(*ENTER_NUMBERS):
         return []
+    return db.session.scalars(*_lots_without_number(actor)).all()
+
+
+@built_once
+def _lots_without_number(actor: Actor) -> Executable:
     query = select(Lot).where(
-        _below(Lot.path, paths),
+        in_or_below(Lot.path, actor.paths(*ENTER_NUMBERS)),
         Lot.drawn_at.is_(None),
         Lot.second_entered_by.is_(None),
         or_(Lot.first_entered_by.is_(None), Lot.first_entered_by != actor.person_id),
     )
-    return db.session.scalars(query.order_by(Lot.number_due_at, Lot.id).limit(200)).all()
-
-
-def _below(column: object, paths: Sequence[str]) -> ColumnElement[bool]:
-    return or_(*(column.startswith(path, autoescape=True) for path in paths))  # type: ignore[attr-defined]
+    return query.order_by(Lot.number_due_at, Lot.id).limit(200)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, and_, case, exists, false, func, literal, or_, select
+from sqlalchemy import ColumnElement, Executable, and_, case, exists, false, func, literal, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -24,6 +24,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
+from micro_projects.statements import built_once, in_or_below, starts_with
 
 OFFICES = frozenset({"worker", "officer", "finance"})
 
@@ -40,28 +41,31 @@ class Row(NamedTuple):
 
 def waiting_for(actor: Actor, limit: int = 100) -> Sequence[Row]:
     """What waits for a person: for their office in its places, for their firm, for them as drawn supervisor."""
+    supervises = "supervisor" in actor.roles and calls.knows("supervised_by", "project")
+    if not (supervises or actor.roles & {*OFFICES, "contractor"}):
+        return []
+    supervised = list(calls("supervised_by", "project", actor.id)) if supervises else []
+    return [Row(*row) for row in db.session.execute(*_waiting_for(actor, supervised, limit))]
+
+
+@built_once
+def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executable:
     mine = [
-        and_(_turn_of(h.role), SubjectRow.path.startswith(h.path, autoescape=True))
+        and_(_turn_of(h.role), starts_with(SubjectRow.path, h.path))
         for h in actor.holdings
         if h.role in OFFICES
     ]
     if "contractor" in actor.roles:
         mine.append(and_(Wait.holder == "contractor", _of_firm(actor.id)))
-    if "supervisor" in actor.roles and calls.knows("supervised_by", "project"):
-        mine.append(
-            and_(
-                Wait.holder == "supervisor", Wait.project_id.in_(calls("supervised_by", "project", actor.id))
-            )
-        )
-    if not mine:
-        return []
+    if "supervisor" in actor.roles:
+        mine.append(and_(Wait.holder == "supervisor", Wait.project_id.in_(supervised)))
     work = aliased(Wait)
     unfinished = exists().where(
         work.project_id == Wait.project_id,
         work.met_at.is_(None),
         work.what.in_(("deliver", "inspect", "verify")),
     )
-    query = (
+    return (
         select(Wait.what, Wait.title, Wait.due_at, SubjectRow.code, Project.title)
         .join(Project, Project.id == Wait.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
@@ -74,7 +78,6 @@ def waiting_for(actor: Actor, limit: int = 100) -> Sequence[Row]:
         .order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id)
         .limit(limit)
     )
-    return [Row(*row) for row in db.session.execute(query)]
 
 
 def _turn_of(role: str) -> ColumnElement[bool]:
@@ -136,9 +139,6 @@ def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
         )
         .exists()
     )
-    places = [
-        SubjectRow.path.startswith(h.path, autoescape=True) for h in actor.holdings if h.role == "contractor"
-    ]
     query = (
         select(literal("quote"), literal(""), Procurement.opens_at, SubjectRow.code, Project.title)
         .join(Project, Project.id == Procurement.project_id)
@@ -149,7 +149,7 @@ def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
             Procurement.opens_at > now,
             Project.state == "procuring",
             ~quoted,
-            or_(false(), *places),
+            in_or_below(SubjectRow.path, actor.paths("contractor")),
         )
         .order_by(Procurement.opens_at)
         .limit(50)

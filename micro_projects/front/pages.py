@@ -64,15 +64,17 @@ MAIN_RULES = frozenset(
 
 
 def home(who: Actor | None, now: datetime) -> dict[str, Any]:
-    """Every community with where its cycle stands; one's own first."""
+    """Every community with where its cycle stands, one's own first; of many the first few, the others by name."""
     every, owed = places.communities(), proposal_pages.owed("", now)
+    mine = {r.place_id for r in who.rolls} | {h.place_id for h in who.holdings} if who else set()
+    known, directory = {p.id: p for p in every}, places.directory(every)
+    if directory:
+        every = _foremost(every, mine)
     years = queries.newest_cycles([p.id for p in every])
     newest = [y.cycle.id for y in years.values()]
     shown = queries.notices(newest, "", now)
     sessions, rounds = queries.meetings("", now, newest)
     posted, votes = _by_cycle(shown, lambda s: s.notice.cycle_id), _by_cycle(rounds, lambda r: r.cycle_id)
-    mine = {r.place_id for r in who.rolls} | {h.place_id for h in who.holdings} if who else set()
-    known = {p.id: p for p in every}
     having = [place for place in every if place.id in years]
     having.sort(key=lambda place: (place.id not in mine, years[place.id].cycle.state != "open", place.code))
     lines = []
@@ -90,11 +92,20 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
         "lines": [line for line in lines if line is not first][:SHOWN_IN_FULL],
         "others": [line for line in lines if line is not first][SHOWN_IN_FULL:],
         "without": [p for p in every if p.id not in years],
+        "directory": directory,
         "running": _running(shown, known, now),
         "done": library.newly_done(first.place.id, DONE) if first else [],
         "overdue": _overdue(owed.approvals, now),
         "not_ratified": owed.not_ratified,
     }
+
+
+def _foremost(every: Sequence[Place], mine: set[int]) -> list[Place]:
+    """Of the communities that have a cycle: one's own, or else one whose cycle is open."""
+    is_open = queries.begun()
+    having = [place for place in every if place.id in is_open]
+    own = [place for place in having if place.id in mine]
+    return sorted(own or having, key=lambda place: not is_open[place.id])[: 1 + SHOWN_IN_FULL if own else 1]
 
 
 def _by_cycle(rows: Sequence[T], cycle_of: Callable[[T], int | None]) -> defaultdict[int | None, list[T]]:
@@ -115,7 +126,7 @@ def _voted(who: Actor | None, line: Progress | None, now: datetime) -> bool:
 def _running(shown: Sequence[queries.Shown], known: dict[int, Place], now: datetime) -> list[dict[str, Any]]:
     runs = [s for s in shown if s.notice.ends_at is not None and s.notice.ends_at > now]
     runs.sort(key=lambda s: (s.notice.ends_at or now, s.notice.id))
-    return [notice_line(s, known) for s in runs[:20]]
+    return [notice_line(s, known) for s in runs[: queries.RUNNING]]
 
 
 def _overdue(late: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[dict[str, Any]]:

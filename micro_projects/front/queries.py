@@ -38,6 +38,8 @@ from micro_projects.statements import built_once, starts_with
 from micro_projects.voting.rounds.models import Round
 
 GATES = ("C1", "D1", "D2", "D3")
+RUNNING = 20
+"""How many running notices a page lists."""
 
 
 class Year(NamedTuple):
@@ -62,7 +64,20 @@ def _newest(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
         .group_by(SubjectRow.place_id)
         .subquery()
     )
-    return _with_phases().join(newest, and_(newest.c.place_id == SubjectRow.place_id, newest.c.rank == rank))
+    query = _with_phases().where(SubjectRow.place_id.in_(place_ids))
+    return query.join(newest, and_(newest.c.place_id == SubjectRow.place_id, newest.c.rank == rank))
+
+
+def begun() -> dict[int, bool]:
+    """The communities that have a cycle, and whether one is open: one statement."""
+    return {place_id: bool(is_open) for place_id, is_open in db.session.execute(*_begun())}
+
+
+@built_once
+def _begun() -> Select[int, int]:
+    query = select(SubjectRow.place_id, func.max(case((Cycle.state == "open", 1), else_=0)))
+    query = query.join(Cycle, Cycle.id == SubjectRow.id).where(SubjectRow.kind == Cycle.KIND)
+    return query.group_by(SubjectRow.place_id)
 
 
 def cycles_of(place_id: int) -> list[Year]:
@@ -97,7 +112,7 @@ class Shown(NamedTuple):
 
 
 def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
-    """The notices that gate these cycles, and all below `path` that still run: one statement, oldest first."""
+    """The notices that gate these cycles, and the `RUNNING` below `path` that end next: one statement, oldest first."""
     return [
         Shown(n, Posted(n.kind, n.posted_at, n.ends_at, *counted))
         for n, *counted in db.session.execute(*_notices(cycle_ids, path, now))
@@ -114,7 +129,8 @@ def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notic
     counted = (one.correlate(Notice).scalar_subquery() for one in (subjects, released, objections))
     gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
-    either = union_all(select(Notice.id).where(gates), select(Notice.id).where(running))  # each by its index
+    soonest = select(Notice.id).where(running).order_by(Notice.ends_at, Notice.id).limit(RUNNING).subquery()
+    either = union_all(select(Notice.id).where(gates), select(soonest.c.id))  # each by its index
     return select(Notice, *counted).where(Notice.id.in_(either)).order_by(Notice.id)
 
 
@@ -137,21 +153,20 @@ def meetings(
 
 @built_once
 def _meetings(path: str) -> Select[CouncilSession, Round]:
-    return _met(path, and_(Round.state != "void", Round.imported.is_(False)))
+    return _met(path, SubjectRow.place_id.in_(select(Place.id).where(starts_with(Place.path, path))))
 
 
 @built_once
 def _meetings_of(path: str, cycle_ids: Sequence[int]) -> Select[CouncilSession, Round]:
-    return _met(
-        path, and_(Round.state != "void", Round.imported.is_(False), SubjectRow.cycle_id.in_(cycle_ids))
-    )
+    return _met(path, SubjectRow.cycle_id.in_(cycle_ids))
 
 
 def _met(path: str, counts: ColumnElement[bool]) -> Select[CouncilSession, Round]:
     live = CouncilSession.state.in_(("convened", "checking_in", "open"))
-    below = select(Place.id).where(starts_with(Place.path, path))
     of_rounds = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
-    of_rounds = of_rounds.where(SubjectRow.kind == Round.KIND, SubjectRow.place_id.in_(below), counts)
+    of_rounds = of_rounds.where(
+        SubjectRow.kind == Round.KIND, counts, Round.state != "void", Round.imported.is_(False)
+    )
     either = union_all(select(CouncilSession.id).where(live).correlate(None), of_rounds.correlate(None))
     return (
         select(CouncilSession, Round)

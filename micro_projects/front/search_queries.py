@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from sqlalchemy import Select, exists, select, union
+from sqlalchemy import Select, exists, select, union_all
 from sqlalchemy.orm import aliased
 
 from micro_projects.extensions import db
@@ -27,18 +27,20 @@ def search_any(
     """Entries that contain every term of one of the ways to ask, but those already shown: one statement."""
     if not ways:
         return []
-    each = [_holding(terms) for terms in ways]
-    holding = (union(*each) if each[1:] else each[0]).subquery()
-    query = select(SearchEntry).join(holding, holding.c.entry_id == SearchEntry.id)
-    if kinds:
-        query = query.where(SearchEntry.kind.in_(kinds))
-    if path:
-        query = query.where(SearchEntry.path.startswith(path, autoescape=True))
-    if before:
-        query = query.where(holding.c.entry_id < before)
-    if but:
-        query = query.where(SearchEntry.id.not_in(but))
-    return db.session.scalars(query.order_by(holding.c.entry_id.desc()).limit(limit)).all()
+    each = []
+    for terms in ways:  # the newest of each way alone: a common word stands in thousands
+        query = _holding(terms).join(SearchEntry, SearchEntry.id == SearchTerm.entry_id)
+        if kinds:
+            query = query.where(SearchEntry.kind.in_(kinds))
+        if path:
+            query = query.where(SearchEntry.path.startswith(path, autoescape=True))
+        if before:
+            query = query.where(SearchTerm.entry_id < before)
+        if but:
+            query = query.where(SearchTerm.entry_id.not_in(but))
+        each.append(select(query.order_by(SearchTerm.entry_id.desc()).limit(limit).subquery()))
+    found = select(SearchEntry).where(SearchEntry.id.in_(union_all(*each)))
+    return db.session.scalars(found.order_by(SearchEntry.id.desc()).limit(limit)).all()
 
 
 def _holding(terms: Sequence[str]) -> Select[int]:

@@ -48,6 +48,10 @@ class Actor:
         """Whether one of `roles` is held in the place of `path` or above it."""
         return any(h.role in roles and path.startswith(h.path) for h in self.holdings)
 
+    def paths(self, *roles: str) -> list[str]:
+        """Of the places where one of `roles` is held."""
+        return [h.path for h in self.holdings if h.role in roles]
+
     def roll_entry(self, place_id: int) -> int | None:
         """The person's entry on the roll of the community `place_id`, if there is one."""
         return next((r.entry_id for r in self.rolls if r.place_id == place_id), None)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Select, literal, select, union_all
+from sqlalchemy import Executable, Select, literal, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
@@ -15,7 +15,9 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.exchange import desk as exchange
 from micro_projects.neighbourhood.mediation import desk as mediation
+from micro_projects.neighbourhood.mediation import sealing
 from micro_projects.neighbourhood.models import Matter
+from micro_projects.statements import built_once
 
 MOST = 50
 LOOK = N_("“%(title)s”：没有登录的人反映了问题，看一眼能不能公开")
@@ -60,10 +62,14 @@ def _to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
 
 def _others(actor: Actor) -> list[DeskItem]:
     """Of one's own reports, the exchange and confidential cases."""
-    parts = (_to_confirm(actor), *exchange.waits(actor), *mediation.waits(actor))
-    rows = db.session.execute(union_all(*parts).limit(3 * MOST))
+    rows = db.session.execute(*_waits(actor, sealing.who(actor.id)))
     items = []
     for kind, code, title, due in rows:
         what, endpoint, name = LINES[kind]
         items.append(DeskItem(what, endpoint, {name: code}, due, {"title": title} if title else {}))
     return items
+
+
+@built_once
+def _waits(actor: Actor, own: bytes) -> Executable:
+    return union_all(_to_confirm(actor), *exchange.waits(actor), *mediation.waits(actor, own)).limit(3 * MOST)

@@ -18,9 +18,11 @@ from micro_projects.deliberation.conduct.rules import Said
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import found
 from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.neighbourhood.rules import HOLDING, MACHINE, NO_MATTER, OFFICES
+from micro_projects.statements import built_once, starts_with
 
 OPEN = Matter.state.not_in(MACHINE.finals)
 
@@ -260,24 +262,23 @@ def _due(state: str, now: datetime, *more: str) -> Sequence[Matter]:
 def to_answer(actor_id: int, offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
     """What waits for somebody's answer, or their part of it: `offices` are (role, path); for a firm, what its person
     has to mend."""
-    theirs = [
-        one
-        for role, path in offices
-        if role in OFFICES and role != "contractor"
-        for one in _of_office(role, path)
-    ]
-    if any(role == "contractor" for role, _ in offices):
-        theirs.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor_id))))
-    if not theirs:
-        return []
+    held = tuple(Holding(role, 0, path) for role, path in offices if role in OFFICES or role == "contractor")
+    return db.session.scalars(*_to_answer(Actor(actor_id, "", held), limit)).all() if held else []
+
+
+@built_once
+def _to_answer(actor: Actor, limit: int) -> Select[Matter]:
+    theirs = [one for h in actor.holdings if h.role != "contractor" for one in _of_office(h.role, h.path)]
+    if "contractor" in actor.roles:
+        theirs.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor.id))))
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
-    query = query.where(Matter.state == "dispatched", Matter.reporter_id != actor_id, or_(*theirs))
-    return db.session.scalars(query.order_by(Matter.due_at, Matter.id).limit(limit)).all()
+    query = query.where(Matter.state == "dispatched", Matter.reporter_id != actor.id, or_(*theirs))
+    return query.order_by(Matter.due_at, Matter.id).limit(limit)
 
 
 def _of_office(role: str, path: str) -> Iterator[ColumnElement[bool]]:
     """What an office over a place holds, or was asked to help with; a worker in a grid holds that grid's."""
-    below = SubjectRow.path.startswith(path, autoescape=True)
+    below = starts_with(SubjectRow.path, path)
     if role == "worker":
         in_grid = and_(Matter.grid_id.is_not(None), SubjectRow.path == path)
         yield and_(in_grid, or_(Matter.office == "grid", asked_to_help("grid")))

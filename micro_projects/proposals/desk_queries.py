@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from sqlalchemy import case, func, or_, select
+from sqlalchemy import Executable, case, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
@@ -22,6 +22,7 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NAMES
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal, Rerun, Screening, ScreeningAppeal
+from micro_projects.statements import built_once, in_or_below
 
 PREPARE = N_("准备初审：%(title)s")
 SCREEN = N_("初审：%(title)s")
@@ -40,31 +41,10 @@ MOST = 200
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """An actor's lines."""
-    paths = [h.path for h in actor.holdings if h.role in _ROLES]
+    paths = actor.paths(*_ROLES)
     if actor.person_id is None:
         return []
-    mine = Proposal.author_id == actor.person_id
-    below = [SubjectRow.path.startswith(path, autoescape=True) for path in paths]
-    office = Proposal.state.in_(("seconded", "selected", "reconsidering", "advanced"))
-    own = Proposal.state.in_(("draft", "screened_out", "screened_in", "deliberating", "advanced"))
-    d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
-    window = select(Phase.ends_at).where(Phase.cycle_id == Cycle.id, Phase.name == "proposing")
-    ends = case(
-        (Proposal.state == "draft", window.correlate(Cycle).scalar_subquery()),
-        else_=d1.correlate(Cycle).scalar_subquery(),
-    )
-    query = (
-        select(Proposal, Cycle, Screening, Rerun, ScreeningAppeal, ends)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .outerjoin(Screening, Screening.proposal_id == Proposal.id)
-        .outerjoin(Rerun, (Rerun.proposal_id == Proposal.id) & Rerun.settled_at.is_(None))
-        .outerjoin(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
-        .where(or_(mine & own, *(office & b for b in below)), Cycle.state == "open")
-        .order_by(Proposal.state_since, Proposal.id)
-        .limit(MOST)
-    )
-    rows = db.session.execute(query).all()
+    rows = db.session.execute(*_waiting(actor)).all()
     if not rows:
         return _appeals(actor)
     working_days = calendar()
@@ -89,6 +69,33 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     return items
 
 
+@built_once
+def _waiting(actor: Actor) -> Executable:
+    mine = Proposal.author_id == actor.person_id
+    office = Proposal.state.in_(("seconded", "selected", "reconsidering", "advanced"))
+    own = Proposal.state.in_(("draft", "screened_out", "screened_in", "deliberating", "advanced"))
+    d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
+    window = select(Phase.ends_at).where(Phase.cycle_id == Cycle.id, Phase.name == "proposing")
+    ends = case(
+        (Proposal.state == "draft", window.correlate(Cycle).scalar_subquery()),
+        else_=d1.correlate(Cycle).scalar_subquery(),
+    )
+    return (
+        select(Proposal, Cycle, Screening, Rerun, ScreeningAppeal, ends)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
+        .outerjoin(Screening, Screening.proposal_id == Proposal.id)
+        .outerjoin(Rerun, (Rerun.proposal_id == Proposal.id) & Rerun.settled_at.is_(None))
+        .outerjoin(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
+        .where(
+            or_(mine & own, office & in_or_below(SubjectRow.path, actor.paths(*_ROLES))),
+            Cycle.state == "open",
+        )
+        .order_by(Proposal.state_since, Proposal.id)
+        .limit(MOST)
+    )
+
+
 def _lacking(waiting: Sequence[tuple[Proposal, Cycle]]) -> dict[int, DeskItem]:
     """What each of these still lacks for the ballot, before its cycle's list may be frozen."""
     freezes = {cycle.id: cycle for _, cycle in waiting}
@@ -108,7 +115,7 @@ def _appeals(actor: Actor) -> list[DeskItem]:
     paths = [h.path for h in actor.holdings if h.role == "moderator"]
     if not paths:
         return []
-    below = or_(*(SubjectRow.path.startswith(path, autoescape=True) for path in paths))
+    below = in_or_below(SubjectRow.path, paths)
     query = (
         select(Proposal, ScreeningAppeal.at, Cycle)
         .join(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from sqlalchemy import ColumnElement, exists, or_, select
+from sqlalchemy import ColumnElement, Executable, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
@@ -13,6 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
+from micro_projects.statements import built_once, in_or_below
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import TO_PRINT
 from micro_projects.voting.entry import queries as entry_queries
@@ -29,17 +30,9 @@ RULE = N_("%(round)s：有%(count)s张选票两个人录得不一样，等您对
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """One statement for the rounds, one for booths; of a round whose paper is read, one more."""
-    paths = [holding.path for holding in actor.holdings if holding.role == "worker"]
-    if not paths:
+    if "worker" not in actor.roles:
         return []
-    query = (
-        select(Round, _letters_wait(), _ballots_printed(), _booth_announced())
-        .join(SubjectRow, SubjectRow.id == Round.id)
-        .where(or_(*(SubjectRow.path.startswith(path, autoescape=True) for path in paths)))
-        .where(Round.state.in_(("frozen", "open", "entering")), Round.resolve_by == "residents")
-        .order_by(Round.closes_at)
-    )
-    rounds = db.session.execute(query).all()
+    rounds = db.session.execute(*_rounds(actor)).all()
     voting = {row[0].id: row[0] for row in rounds if row[0].state != "entering"}
     found = [
         DeskItem(what, endpoint, {"code": round_.code}, round_.closes_at, {"round": round_.code})
@@ -56,6 +49,17 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     for round_ in (row[0] for row in rounds if row[0].state == "entering"):
         found += _rulings(round_, actor)
     return found
+
+
+@built_once
+def _rounds(actor: Actor) -> Executable:
+    return (
+        select(Round, _letters_wait(), _ballots_printed(), _booth_announced())
+        .join(SubjectRow, SubjectRow.id == Round.id)
+        .where(in_or_below(SubjectRow.path, actor.paths("worker")))
+        .where(Round.state.in_(("frozen", "open", "entering")), Round.resolve_by == "residents")
+        .order_by(Round.closes_at)
+    )
 
 
 def _letters_wait() -> ColumnElement[bool]:

@@ -4,7 +4,8 @@ import pytest
 from sqlalchemy import literal, select
 
 from micro_projects.extensions import db
-from micro_projects.statements import built_once, starts_with
+from micro_projects.kernel.actor import Actor, Holding, OnRoll
+from micro_projects.statements import built_once, in_or_below, starts_with
 
 
 def test_built_once_asked_often(inside):
@@ -29,3 +30,24 @@ def test_built_once_asked_often(inside):
 def test_every_character_means_itself(inside, path, found):
     below = built_once(lambda path: select(starts_with(literal("a_b/"), path)))
     assert bool(db.session.scalar(*below(path))) is found
+
+
+@pytest.mark.each_database
+def test_people_of_one_kind_share_a_statement_and_nothing_of_their_own(inside):
+    built = []
+
+    @built_once
+    def theirs(actor):
+        built.append(actor)
+        homes = literal(7).in_([roll.place_id for roll in actor.rolls])
+        return select(in_or_below(literal("A/B/"), actor.paths("worker")), literal(1) == actor.id, homes)
+
+    def asked(person, role, path, home):
+        actor = Actor(person, "", (Holding(role, 1, path),), (OnRoll(1, home, path),))
+        return [bool(one) for one in db.session.execute(*theirs(actor)).one()]
+
+    assert asked(1, "worker", "A/", 7) == [True, True, True]
+    assert asked(2, "worker", "A/C/", 8) == [False, False, False]
+    assert len(built) == 1
+    assert asked(1, "officer", "A/", 7) == [False, True, True]
+    assert len(built) == 2

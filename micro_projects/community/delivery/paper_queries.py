@@ -17,6 +17,7 @@ from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.statements import in_or_below
 
 
 class OnPaper(NamedTuple):
@@ -109,7 +110,7 @@ def open_below(paths: Sequence[str], now: datetime) -> list[Open]:
         .join(Place, Place.id == Announcement.place_id)
         .join(RollEntry, and_(*_not_told()))
         .where(Announcement.until > now, Announcement.done)
-        .where(or_(*(Place.path.startswith(path, autoescape=True) for path in paths)))
+        .where(in_or_below(Place.path, paths))
         .group_by(Announcement.id, Place.id)
         .order_by(Announcement.until, Announcement.id)
     )

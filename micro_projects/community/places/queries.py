@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import lru_cache
 from zoneinfo import ZoneInfo
 
-from sqlalchemy import Executable, Select, func, or_, select
+from sqlalchemy import Executable, Select, func, select
 
 from micro_projects.community.places import calendar_rules, naming
 from micro_projects.community.places.calendar_file import Day, Standing
@@ -16,7 +16,7 @@ from micro_projects.community.places.models import CalendarDay, CalendarVersion,
 from micro_projects.community.places.naming import Key
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found, require
-from micro_projects.statements import built_once, starts_with
+from micro_projects.statements import built_once, in_or_below, starts_with
 from micro_projects.web.show import ZONE
 
 NO_PLACE = Refusal("no_place", N_("没有这个辖区。"), N_("请从首页选择您的社区。"), 404)
@@ -98,11 +98,30 @@ def _communities(path: str) -> Select[Place]:
     return query.order_by(Place.code)
 
 
+MANY = 20
+"""Of more communities than these a page gives the names alone."""
+
+
+def directory(every: Sequence[Place]) -> list[tuple[Place, list[Place]]]:
+    """Communities under the place above each, where they are `MANY`: one statement; else nothing, and none."""
+    if len(every) <= MANY:
+        return []
+    under: dict[int | None, list[Place]] = {}
+    for one in every:
+        under.setdefault(one.parent_id, []).append(one)
+    return [(above, under[above.id]) for above in db.session.scalars(*_with_ids(list(under)))]
+
+
+@built_once
+def _with_ids(ids: Sequence[int | None]) -> Select[Place]:
+    return select(Place).where(Place.id.in_(ids)).order_by(Place.code)
+
+
 def below(paths: Sequence[str]) -> Sequence[Place]:
     """Every place in or below any of these paths, in the order of the tree."""
     if not paths:
         return []
-    inside = or_(*(Place.path.startswith(path, autoescape=True) for path in paths))
+    inside = in_or_below(Place.path, paths)
     return db.session.scalars(select(Place).where(inside).order_by(Place.path).limit(2000)).all()
 
 

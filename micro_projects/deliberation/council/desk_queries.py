@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ScalarSelect, exists, func, or_, select
+from sqlalchemy import Executable, ScalarSelect, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute
 from sqlalchemy.sql.elements import ColumnElement
 
@@ -23,6 +23,7 @@ from micro_projects.deliberation.council.sessions.rules import head_count, share
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.statements import built_once, in_or_below
 from micro_projects.web.acting import now
 from micro_projects.web.show import ZONE
 
@@ -53,6 +54,14 @@ class SessionLine(NamedTuple):
 
 def sessions(actor: Actor, on: date | None = None) -> Sequence[SessionLine]:
     """Sessions of the actor's places that wait for somebody; members as of a day."""
+    return [
+        SessionLine(*row)
+        for row in db.session.execute(*_sessions(actor, on or now().astimezone(ZONE).date()))
+    ]
+
+
+@built_once
+def _sessions(actor: Actor, on: date) -> Executable:
     drawn = (
         select(func.count())
         .where(
@@ -79,7 +88,7 @@ def sessions(actor: Actor, on: date | None = None) -> Sequence[SessionLine]:
         )
         .correlate(Minutes)
     )
-    query = (
+    return (
         select(
             SubjectRow.code,
             CouncilSession.state,
@@ -92,7 +101,7 @@ def sessions(actor: Actor, on: date | None = None) -> Sequence[SessionLine]:
             must_sign,
             CouncilSession.kind == "third",
             CouncilSession.quorum,
-            _members(on or now().astimezone(ZONE).date()),
+            _members(on),
             _apologies(),
         )
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
@@ -101,7 +110,6 @@ def sessions(actor: Actor, on: date | None = None) -> Sequence[SessionLine]:
         .where(CouncilSession.state.in_((*LIVE, "minutes_drafted")), _mine(SubjectRow.path, actor))
         .order_by(CouncilSession.starts_at)
     )
-    return [SessionLine(*row) for row in db.session.execute(query)]
 
 
 def _members(on: date) -> ScalarSelect[int]:
@@ -127,8 +135,7 @@ def _apologies() -> ScalarSelect[int]:
 
 def _mine(path: InstrumentedAttribute[str], actor: Actor) -> ColumnElement[bool]:
     """Whether a path lies in or below a place where the actor holds a role."""
-    paths = sorted({h.path for h in actor.holdings})
-    return or_(*(path.startswith(p, autoescape=True) for p in paths))
+    return in_or_below(path, (h.path for h in actor.holdings))
 
 
 class RequirementLine(NamedTuple):
@@ -144,11 +151,16 @@ class RequirementLine(NamedTuple):
 
 def requirements(actor: Actor) -> Sequence[RequirementLine]:
     """Requirements of the actor's places that wait."""
+    return [RequirementLine(*row) for row in db.session.execute(*_requirements(actor))]
+
+
+@built_once
+def _requirements(actor: Actor) -> Executable:
     signed = exists().where(
         RequirementSignature.requirement_id == Requirement.id,
         RequirementSignature.person_id == actor.person_id,
     )
-    query = (
+    return (
         select(Place.code, Requirement.topic, Requirement.state, Requirement.due_at, Requirement.by, signed)
         .join(Place, Place.id == Requirement.place_id)
         .where(
@@ -157,7 +169,6 @@ def requirements(actor: Actor) -> Sequence[RequirementLine]:
         )
         .order_by(Requirement.id)
     )
-    return [RequirementLine(*row) for row in db.session.execute(query)]
 
 
 class PassedOn(NamedTuple):
@@ -169,10 +180,14 @@ class PassedOn(NamedTuple):
 
 def passed_on(actor: Actor) -> Sequence[PassedOn]:
     """Motions of the actor's places that wait for an officer."""
-    query = (
+    return [PassedOn(*row) for row in db.session.execute(*_passed_on(actor))]
+
+
+@built_once
+def _passed_on(actor: Actor) -> Executable:
+    return (
         select(SubjectRow.code, Motion.due_at)
         .join(SubjectRow, SubjectRow.id == Motion.session_id)
         .where(Motion.state == "to_office", _mine(SubjectRow.path, actor))
         .order_by(Motion.id)
     )
-    return [PassedOn(*row) for row in db.session.execute(query)]

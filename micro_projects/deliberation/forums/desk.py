@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, exists, or_, select
+from sqlalchemy import ColumnElement, Executable, exists, select
 from sqlalchemy.orm import contains_eager
 
 from micro_projects.community.journal.models import SubjectRow
@@ -14,6 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
+from micro_projects.statements import built_once, in_or_below
 
 RUN = N_("协商会%(forum)s：签到、记录、结束")
 DRAW = N_("协商会%(forum)s：约定公开号码，抽取参加人")
@@ -26,33 +27,41 @@ RUNNERS = frozenset({"moderator", "worker", "officer"})
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """What waits for somebody here."""
     items = []
-    holdings = [h for h in actor.holdings if h.role in RUNNERS | set(RESPONSIBLE)]
-    if holdings:
-        query = (
-            select(Forum, _to_confirm())
-            .join(SubjectRow, SubjectRow.id == Forum.id)
-            .options(contains_eager(Forum.subject))
-            .where(
-                Forum.state.in_(("called", "drawing", "open", "held")),
-                or_(*(SubjectRow.path.startswith(h.path, autoescape=True) for h in holdings)),
-            )
-        )
-        for forum, unconfirmed in db.session.execute(query.order_by(Forum.starts_at)):
+    if actor.paths(*RUNNERS, *RESPONSIBLE):
+        for forum, unconfirmed in db.session.execute(*_running(actor)):
             items += _of(forum, bool(unconfirmed), actor)
     if actor.rolls and actor.person_id is not None:
-        query_mine = (
-            select(SubjectRow.code, ForumParticipant.reply_until)
-            .join(Forum, Forum.id == SubjectRow.id)
-            .join(ForumParticipant, ForumParticipant.forum_id == Forum.id)
-            .where(
-                ForumParticipant.person_id == actor.person_id,
-                ForumParticipant.state == "asked",
-                Forum.state == "drawing",
-            )
-        )
-        for code, until in db.session.execute(query_mine):
+        for code, until in db.session.execute(*_asking(actor.id)):
             items.append(DeskItem(REPLY, "forums.forum", {"code": code}, until, {"forum": code}))
     return items
+
+
+@built_once
+def _running(actor: Actor) -> Executable:
+    return (
+        select(Forum, _to_confirm())
+        .join(SubjectRow, SubjectRow.id == Forum.id)
+        .options(contains_eager(Forum.subject))
+        .where(
+            Forum.state.in_(("called", "drawing", "open", "held")),
+            in_or_below(SubjectRow.path, actor.paths(*RUNNERS, *RESPONSIBLE)),
+        )
+        .order_by(Forum.starts_at)
+    )
+
+
+@built_once
+def _asking(person_id: int) -> Executable:
+    return (
+        select(SubjectRow.code, ForumParticipant.reply_until)
+        .join(Forum, Forum.id == SubjectRow.id)
+        .join(ForumParticipant, ForumParticipant.forum_id == Forum.id)
+        .where(
+            ForumParticipant.person_id == person_id,
+            ForumParticipant.state == "asked",
+            Forum.state == "drawing",
+        )
+    )
 
 
 def _to_confirm() -> ColumnElement[bool]:

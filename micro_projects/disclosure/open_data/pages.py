@@ -35,9 +35,11 @@ ROUND_FILES = {
 }
 
 
-def index() -> dict[str, Any]:
-    """Every community with its years: two statements."""
-    states = queries.states(parts=False)
+def index(only: Place | None = None) -> dict[str, Any]:
+    """Every community with its years, or `only` one; of many their names: two statements."""
+    every = [only] if only else places.communities()
+    directory = places.directory(every)
+    states = {} if directory else queries.states(only.id if only else None, parts=False)
     lines = [
         {
             "place": _named(place),
@@ -47,9 +49,14 @@ def index() -> dict[str, Any]:
                 if place_id == place.id
             ],
         }
-        for place in places.communities()
+        for place in every
     ]
-    return {"lines": [line for line in lines if line["years"]], "licence": LICENCE}
+    return {
+        "lines": [line for line in lines if line["years"]],
+        "directory": directory,
+        "only": only,
+        "licence": LICENCE,
+    }
 
 
 def cycle(place: Place, year: int) -> dict[str, Any]:

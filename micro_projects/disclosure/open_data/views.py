@@ -33,8 +33,9 @@ FILES = (
 @bp.get("/open-data")
 @allow("open_data.read")
 def index() -> Any:
-    """Every community and year of which something is disclosed."""
-    return render_template("disclosure/open_data/index.html", **pages.index())
+    """Every community and year of which something is disclosed; with ``?place=`` one community's."""
+    only = places.community(request.args["place"]) if request.args.get("place") else None
+    return render_template("disclosure/open_data/index.html", **pages.index(only))
 
 
 @bp.get("/open-data/<place>/<int:year>")

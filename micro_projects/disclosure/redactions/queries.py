@@ -15,6 +15,7 @@ from micro_projects.disclosure.redactions.rules import NO_REDACTION, SHOWN_STATE
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import in_or_below
 
 
 class Case(NamedTuple):
@@ -139,7 +140,7 @@ def on_desk(actor: Actor) -> Sequence[Redaction]:
     if not paths:
         return []
     query = select(Redaction).where(
-        or_(*(Redaction.path.startswith(path, autoescape=True) for path in paths)),
+        in_or_below(Redaction.path, paths),
         or_(Redaction.state == "requested", and_(Redaction.state == "hidden", appealed)),
     )
     return db.session.scalars(query.order_by(Redaction.id)).all()

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date, datetime
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Integer, and_, cast, exists, false, func, null, or_, select, union_all
+from sqlalchemy import ColumnElement, Executable, Integer, and_, cast, exists, func, null, select, union_all
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -27,6 +27,7 @@ from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.statements import built_once, in_or_below, starts_with
 from micro_projects.web.show import ZONE
 
 MOST = 50
@@ -53,10 +54,15 @@ class ToCheck(NamedTuple):
 
 def to_check(by: Actor) -> Sequence[ToCheck]:
     """Accounts of firms and contributors in somebody's places, longest waiting first: one statement."""
+    return [ToCheck(*row) for row in db.session.execute(*_to_check(by))]
+
+
+@built_once
+def _to_check(actor: Actor) -> Executable:
     works = (
         select(Contract.contractor_id)
         .join(SubjectRow, SubjectRow.id == Contract.project_id)
-        .where(in_places(by))
+        .where(in_places(actor))
     )
     account = (PayeeAccount.tail, PayeeAccount.entered_at)
     firms = (
@@ -68,10 +74,9 @@ def to_check(by: Actor) -> Sequence[ToCheck]:
         select(Pledge.name, SubjectRow.code, Pledge.number, *account)
         .join(Pledge, Pledge.id == PayeeAccount.pledge_id)
         .join(SubjectRow, SubjectRow.id == Pledge.project_id)
-        .where(PayeeAccount.state == "entered", in_places(by))
+        .where(PayeeAccount.state == "entered", in_places(actor))
     )
-    query = union_all(firms, others).order_by("entered_at").limit(MOST)
-    return [ToCheck(*row) for row in db.session.execute(query)]
+    return union_all(firms, others).order_by("entered_at").limit(MOST)
 
 
 class Waiting(NamedTuple):
@@ -84,8 +89,7 @@ class Waiting(NamedTuple):
 
 def _kept(by: Actor) -> ColumnElement[bool]:
     """Accounts of places whose finance somebody keeps, also those that nothing is paid from any more."""
-    paths = [h.path for h in by.holdings if h.role == "finance"]
-    return or_(false(), *(PayingAccount.path.startswith(path, autoescape=True) for path in paths))
+    return in_or_below(PayingAccount.path, by.paths("finance"))
 
 
 def _mine(by: Actor) -> ColumnElement[bool]:
@@ -104,39 +108,42 @@ class ToPay(NamedTuple):
 
 def to_order(by: Actor) -> Sequence[ToPay]:
     """What waits for an order, by the account that pays it; without one by the office that must open it."""
+    return [ToPay(*row) for row in db.session.execute(*_to_order(by))]
+
+
+@built_once
+def _to_order(actor: Actor) -> Executable:
     left = union_all(
         left_to_order().with_only_columns(SubjectRow.path, PaymentRequest.due_at).order_by(None),
         refunds_to_order().with_only_columns(SubjectRow.path, null()).order_by(None),
     ).subquery()
     office = aliased(Place)
-    offices = [holding.path for holding in by.holdings if holding.role == "finance"]
     name, code = func.coalesce(Place.name, office.name), func.coalesce(Place.code, office.code)
-    query = (
+    return (
         select(name, code, func.count(), func.min(left.c.due_at), func.max(PayingAccount.id).is_not(None))
         .select_from(left)
-        .join(office, _within(left.c.path, office.path) & office.path.in_(offices))
-        .outerjoin(PayingAccount, _within(left.c.path, PayingAccount.path) & _mine(by))
+        .join(office, starts_with(left.c.path, office.path) & office.path.in_(actor.paths("finance")))
+        .outerjoin(PayingAccount, starts_with(left.c.path, PayingAccount.path) & _mine(actor))
         .outerjoin(Place, Place.id == PayingAccount.place_id)
         .group_by(name, code)
     )
-    return [ToPay(*row) for row in db.session.execute(query)]
-
-
-def _within(path: Any, whole: Any) -> Any:
-    return func.substr(path, 1, func.length(whole)) == whole
 
 
 def to_decide(by: Actor) -> Sequence[Waiting]:
     """Lines of the bank that wait for a decision, by account."""
-    query = (
+    return [Waiting(*row) for row in db.session.execute(*_to_decide(by))]
+
+
+@built_once
+def _to_decide(actor: Actor) -> Executable:
+    return (
         select(Place.name, Place.code, func.count())
         .select_from(BankLine)
         .join(PayingAccount, PayingAccount.id == BankLine.account_id)
         .join(Place, Place.id == PayingAccount.place_id)
-        .where(_kept(by), unmatched())
+        .where(_kept(actor), unmatched())
         .group_by(Place.name, Place.code)
     )
-    return [Waiting(*row) for row in db.session.execute(query)]
 
 
 class Work(NamedTuple):
@@ -206,14 +213,17 @@ class ToEnter(NamedTuple):
 
 def to_enter(by: Actor) -> Sequence[ToEnter]:
     """Contributions of somebody's places that go back, without an account."""
-    paths = [h.path for h in by.holdings if h.role in ("officer", "worker")]
+    return [ToEnter(*row) for row in db.session.execute(*_to_enter(by))]
+
+
+@built_once
+def _to_enter(actor: Actor) -> Executable:
     live = exists().where(PayeeAccount.pledge_id == Pledge.id, PayeeAccount.state.in_(LIVE))
-    query = (
+    return (
         refunds_to_order()
         .with_only_columns(Pledge.name, SubjectRow.code, Project.title, Pledge.number)
-        .where(or_(false(), *(SubjectRow.path.startswith(path, autoescape=True) for path in paths)), ~live)
+        .where(in_or_below(SubjectRow.path, actor.paths("officer", "worker")), ~live)
         .order_by(None)
         .distinct()
         .limit(MOST)
     )
-    return [ToEnter(*row) for row in db.session.execute(query)]

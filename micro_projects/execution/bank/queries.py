@@ -31,6 +31,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import in_or_below
 
 PAID_OUT = ("pay", "release_retention")
 """The ledger's acts that send money to a firm."""
@@ -92,8 +93,7 @@ def served(credit_code: str, by: Actor) -> Served:
 
 def in_places(by: Actor) -> ColumnElement[bool]:
     """Subjects in the places whose finance somebody keeps."""
-    paths = [holding.path for holding in by.holdings if holding.role == "finance"]
-    return or_(false(), *(SubjectRow.path.startswith(path, autoescape=True) for path in paths))
+    return in_or_below(SubjectRow.path, by.paths("finance"))
 
 
 # -- where money is paid from ---------------------------------------------------------------------------
@@ -222,6 +222,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
     account, waiting, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     changes = exists().where(waiting.pledge_id == Pledge.id, waiting.state == "entered")
+    went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute").correlate(None)
     return (
         select(
             PledgeMove.id,
@@ -244,7 +245,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
         .join(Project, Project.id == Pledge.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(account, (account.pledge_id == Pledge.id) & (account.state == "confirmed"))
-        .where(~ordered, ~SHOWN)
+        .where(PledgeMove.id.in_(went_back), ~ordered, ~SHOWN)  # begun with these, not with the whole ledger
         .order_by(PledgeMove.id)
     )
 

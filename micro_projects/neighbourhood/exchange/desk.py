@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from typing import Any
 
-from sqlalchemy import Select, and_, false, func, literal, or_, select
+from sqlalchemy import Select, and_, func, literal, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange.models import Need, Partner
 from micro_projects.neighbourhood.exchange.need_actions import STAFF
+from micro_projects.statements import in_or_below
 
 LINES = {
     "sign": (N_("看共建协议，签或者不签：%(title)s"), "neighbourhood.partner", "code"),
@@ -28,11 +29,10 @@ LINES = {
 
 def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
     """Each: what waits, its code, its title, until when."""
-    paths = [SubjectRow.path.startswith(holding.path) for holding in actor.holdings if holding.role in STAFF]
     mine = or_(
         and_(Need.state.in_(("done", "unclaimed")), Need.person_id == actor.id),
         and_(Need.state == "taken", Partner.person_id == actor.id),
-        and_(Need.state == "registered", or_(false(), *paths)),
+        and_(Need.state == "registered", in_or_below(SubjectRow.path, actor.paths(*STAFF))),
     )
     title = func.coalesce(func.nullif(Need.title, ""), SubjectRow.code)
     return [

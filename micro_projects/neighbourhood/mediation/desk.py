@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from sqlalchemy import Select, literal, or_, select
+from sqlalchemy import Select, literal, select
 
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.actor import Actor
@@ -12,6 +12,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.mediation import rules, sealing
 from micro_projects.neighbourhood.mediation.models import LegalQuestion, Mediation, MediationPart
 from micro_projects.neighbourhood.mediation.queries import COUNSEL
+from micro_projects.statements import in_or_below
 
 ASKED = ("choosing", "signing", "asked")
 """States that wait for an answer of both parties."""
@@ -22,9 +23,9 @@ LINES = {
 }
 
 
-def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
-    """Each: what waits, its token, no title, until when."""
-    own = sealing.who(actor.id)
+def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...]]]:
+    """Each: what waits, its token, no title, until when. `own`: what the actor is known by here."""
+    own = sealing.who(actor.id) if own is None else own
     cases = (
         select(literal("decide"), Mediation.token, literal(""), Mediation.due_at)
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)
@@ -42,11 +43,13 @@ def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
                 literal("mediate"), Mediation.token, literal(""), Mediation.due_at, maintain_column_froms=True
             )
         )
-    paths = [Place.path.startswith(holding.path) for holding in actor.holdings if holding.role in COUNSEL]
+    paths = actor.paths(*COUNSEL)
     if paths:
         found.append(
             select(literal("answer"), LegalQuestion.token, literal(""), LegalQuestion.due_at)
             .join(Place, Place.id == LegalQuestion.place_id)
-            .where(LegalQuestion.answered_at.is_(None), LegalQuestion.who != own, or_(*paths))
+            .where(
+                LegalQuestion.answered_at.is_(None), LegalQuestion.who != own, in_or_below(Place.path, paths)
+            )
         )
     return found

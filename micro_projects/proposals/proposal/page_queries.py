@@ -8,6 +8,7 @@ from typing import Any, NamedTuple, cast
 
 from sqlalchemy import (
     CompoundSelect,
+    Executable,
     Select,
     Text,
     case,
@@ -100,8 +101,13 @@ class Line(NamedTuple):
 
 def newest_of(person_id: int, most: int = 10) -> Sequence[Proposal]:
     """A person's own proposals, the newest first: one statement."""
+    return db.session.scalars(*_newest_of(person_id, most)).all()
+
+
+@built_once
+def _newest_of(person_id: int, most: int) -> Executable:
     query = select(Proposal).where(Proposal.author_id == person_id).order_by(Proposal.id.desc()).limit(most)
-    return db.session.scalars(query).all()
+    return query
 
 
 def submitted_from(draft_code: str, person_id: int) -> str | None:

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import false, or_, select
+from sqlalchemy import select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
+from micro_projects.statements import in_or_below
 from micro_projects.supervision.audits.models import Audit
 
 LOOK = N_("审计工作台：先看疑点")
@@ -27,7 +28,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     heard_in = {h.path for h in actor.holdings if h.role in ("officer", "worker", "district")}
     if not audits_in | heard_in:
         return items
-    inside = or_(false(), *(SubjectRow.path.startswith(p, autoescape=True) for p in audits_in | heard_in))
+    inside = in_or_below(SubjectRow.path, audits_in | heard_in)
     query = (
         select(Audit)
         .join(SubjectRow, SubjectRow.id == Audit.id)

@@ -9,6 +9,7 @@ from sqlalchemy import ColumnElement, Executable, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.project.closing import ASKED_OF
 from micro_projects.execution.project.models import Evaluation, Project, Wait
@@ -25,9 +26,9 @@ OVER = ("closed", "closed_with_reservations")
 def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
     """Projects whose population is to be frozen: (project, which asking, when they are asked)."""
     found = []
-    for project_id, second, in_use_on, cycle in db.session.execute(*_to_draw()):
+    for project_id, second, in_use_on, pack_json in db.session.execute(*_to_draw()):
         number = 2 if second else 1
-        asks_at = _asks_at(in_use_on, cycle, number)
+        asks_at = _asks_at(in_use_on, pack_json, number)
         if asks_at - rules.LEAD <= now:
             found.append((project_id, number, asks_at))
     return found
@@ -37,7 +38,7 @@ def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
 def _to_draw() -> Executable:
     again = Project.state.in_(OVER)
     return (
-        select(Project.id, again, Project.in_use_on, Cycle)
+        select(Project.id, again, Project.in_use_on, Cycle.pack_json)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(
@@ -48,9 +49,10 @@ def _to_draw() -> Executable:
     )
 
 
-def _asks_at(in_use_on: date | None, cycle: Cycle, number: int) -> datetime:
+def _asks_at(in_use_on: date | None, pack_json: str, number: int) -> datetime:
     assert in_use_on is not None
-    days = cycle.pack.evaluate_after_days if number == 1 else cycle.pack.evaluate_again_days
+    pack = Pack.thawed(pack_json.encode())
+    days = pack.evaluate_after_days if number == 1 else pack.evaluate_again_days
     return datetime.combine(in_use_on + timedelta(days=days), time(9), ZONE)
 
 
@@ -72,8 +74,8 @@ def _begun() -> ColumnElement[bool]:
 def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
     """Draws whose day has come and whose number is known, with the later of both."""
     found = [  # an upheld objection may have put off since when it is in use
-        (draw, max(_asks_at(in_use_on, cycle, draw.number), at or now))
-        for draw, at, in_use_on, cycle in db.session.execute(*_to_begin(now))
+        (draw, max(_asks_at(in_use_on, pack_json, draw.number), at or now))
+        for draw, at, in_use_on, pack_json in db.session.execute(*_to_begin(now))
     ]
     return [(draw, since) for draw, since in found if since <= now]
 
@@ -81,7 +83,7 @@ def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
 @built_once
 def _to_begin(now: datetime) -> Executable:
     return (
-        select(EvaluationDraw, Lot.drawn_at, Project.in_use_on, Cycle)
+        select(EvaluationDraw, Lot.drawn_at, Project.in_use_on, Cycle.pack_json)
         .join(Lot, Lot.id == EvaluationDraw.lot_id)
         .join(Project, Project.id == EvaluationDraw.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Select, func, or_, select
+from sqlalchemy import Executable, Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.models import Evaluation, Project
@@ -14,6 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
+from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.evaluations.models import EvaluationAsked, EvaluationMark
 
 ANSWER = N_("抽签抽到了您：项目“%(project)s”把问题解决了吗？")
@@ -78,14 +79,23 @@ def _silent(now: datetime) -> Select[str, str, datetime, int]:
 
 
 def _to_answer(actor: Actor, now: datetime) -> Sequence[Open]:
+    return [Open(*row) for row in db.session.execute(*_own(actor, now))]
+
+
+@built_once
+def _own(actor: Actor, now: datetime) -> Executable:
     mine = [one.entry_id for one in actor.rolls]
     query = _silent(now).where(EvaluationAsked.entry_id.in_(mine))
-    return [Open(*row) for row in db.session.execute(query)]
+    return query
 
 
 def _to_help(actor: Actor, now: datetime) -> Sequence[Open]:
     """Once they were reminded: until then they may well answer by themselves."""
-    paths = [h.path for h in actor.holdings if h.role in HELPERS]
-    below = or_(*(SubjectRow.path.startswith(path, autoescape=True) for path in paths))
+    return [Open(*row) for row in db.session.execute(*_reminded(actor, now))]
+
+
+@built_once
+def _reminded(actor: Actor, now: datetime) -> Executable:
+    below = in_or_below(SubjectRow.path, actor.paths(*HELPERS))
     query = _silent(now).where(below, Evaluation.reminded_at.is_not(None))
-    return [Open(*row) for row in db.session.execute(query)]
+    return query

@@ -19,7 +19,7 @@ from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import rules as similar_rules
-from micro_projects.statements import built_once
+from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.library import rules
 from micro_projects.supervision.library.models import PastProject, PastTerm
 from micro_projects.supervision.library.rules import Past
@@ -201,7 +201,7 @@ def evaluated(project_id: int) -> Evaluation | None:
 
 def without_lesson(paths: Sequence[str]) -> list[tuple[str, str]]:
     """Evaluated projects below some places of which nobody wrote what was learned, as (code, title)."""
-    below = or_(*(PastProject.path.startswith(path, autoescape=True) for path in paths))
+    below = in_or_below(PastProject.path, paths)
     query = select(SubjectRow.code, PastProject.title).join(
         SubjectRow, SubjectRow.id == PastProject.project_id
     )

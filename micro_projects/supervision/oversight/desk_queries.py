@@ -6,13 +6,14 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, and_, false, or_, select
+from sqlalchemy import Executable, and_, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Contract, Contractor, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
 
 MOST = 50
@@ -29,7 +30,14 @@ class OfProject(NamedTuple):
 
 def lots_to_prepare(actor: Actor, now: datetime) -> Sequence[OfProject]:
     """Calls that are over and wait for their lot, in the places of a worker or moderator."""
-    query = (
+    return [
+        OfProject(row[0], row[1], row[2], False) for row in db.session.execute(*_lots_to_prepare(actor, now))
+    ]
+
+
+@built_once
+def _lots_to_prepare(actor: Actor, now: datetime) -> Executable:
+    return (
         select(SubjectRow.code, Project.title, Supervision)
         .join(Project, Project.id == Supervision.project_id)
         .join(SubjectRow, SubjectRow.id == Supervision.project_id)
@@ -37,16 +45,20 @@ def lots_to_prepare(actor: Actor, now: datetime) -> Sequence[OfProject]:
             Supervision.lot_due_at.is_not(None),
             Supervision.consent_until <= now,
             Project.state.not_in(PROJECT.finals),
-            _in_places(actor, {"worker", "moderator"}),
+            in_or_below(SubjectRow.path, actor.paths("worker", "moderator")),
         )
         .order_by(Supervision.lot_due_at)
         .limit(MOST)
     )
-    return [OfProject(row[0], row[1], row[2], False) for row in db.session.execute(query)]
 
 
 def own_projects(actor: Actor, now: datetime) -> Sequence[OfProject]:
     """Projects one supervises, and open calls in one's community that one has not answered."""
+    return [OfProject(*row) for row in db.session.execute(*_own_projects(actor, now))]
+
+
+@built_once
+def _own_projects(actor: Actor, now: datetime) -> Executable:
     serves = select(Supervisor.id).where(
         Supervisor.project_id == Supervision.project_id,
         Supervisor.person_id == actor.id,
@@ -61,7 +73,7 @@ def own_projects(actor: Actor, now: datetime) -> Sequence[OfProject]:
         ~answered.exists(),
         Project.author_id != actor.id,
     )
-    query = (
+    return (
         select(SubjectRow.code, Project.title, Supervision, serves.exists())
         .join(Project, Project.id == Supervision.project_id)
         .join(SubjectRow, SubjectRow.id == Supervision.project_id)
@@ -69,11 +81,15 @@ def own_projects(actor: Actor, now: datetime) -> Sequence[OfProject]:
         .order_by(Supervision.consent_until)
         .limit(MOST)
     )
-    return [OfProject(*row) for row in db.session.execute(query)]
 
 
 def findings(actor: Actor) -> Sequence[Finding]:
     """Findings that wait for one's answer, or for one's look at the answer."""
+    return db.session.scalars(*_findings(actor)).all()
+
+
+@built_once
+def _findings(actor: Actor) -> Executable:
     mine = (
         select(Contract.project_id)
         .join(Contractor, Contractor.id == Contract.contractor_id)
@@ -83,16 +99,11 @@ def findings(actor: Actor) -> Sequence[Finding]:
         Finding.state == "raised",
         Finding.raised_by != actor.id,
         or_(
-            _in_places(actor, {"worker", "officer"}),
-            and_(Finding.payment.is_not(None), _in_places(actor, {"finance"})),
+            in_or_below(SubjectRow.path, actor.paths("worker", "officer")),
+            and_(Finding.payment.is_not(None), in_or_below(SubjectRow.path, actor.paths("finance"))),
             Finding.about_id.in_(mine),
         ),
     )
     to_review = and_(Finding.state == "answered", Finding.raised_by == actor.id)
     query = select(Finding).join(SubjectRow, SubjectRow.id == Finding.id).where(or_(to_answer, to_review))
-    return db.session.scalars(query.order_by(Finding.due_at).limit(MOST)).all()
-
-
-def _in_places(actor: Actor, roles: set[str]) -> ColumnElement[bool]:
-    paths = {h.path for h in actor.holdings if h.role in roles}
-    return or_(false(), *(SubjectRow.path.startswith(path, autoescape=True) for path in sorted(paths)))
+    return query.order_by(Finding.due_at).limit(MOST)

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import exists, or_, select
+from sqlalchemy import Executable, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
+from micro_projects.statements import built_once, in_or_below
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper.models import PaperFinish, PaperRun
 from micro_projects.voting.rounds.models import RollMark, Round
@@ -20,30 +21,10 @@ _ROLES = frozenset({"worker"})
 
 def items(actor: Actor, now: datetime) -> list[DeskItem]:
     """One statement."""
-    paths = [holding.path for holding in actor.holdings if holding.role in _ROLES]
-    if not paths:
+    if not actor.roles & _ROLES:
         return []
-    handed_in = exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper")
-    finished = select(PaperFinish.round_id)
-    query = (
-        select(Round, PaperRun.number)
-        .join(SubjectRow, SubjectRow.id == Round.id)
-        .outerjoin(
-            PaperRun,
-            (PaperRun.round_id == Round.id)
-            & PaperRun.printed_at.is_not(None)
-            & PaperRun.counted_at.is_(None)
-            & PaperRun.given_up_at.is_(None),
-        )
-        .where(or_(*(SubjectRow.path.startswith(path, autoescape=True) for path in paths)))
-        .where(
-            (Round.state.in_(("frozen", "open")) & PaperRun.id.is_not(None))
-            | ((Round.state == "entering") & handed_in & Round.id.not_in(finished))
-        )
-        .order_by(Round.id, PaperRun.number)
-    )
     found: list[DeskItem] = []
-    for round_, run in db.session.execute(query):
+    for round_, run in db.session.execute(*_with_paper(actor)):
         facts = {"round": round_.code}
         if round_.state == "entering":
             found.append(
@@ -59,3 +40,26 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
             args = {"code": round_.code, "number": run}
             found.append(DeskItem(N_("给%(round)s印好的选票点数"), "voting.paper_run", args, facts=facts))
     return found
+
+
+@built_once
+def _with_paper(actor: Actor) -> Executable:
+    handed_in = exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper")
+    finished = select(PaperFinish.round_id)
+    return (
+        select(Round, PaperRun.number)
+        .join(SubjectRow, SubjectRow.id == Round.id)
+        .outerjoin(
+            PaperRun,
+            (PaperRun.round_id == Round.id)
+            & PaperRun.printed_at.is_not(None)
+            & PaperRun.counted_at.is_(None)
+            & PaperRun.given_up_at.is_(None),
+        )
+        .where(in_or_below(SubjectRow.path, actor.paths(*_ROLES)))
+        .where(
+            (Round.state.in_(("frozen", "open")) & PaperRun.id.is_not(None))
+            | ((Round.state == "entering") & handed_in & Round.id.not_in(finished))
+        )
+        .order_by(Round.id, PaperRun.number)
+    )

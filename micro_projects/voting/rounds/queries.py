@@ -26,7 +26,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
+from micro_projects.statements import built_once, in_or_below
 from micro_projects.voting.rounds.casting_queries import (
     HALF_IMPORTED,
     NOBODY,
@@ -335,11 +335,10 @@ def for_desk(paths: Sequence[str]) -> Sequence[tuple[Round, VoidRequest | None]]
         select(Round, VoidRequest)
         .join(SubjectRow, SubjectRow.id == Round.id)
         .outerjoin(VoidRequest, and_(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None)))
-        .where(Round.state.in_(RUNNING), Round.imported.is_(False))
+        .where(Round.state.in_(RUNNING), Round.imported.is_(False), in_or_below(SubjectRow.path, paths))
         .order_by(Round.id)
     )
-    rows = db.session.execute(query).all()
-    return [(row[0], row[1]) for row in rows if any(row[0].path.startswith(path) for path in paths)]
+    return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:

@@ -8,7 +8,6 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import func, select
-from sqlalchemy import or_ as any_of
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as codes
@@ -20,6 +19,7 @@ from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import in_or_below
 
 
 def confirmed_by_roll(said: Said, now: datetime) -> int | None:
@@ -83,7 +83,7 @@ def counters(paths: Sequence[str]) -> list[Counter]:
         select(Place.code, Place.name, func.count(), func.min(PersonRequest.asked_at))
         .join(Place, Place.id == PersonRequest.place_id)
         .where(PersonRequest.decided_at.is_(None))
-        .where(any_of(*(Place.path.startswith(path, autoescape=True) for path in paths)))
+        .where(in_or_below(Place.path, paths))
         .group_by(Place.code, Place.name)
         .order_by(Place.code)
     )

@@ -22,7 +22,7 @@ from micro_projects.deliberation.council.seats.models import (
 from micro_projects.deliberation.council.seats.rules import LATEST, NO_BY_ELECTION, NO_SEAT
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
+from micro_projects.statements import built_once, in_or_below
 
 
 def seats(place_id: int, on: date) -> Sequence[CouncilSeat]:
@@ -193,7 +193,7 @@ def off_roll(paths: Sequence[str], on: date) -> list[tuple[str, str, str]]:
         .join(Person, Person.id == CouncilMember.person_id)
         .join(Place, Place.id == CouncilMember.place_id)
         .where(
-            or_(*(Place.path.startswith(path, autoescape=True) for path in paths)),
+            in_or_below(Place.path, paths),
             CouncilSeat.kind != "group",
             in_force(on),
             ~entry,

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Select, and_, or_, select
+from sqlalchemy import Select, and_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
@@ -22,6 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
+from micro_projects.statements import in_or_below
 
 
 @dataclass(frozen=True, slots=True)
@@ -192,7 +193,7 @@ def awaited_below(paths: Sequence[str]) -> list[Awaited]:
     """The same below some places, for the desk."""
     if not paths:
         return []
-    below = or_(*(SubjectRow.path.startswith(path, autoescape=True) for path in paths))
+    below = in_or_below(SubjectRow.path, paths)
     return _awaited(unassessed().where(below).limit(200))
 
 

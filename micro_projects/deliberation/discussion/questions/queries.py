@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, or_, select
+from sqlalchemy import ColumnElement, Executable, Select, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -26,6 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once, starts_with
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,16 +121,21 @@ def is_hidden(question_id: int) -> bool:
 
 def owed_by(actor: Actor, most: int) -> list[tuple[Question, str]]:
     """Unanswered questions that are somebody's to answer, as a role or as the author, with the proposal's title."""
+    if not (actor.rolls or actor.paths(*OFFICES_ASKED)):
+        return []
+    return [(row[0], row[1]) for row in db.session.execute(*_owed_by(actor, most))]
+
+
+@built_once
+def _owed_by(actor: Actor, most: int) -> Executable:
     owes: list[ColumnElement[bool]] = [
-        (Question.to_role == h.role) & SubjectRow.path.startswith(h.path, autoescape=True)
+        (Question.to_role == h.role) & starts_with(SubjectRow.path, h.path)
         for h in actor.holdings
         if h.role in OFFICES_ASKED
     ]
     if actor.rolls:
         owes.append((Question.to_role == AUTHOR) & (Proposal.author_id == actor.person_id))
-    if not owes:
-        return []
-    query = (
+    return (
         select(Question, Proposal.title)
         .join(Proposal, Proposal.id == Question.proposal_id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -138,7 +144,6 @@ def owed_by(actor: Actor, most: int) -> list[tuple[Question, str]]:
         .order_by(Question.due_at, Question.id)
         .limit(most)
     )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def waiting() -> list[tuple[int, datetime, datetime]]:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, exists, func, or_, select
+from sqlalchemy import ColumnElement, Executable, exists, func, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
@@ -25,6 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once, in_or_below
 
 
 @dataclass(slots=True)
@@ -137,16 +138,17 @@ def open_visits() -> ColumnElement[bool]:
 
 def owed_by(actor: Actor, now: datetime, most: int) -> list[tuple[SiteVisit, str]]:
     """Visits whose report is somebody's to write, with the proposal's title: who planned it, a worker of the place."""
-    owes: list[ColumnElement[bool]] = [SiteVisit.by_id == actor.person_id]
-    owes += [
-        SubjectRow.path.startswith(h.path, autoescape=True) for h in actor.holdings if h.role == "worker"
-    ]
-    query = (
+    return [(row[0], row[1]) for row in db.session.execute(*_owed_by(actor, now, most))]
+
+
+@built_once
+def _owed_by(actor: Actor, now: datetime, most: int) -> Executable:
+    owes = (SiteVisit.by_id == actor.person_id) | in_or_below(SubjectRow.path, actor.paths("worker"))
+    return (
         select(SiteVisit, Proposal.title)
         .join(Proposal, Proposal.id == SiteVisit.proposal_id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SiteVisit.starts_at <= now, _open(), or_(*owes))
+        .where(SiteVisit.starts_at <= now, _open(), owes)
         .order_by(SiteVisit.report_due_at, SiteVisit.id)
         .limit(most)
     )
-    return [(row[0], row[1]) for row in db.session.execute(query)]

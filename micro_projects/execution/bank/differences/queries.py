@@ -7,9 +7,11 @@ from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import Executable, and_, case, func, select
+from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.community.people import queries as people
+from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.bank.differences.rules import Comparison, Foreign, compare
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
@@ -92,7 +94,10 @@ def disclosed_months() -> frozenset[str]:
 
 def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
     """Cycles whose place has a paying account: since when, and when a line was last matched to their ledger."""
-    return [(row[0], row[1], row[2]) for row in db.session.execute(*_compared_cycles())]
+    rows = db.session.execute(*_compared_cycles())
+    return [
+        (cycle_id, min(filter(None, opened)), matched) for cycle_id, matched, *opened in rows if any(opened)
+    ]
 
 
 @built_once
@@ -104,14 +109,16 @@ def _compared_cycles() -> Executable:
         .group_by(Posting.cycle_id)
         .subquery()
     )
-    return (
-        select(SubjectRow.id, func.min(PayingAccount.opened_at), func.max(last.c.at))
-        .select_from(SubjectRow)
+    opened = select(PayingAccount.place_id, func.min(PayingAccount.opened_at).label("at"))
+    above = aliased(Place)
+    query = (
+        select(SubjectRow.id, last.c.at)
         .outerjoin(last, last.c.cycle_id == SubjectRow.id)
-        .join(
-            PayingAccount,
-            func.substr(SubjectRow.path, 1, func.length(PayingAccount.path)) == PayingAccount.path,
-        )
+        .join(Place, Place.id == SubjectRow.place_id)
+        .outerjoin(above, above.id == Place.parent_id)
         .where(SubjectRow.kind == "cycle")
-        .group_by(SubjectRow.id)
     )
+    for place_id in (Place.id, Place.parent_id, above.parent_id):  # community, sub-district, district
+        first = opened.group_by(PayingAccount.place_id).subquery()
+        query = query.outerjoin(first, first.c.place_id == place_id).add_columns(first.c.at)
+    return query

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import ColumnElement, false, or_
+from sqlalchemy import ColumnElement
+
+from micro_projects.statements import in_or_below
 
 
 def within(column: ColumnElement[str] | object, paths: Sequence[str]) -> ColumnElement[bool]:
     """Rows of the places audited."""
-    return or_(false(), *(column.startswith(path, autoescape=True) for path in paths))  # type: ignore[union-attr]
+    return in_or_below(column, paths)

@@ -1,0 +1,49 @@
+"""In a district of many communities the first page and open data name them all, and go into one."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from micro_projects.community.places import actions, queries
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
+from support.founded import PASSWORD
+from support.statements import VISITOR, counted
+
+pytestmark = pytest.mark.played
+
+
+@pytest.fixture
+def codes(app):
+    """One community more than a page describes; the new ones come first by their codes, and have no cycle."""
+    with app.app_context(), act() as now:
+        office = actions.add_place(
+            CLOCK_ACTOR, queries.place("QH"), "subdistrict", "AA", "北山街道", "Beishan", now
+        )
+        for n in range(queries.MANY + 1 - len(queries.communities())):
+            actions.add_place(CLOCK_ACTOR, office, "community", f"AA-{n:02d}", f"第{n}社区", "", now)
+        return [place.code for place in queries.communities()]
+
+
+def test_the_first_page_names_all_under_their_sub_districts(client, codes):
+    client.get("/")
+    with counted() as asked:
+        page = client.get("/").text
+    assert len(asked) <= VISITOR
+    assert "<h1>莲花社区</h1>" in page
+    listed = page.partition("<h3>北山街道</h3>")[2]
+    assert re.findall(r'href="/c/([^"/]+)"', listed) == codes
+
+    client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
+    assert "我的社区" in client.get("/").text
+
+
+def test_open_data_asks_for_the_community_first(client, codes):
+    page = client.get("/open-data").text
+    assert re.findall(r'href="/open-data\?place=([^"]+)"', page) == codes
+    assert "下载全区数据" in page
+    assert 'href="/open-data/FT-LH/2026"' in client.get("/open-data?place=FT-LH").text
+    assert "还没有数据" in client.get("/open-data?place=AA-00").text
+    assert client.get("/open-data?place=NOWHERE").status_code == 404
