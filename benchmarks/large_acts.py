@@ -15,6 +15,8 @@ from roll import people
 from sqlalchemy import insert, select
 
 from makers.bank import Bank, Entry, csv_of
+from makers.conditions import opine
+from makers.council import Council
 from micro_projects.clockwork import tick
 from micro_projects.community.people.roll import renewal_actions, renewing
 from micro_projects.deliberation.forums import actions as forums
@@ -39,7 +41,7 @@ from support.boards import HEARD, hang
 from support.voting import Story
 from support.year import BEGAN
 
-PEOPLE, BALLOTS, PROJECTS, LINES, SEATS = 20_000, 10_000, 30, 5_000, 400
+PEOPLE, BALLOTS, PROPOSALS, PROJECTS, LINES, SEATS = 20_000, 10_000, 120, 30, 5_000, 400
 NOW = BEGAN + timedelta(days=49)
 """After the day on which the founded district begins."""
 
@@ -112,6 +114,39 @@ def play_round(watch: Watch) -> None:
         with act() as now:
             samples.draw(story.actor("auditor"), story.round, 20, now, marks)
         story.adopt()
+
+
+def play_council(watch: Watch) -> None:
+    """From the notice of all proposals, through one session that advances some of them, to the notice of those."""
+    with community(watch, 0) as story:
+        calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+        with watch.away():
+            story.open_cycle()
+            made = [story.propose(f"项目{n}", 10_000 + 70 * n) for n in range(PROPOSALS)]
+        while not all(proposal.state == "deliberating" for proposal in made):
+            story.pass_days(1)
+        for proposal in made[:PROJECTS]:
+            with watch.away(), act() as now:
+                opine(story.actor("officer"), proposal, proposal.estimate, now)
+        council = Council(story.app, story.clock, story.founded)
+        council.convene()
+        council.open(21)
+        for number in range(1, PROJECTS + 1):
+            council.open_item(number)
+            council.call(number)
+            voters = [
+                n
+                for n in range(1, 22)
+                if council.member(n).id not in council.hall.recused(council.item(number))
+            ]
+            with watch.away():
+                council.vote(number, yes=voters[1:])
+            council.vote(number, yes=voters[:1])
+            council.declare(number)
+        council.close()
+        council.draw()
+        council.sign()
+        story.wait_for("D2", made[:PROJECTS])
 
 
 def play_forum(watch: Watch) -> None:
@@ -190,7 +225,13 @@ def play_founding(watch: Watch) -> None:
         founding.add_rest(rest, made.administrator)
 
 
-PLAYED = {"round": play_round, "forum": play_forum, "bank": play_bank, "founding": play_founding}
+PLAYED = {
+    "council": play_council,
+    "round": play_round,
+    "forum": play_forum,
+    "bank": play_bank,
+    "founding": play_founding,
+}
 
 
 def main() -> None:
@@ -199,7 +240,8 @@ def main() -> None:
     for name in sys.argv[1:] or PLAYED:
         PLAYED[name](watch)
     print(
-        f"{PEOPLE:,} on the roll, {BALLOTS:,} ballots over {PROJECTS} projects, a statement of {LINES:,} lines, "
+        f"{PEOPLE:,} on the roll, {PROPOSALS} proposals, {PROJECTS} on one agenda, {BALLOTS:,} ballots over those, "
+        f"a statement of {LINES:,} lines, "
         f"a workbook with {SEATS:,} council seats. What takes longer says why."
     )
     tell(watch, WHY)

@@ -47,6 +47,8 @@ NOT_MOVED = Refusal(
 )
 
 AT_ONCE = 1000
+LONG = 256
+"""Bytes from which a value is hashed by itself: spelling out a printed sheet takes ten times as long."""
 
 
 class Proved(NamedTuple):
@@ -154,7 +156,10 @@ class _Seen:
 
     def add(self, row: list[Any]) -> None:
         self.count += 1
-        self.sum += int.from_bytes(hashlib.sha256(repr(row).encode()).digest())
+        short = [
+            hashlib.sha256(one).digest() if type(one) is bytes and len(one) > LONG else one for one in row
+        ]
+        self.sum += int.from_bytes(hashlib.sha256(repr(short).encode()).digest())
 
     def proved(self) -> Proved:
         return Proved(self.name, self.count, f"{self.sum % 2**256:064x}")

@@ -61,8 +61,7 @@ def binding(place_id: int) -> Cycle | None:
 
     What is planned or dropped binds nobody: the council votes on it under the rules there are.
     """
-    query = _of(place_id).where(Cycle.pack_hash.is_not(None))
-    return db.session.scalar(query.order_by((Cycle.state == "open").desc(), Cycle.year.desc()).limit(1))
+    return db.session.scalar(*_binding(place_id))
 
 
 def before(place_id: int | ScalarSelect[int], year: int) -> Cycle | None:
@@ -83,6 +82,12 @@ def before_code(code: str) -> Cycle | None:
 
 def _of(place_id: int | ScalarSelect[int]) -> Select[Cycle]:
     return select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id).where(SubjectRow.place_id == place_id)
+
+
+@built_once
+def _binding(place_id: int) -> Select[Cycle]:
+    query = _of(place_id).where(Cycle.pack_hash.is_not(None))
+    return query.order_by((Cycle.state == "open").desc(), Cycle.year.desc()).limit(1)
 
 
 def pack_of(place_id: int) -> Pack:

@@ -144,6 +144,7 @@ ANSWERS = {
     ("describe", "proposal"): describe,
     ("titles", "proposal"): titles,
     ("interested", "proposal"): interested,
+    ("interested_each", "proposal"): page_queries.authors_of,
     ("site", "proposal"): site,
     ("agenda_due", "proposal.readmit"): readmissions,
     ("motion_decided", "proposal.readmit"): readmission_decided,

@@ -12,13 +12,15 @@ import hashlib
 import json
 import secrets
 from datetime import datetime, timedelta
+from typing import cast
 
 from flask import Flask, Response, g, has_request_context, request, session
-from sqlalchemy import delete
+from sqlalchemy import Delete, Select, Table, delete, insert, select
 from werkzeug.datastructures import FileStorage
 
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.statements import built_once
 from micro_projects.web.models import SentForm
 
 PAGE, WORDS = "page", "words"
@@ -47,12 +49,26 @@ def require_new(what: str, now: datetime) -> None:
         return
     digest = _digest(what)
     g.sent = digest.hex()
-    known = db.session.get(SentForm, digest)
-    if known and (what == PAGE or now - known.at < SAME):
+    ask = db.session.connection().execute
+    before = ask(*_when(digest)).scalar()
+    if before and (what == PAGE or now - before < SAME):
         raise SentBefore
-    db.session.execute(delete(SentForm).where(SentForm.at < now - KEPT))
-    db.session.merge(SentForm(digest=digest, at=now))
-    db.session.flush()
+    ask(*_forget(digest, now - KEPT))
+    ask(_NOTE, {"digest": digest, "at": now})
+
+
+_SENT = cast(Table, SentForm.__table__)
+_NOTE = insert(_SENT)
+
+
+@built_once
+def _when(sent: bytes) -> Select[datetime]:
+    return select(_SENT.c.at).where(_SENT.c.digest == sent)
+
+
+@built_once
+def _forget(sent: bytes, before: datetime) -> Delete:
+    return delete(_SENT).where((_SENT.c.digest == sent) | (_SENT.c.at < before))
 
 
 def _digest(what: str) -> bytes:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import datetime
+from typing import cast
 
 from flask import current_app
-from sqlalchemy import select, update
+from sqlalchemy import Table, insert, select, update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
@@ -61,20 +62,16 @@ def put(
 ) -> None:
     """The same for a sentence as it is kept; where this installation sends messages, it goes on from here."""
     outside = current_app.extensions["settings"].channels
-    db.session.add_all(
-        Letter(
-            person_id=person,
-            at=now,
-            msgid=msgid,
-            facts=facts,
-            url=url,
-            subject_id=subject_id,
-            read_at=None,
-            weight=weight,
-            tell_at=rules.tell_at(weight, now, ZONE) if outside else None,
-        )
-        for person in sorted({p for p in people if p is not None})
-    )
+    said = {"at": now, "msgid": msgid, "facts": facts, "url": url, "subject_id": subject_id, "weight": weight}
+    tell_at = rules.tell_at(weight, now, ZONE) if outside else None
+    rows = [
+        {**said, "tell_at": tell_at, "person_id": one} for one in sorted({p for p in people if p is not None})
+    ]
+    if rows:
+        db.session.connection().execute(_PUT, rows)
+
+
+_PUT = insert(cast(Table, Letter.__table__)).inline()
 
 
 def mark_read(by: Actor, letter: Letter, now: datetime) -> None:

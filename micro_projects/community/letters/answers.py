@@ -10,10 +10,10 @@ from flask import render_template, url_for
 from markupsafe import Markup
 from sqlalchemy import func, literal, select
 
+from micro_projects.community.journal import interested
 from micro_projects.community.letters import actions, queries
 from micro_projects.community.letters.models import Letter
 from micro_projects.kernel.actor import UNREAD, Actor
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.sentence import Sentence, say
@@ -38,9 +38,9 @@ def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
     """A notice about one or many subjects; whoever has a part in one has a message of the notice's own."""
     with queries.followers_of([ref.id for ref in subjects]):
         concerned = [ref for ref in subjects if queries.followers(ref.id)]
-        titles = queries.titles(concerned)
+        titles, parts = queries.titles(concerned), interested.of(concerned)
         for ref in concerned:
-            told = calls("interested", ref.kind, ref.id) if calls.knows("interested", ref.kind) else ()
+            told = parts.get(ref.id, ())
             actions.send_to_followers(ref, say(ON_NOTICE, title=titles[ref.id]), now, told=told)
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
+from micro_projects.community.journal import interested as parts
 from micro_projects.community.letters.actions import send
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.log import queries
@@ -55,11 +56,7 @@ def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -
 
 def interested(notice: Notice) -> set[int]:
     """Who has a part in what a notice speaks of: authors, contractors, kin."""
-    found: set[int] = set()
-    for one in queries.subjects(notice.id):
-        if calls.knows("interested", one.subject.kind):
-            found |= set(calls("interested", one.subject.kind, one.subject.id))
-    return found
+    return parts.in_any(Subject(one.subject.kind, one.subject.id) for one in queries.subjects(notice.id))
 
 
 def extended(notice: Notice, reason: str, now: datetime) -> None:

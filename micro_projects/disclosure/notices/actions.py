@@ -9,6 +9,7 @@ from typing import Any
 from sqlalchemy import update
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal import interested
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import queries as letter_queries
 from micro_projects.community.places import calendar_rules
@@ -95,11 +96,10 @@ def _back(corrected: Notice | None) -> int | None:
 def _people(subjects: Sequence[Subject]) -> dict[str, set[int]]:
     """Who is told, by the title of what the notice says about them: authors, contractors, kin."""
     titles = letter_queries.titles(subjects)
-    return {
-        titles[s.id]: set(calls("interested", s.kind, s.id))
-        for s in subjects
-        if calls.knows("interested", s.kind)
-    }
+    told: dict[str, set[int]] = {}
+    for subject_id, people in interested.of(subjects).items():
+        told.setdefault(titles[subject_id], set()).update(people)
+    return told
 
 
 def _notice(

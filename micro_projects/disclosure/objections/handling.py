@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal import interested as parts
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
@@ -47,11 +48,7 @@ def interested(objection: Objection) -> set[int]:
 
 def with_part(objection: Objection) -> set[int]:
     """Everybody with a part in what it bears on: authors, contractors, kin."""
-    found: set[int] = set()
-    for subject in queries.against(objection):
-        if calls.knows("interested", subject.kind):
-            found |= set(calls("interested", subject.kind, subject.id))
-    return found
+    return parts.in_any(Subject(one.kind, one.id) for one in queries.against(objection))
 
 
 def assign(

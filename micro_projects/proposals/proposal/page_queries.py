@@ -72,10 +72,22 @@ def released_at(proposal_id: int, notice_id: int) -> datetime | None:
 
 def authors(proposal_id: int) -> set[int]:
     """The author, and the authors of what was merged into it."""
-    query = select(Proposal.author_id).where(
-        or_(Proposal.id == proposal_id, Proposal.merged_into_id == proposal_id)
-    )
-    return set(db.session.scalars(query))
+    return authors_of([proposal_id])[proposal_id]
+
+
+def authors_of(ids: Sequence[int]) -> dict[int, set[int]]:
+    """The same for each of these: one statement."""
+    found: dict[int, set[int]] = {one: set() for one in ids}
+    for own, merged_into, author in db.session.execute(*_authors(list(found))):
+        for one in found.keys() & {own, merged_into}:
+            found[one].add(author)
+    return found
+
+
+@built_once
+def _authors(ids: Sequence[int]) -> Select[int, int | None, int]:
+    query = select(Proposal.id, Proposal.merged_into_id, Proposal.author_id)
+    return query.where(or_(Proposal.id.in_(ids), Proposal.merged_into_id.in_(ids)))
 
 
 def refused(place_id: int) -> Sequence[Proposal]:

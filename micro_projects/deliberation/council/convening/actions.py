@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal import interested
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
@@ -17,7 +18,7 @@ from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.convening import rules as convening_rules
 from micro_projects.deliberation.council.live import now as live
 from micro_projects.deliberation.council.live.now import in_session
-from micro_projects.deliberation.council.recusals.actions import find_recusals
+from micro_projects.deliberation.council.recusals.actions import find_all_recusals
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.actions import AS_TYPED, TOPIC, new_item, url
@@ -109,8 +110,7 @@ def convene(
         requirement.session_id = session.id
         journal.move(requirement, rules.REQUIREMENT, "meet", by=by, at=now, session=session.code)
     journal.write(by, "session.convene", session.ref, now, items=len(items), third=third)
-    for item in items:
-        find_recusals(session, item, now)
+    find_all_recusals(session, items, now)
     _tell_called(session, items, [(d, (left_out or {})[d.key]) for d in out], now)
     live.publish(session, now)
     return session
@@ -194,10 +194,7 @@ def add_items(
 
 def _tell_authors(session: CouncilSession, due: Sequence[DueMotion], now: datetime) -> None:
     """Whose proposal the council will speak about may come and speak for it."""
-    authors: set[int] = set()
-    for d in due:
-        if d.due.subject.kind == "proposal" and calls.knows("interested", "proposal"):
-            authors |= calls("interested", "proposal", d.due.subject.id)
+    authors = interested.in_any(d.due.subject for d in due if d.due.subject.kind == "proposal")
     starts = {"moment": session.starts_at.isoformat()}
     told = Sentence(letters.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue})
     inbox.send(sorted(authors), told, url(session), now)

@@ -19,7 +19,7 @@ from micro_projects.deliberation.council.convening.actions import (
     due_motions,
 )
 from micro_projects.deliberation.council.live.now import in_session
-from micro_projects.deliberation.council.recusals.actions import find_recusals
+from micro_projects.deliberation.council.recusals.actions import find_all_recusals
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.actions import url
@@ -56,8 +56,7 @@ def supplement(
     last = max(i.number for i in items_of(session))
     items = add_items(session, due, topics, now, after=last)
     journal.write(by, "session.supplement", session.ref, now, items=[i.number for i in items])
-    for item in items:
-        find_recusals(session, item, now)
+    find_all_recusals(session, items, now)
     members = member_queries.members_of(session)
     told = say(letters.SUPPLEMENTED, session=session.code)
     inbox.send((m.person_id for m in members), told, url(session), now)

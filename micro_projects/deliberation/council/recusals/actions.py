@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from datetime import date, datetime
 
 from micro_projects.community.journal import actions as journal
@@ -68,20 +68,39 @@ def recuse(
 
 def find_recusals(session: CouncilSession, item: AgendaItem, now: datetime) -> None:
     """The program finds members with an interest in an item's subject, and they stand aside (P12: not of a result)."""
+    find_all_recusals(session, [item], now)
+
+
+def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now: datetime) -> None:
+    """The same for several items."""
     hall = halls.hall(session)
-    found = interests(session, item, hall.names.keys(), queries.day_of(session))
-    for person_id in sorted(found.keys() - hall.recused(item)):
-        ground = found[person_id]
-        aside(None, hall, item, person_id, "found", recusal_rules.GROUNDS[ground], now, ground=ground)
+    asked = _asked(session, items)
+    every = recusal_finding.grounds_of(list(asked.values()), hall.names.keys(), queries.day_of(session))
+    for item, found in zip(asked, every, strict=True):
+        for person_id in sorted(found.keys() - hall.recused(item)):
+            ground = found[person_id]
+            aside(None, hall, item, person_id, "found", recusal_rules.GROUNDS[ground], now, ground=ground)
 
 
 def interests(session: CouncilSession, item: AgendaItem, people: Collection[int], on: date) -> dict[int, str]:
     """Who of these people, members or who decides instead, has an interest in an item's subject, and the ground."""
-    if item.subject_kind is None or item.subject_id is None or item.purpose in rules.NO_RECUSAL:
-        return {}
-    within = cycles.pack_of(session.place_id).recusal_metres
-    asked = recusal_finding.Asked(item.subject_kind, item.subject_id, session.place_id, within)
-    return recusal_finding.grounds(asked, people, on)
+    asked = _asked(session, [item])
+    return recusal_finding.grounds(asked[item], people, on) if asked else {}
+
+
+def _asked(session: CouncilSession, items: Sequence[AgendaItem]) -> dict[AgendaItem, recusal_finding.Asked]:
+    """Of the items that somebody may have to stand aside from."""
+    about = {
+        item: (item.subject_kind, item.subject_id)
+        for item in items
+        if item.subject_kind is not None
+        and item.subject_id is not None
+        and item.purpose not in rules.NO_RECUSAL
+    }
+    within = cycles.pack_of(session.place_id).recusal_metres if about else 0
+    return {
+        item: recusal_finding.Asked(*subject, session.place_id, within) for item, subject in about.items()
+    }
 
 
 def aside(

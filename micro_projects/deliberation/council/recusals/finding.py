@@ -6,19 +6,24 @@ or property near the subject's point (`site`). What nobody declared, or put on t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from datetime import date
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, or_, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, or_, select
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.journal import interested
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey, RollEntry
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.recusals.rules import At, ground_of, is_near
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.subject import Subject
+from micro_projects.statements import built_once
+
+Pair = tuple[int, int]
 
 
 class Asked(NamedTuple):
@@ -33,25 +38,44 @@ class Asked(NamedTuple):
 
 def grounds(asked: Asked, members: Collection[int], on: date) -> dict[int, str]:
     """Members with an interest in a subject on a day, each with the first ground that holds."""
-    parties = _told("interested", asked)
-    found: dict[int, str] = {}
+    return grounds_of([asked], members, on)[0]
 
-    def note(ground: str, who: Iterable[int]) -> None:
-        for person_id in sorted(who):
-            if person_id in members:
-                found.setdefault(person_id, ground_of(asked.kind, ground))
 
-    note("author", parties)
-    note("household", _housemates(asked.place_id, parties))
-    note("kin", _kin_of(asked.place_id, parties, on))
-    note("firm", _working_for(asked.place_id, _told("firms", asked), on))
-    note("property", _living_near(asked, on))
+def grounds_of(every: Sequence[Asked], members: Collection[int], on: date) -> list[dict[int, str]]:
+    """The same for each subject of one community's agenda; what does not depend on the subject is read once."""
+    if not every:
+        return []
+    place_id = every[0].place_id
+    parties_of = interested.of(Subject(asked.kind, asked.id) for asked in every)
+    anybody = set().union(*parties_of.values())
+    housemates, kin = _housemates(place_id, anybody), _kin(place_id, anybody, on)
+    homes = _homes(place_id, on)
+    found = []
+    for asked in every:
+        parties = parties_of.get(asked.id, set())
+        by_ground = {
+            "author": parties,
+            "household": _beside(parties, housemates),
+            "kin": _beside(parties, kin),
+            "firm": _working_for(place_id, _told("firms", asked), on),
+            "property": _living_near(asked, homes),
+        }
+        first: dict[int, str] = {}
+        for ground, who in by_ground.items():
+            for person_id in sorted(who.intersection(members)):
+                first.setdefault(person_id, ground_of(asked.kind, ground))
+        found.append(first)
     return found
 
 
 def close_to(place_id: int, people_: Collection[int], on: date) -> set[int]:
     """Whoever shares a household with one of these people, or is declared kin of one: two statements."""
-    return _housemates(place_id, people_) | _kin_of(place_id, people_, on)
+    return _beside(people_, [*_housemates(place_id, people_), *_kin(place_id, people_, on)])
+
+
+def _beside(parties: Collection[int], pairs: Iterable[Pair]) -> set[int]:
+    """Who is no party, but one of a pair with one."""
+    return {other for one, other in pairs if one in parties and other not in parties}
 
 
 def _told(name: str, asked: Asked) -> set[Any]:
@@ -64,21 +88,28 @@ def site(kind: str, subject_id: int) -> At | None:
     return At(*told) if told else None
 
 
-def _housemates(place_id: int, parties: Collection[Any]) -> set[int]:
-    """People of the same household on the community's roll as somebody concerned."""
+def _housemates(place_id: int, parties: Collection[int]) -> list[Pair]:
+    """Somebody concerned, and who is of the same household on the community's roll."""
+    return (
+        [(row[0], row[1]) for row in db.session.execute(*_households(place_id, [*parties]))]
+        if parties
+        else []
+    )
+
+
+@built_once
+def _households(place_id: int, parties: Sequence[int]) -> Select[int, int]:
     party = aliased(RollEntry)
-    query = select(RollEntry.person_id).join(
+    query = select(party.person_id, RollEntry.person_id).join(
         party, and_(party.place_id == RollEntry.place_id, party.household == RollEntry.household)
     )
-    query = query.where(
-        RollEntry.place_id == place_id,
-        RollEntry.household != "",
+    return query.where(
+        party.place_id + 0 == place_id,  # found as a person, not by going through the community's roll
+        party.household != "",
         RollEntry.removed_at.is_(None),
         party.removed_at.is_(None),
         party.person_id.in_(parties),
-        RollEntry.person_id.not_in(parties),
     )
-    return set(db.session.scalars(query)) if parties else set()
 
 
 def _in_force(place_id: int, on: date) -> tuple[ColumnElement[bool], ...]:
@@ -89,41 +120,47 @@ def _in_force(place_id: int, on: date) -> tuple[ColumnElement[bool], ...]:
     )
 
 
-def _kin_of(place_id: int, parties: Collection[Any], on: date) -> set[int]:
-    """Members who declared somebody concerned as kin; and members whom such a declaration names."""
-    query = select(Interest.person_id, Interest.kin_id).where(
+def _kin(place_id: int, parties: Collection[int], on: date) -> list[Pair]:
+    """Both ways round: a member and whom they declared as kin, where one of them is concerned."""
+    declared = db.session.execute(*_declared_kin(place_id, [*parties], on)).all() if parties else []
+    return [pair for one, other in declared for pair in ((one, other), (other, one))]
+
+
+@built_once
+def _declared_kin(place_id: int, parties: Sequence[int], on: date) -> Executable:
+    return select(Interest.person_id, Interest.kin_id).where(
         *_in_force(place_id, on),
         Interest.kin_id.is_not(None),
         or_(Interest.kin_id.in_(parties), Interest.person_id.in_(parties)),
     )
-    if not parties:
-        return set()
-    return {other for pair in db.session.execute(query) for other in pair if other not in parties}
 
 
 def _working_for(place_id: int, codes: Collection[Any], on: date) -> set[int]:
     """Members whose declared employer, post or supplier is a firm concerned."""
-    query = select(Interest.person_id).where(*_in_force(place_id, on), Interest.credit_code.in_(codes))
-    return set(db.session.scalars(query)) if codes else set()
-
-
-def _living_near(asked: Asked, on: date) -> set[int]:
-    """Members with a declared home or property within the distance; each point is opened here and nowhere shown."""
-    there = site(asked.kind, asked.id)
-    if there is None:
+    if not codes:
         return set()
-    query = (
+    query = select(Interest.person_id).where(*_in_force(place_id, on), Interest.credit_code.in_(codes))
+    return set(db.session.scalars(query))
+
+
+def _homes(place_id: int, on: date) -> list[tuple[int, At]]:
+    """Members' declared homes and properties; each point is opened here and nowhere shown."""
+    return [(who, opened(wrapped, kept)) for who, kept, wrapped in db.session.execute(*_points(place_id, on))]
+
+
+@built_once
+def _points(place_id: int, on: date) -> Executable:
+    return (
         select(Interest.person_id, Interest.point, PersonKey.wrapped)
         .join(PersonKey, PersonKey.person_id == Interest.person_id)
-        .where(*_in_force(asked.place_id, on), Interest.point.is_not(None), PersonKey.wrapped.is_not(None))
+        .where(*_in_force(place_id, on), Interest.point.is_not(None), PersonKey.wrapped.is_not(None))
     )
-    return {
-        person_id
-        for person_id, sealed, wrapped in db.session.execute(query)
-        if sealed is not None
-        and wrapped is not None
-        and is_near(opened(wrapped, sealed), there, asked.within)
-    }
+
+
+def _living_near(asked: Asked, homes: Sequence[tuple[int, At]]) -> set[int]:
+    """Members with one of them within the distance."""
+    there = site(asked.kind, asked.id) if homes else None
+    return {who for who, home in homes if there is not None and is_near(home, there, asked.within)}
 
 
 POINT = "interest_point"

@@ -1,0 +1,27 @@
+"""Who has a part in subjects: asked of each kind's package, of many at once where that can answer so."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.subject import Subject
+
+
+def of(subjects: Iterable[Subject]) -> dict[int, set[int]]:
+    """By each subject's id: authors, contractors, kin. A kind that nobody answers for is left out."""
+    by_kind: dict[str, list[int]] = {}
+    for one in subjects:
+        by_kind.setdefault(one.kind, []).append(one.id)
+    found: dict[int, set[int]] = {}
+    for kind, ids in by_kind.items():
+        if len(ids) > 1 and calls.knows("interested_each", kind):
+            found |= calls("interested_each", kind, ids)
+        elif calls.knows("interested", kind):
+            found |= {one: set(calls("interested", kind, one)) for one in ids}
+    return found
+
+
+def in_any(subjects: Iterable[Subject]) -> set[int]:
+    """All of them together."""
+    return set().union(*of(subjects).values())
