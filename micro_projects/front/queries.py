@@ -22,7 +22,7 @@ from sqlalchemy.orm import contains_eager
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.places.models import Place
+from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.station_rules import Posted, Window
 from micro_projects.deliberation.council.sessions.models import CouncilSession
@@ -153,7 +153,7 @@ def meetings(
 
 @built_once
 def _meetings(path: str) -> Select[CouncilSession, Round]:
-    return _met(path, SubjectRow.place_id.in_(select(Place.id).where(starts_with(Place.path, path))))
+    return _met(path, SubjectRow.place_id.in_(places.ids_below(path)))
 
 
 @built_once

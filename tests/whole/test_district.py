@@ -3,11 +3,13 @@
 from pathlib import Path
 
 import pytest
+from sqlalchemy import text
 
 from micro_projects import doctor
 from micro_projects.community.people.roll import search
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.extensions import db
 from support.code import ROOT
 from support.databases import Databases
 
@@ -23,6 +25,7 @@ def test_a_district_filled_in_bulk_is_whole_and_signed(
     app = fill(databases, run_folder, tmp_path, Size(3, people=60, proposals=30, ballots=20, years=1))
     with app.app_context():
         assert doctor.examine(app) == []
+        assert db.session.execute(text("PRAGMA foreign_key_check")).all() == []
         head = log_queries.head()
         assert head is not None
         assert head.signed == head.size > 1_000

@@ -1,4 +1,5 @@
-"""What is asked about one person, household or entry does not read a whole district's journal, letters, roll or log.
+"""What is asked about one person, household or entry does not read a whole district's journal, letters, roll, log,
+proposals, notices or ledger.
 
 SQLite is given no statistics, so it plans for these empty tables as it does for full ones.
 """
@@ -13,13 +14,16 @@ from micro_projects.community.delivery import jobs as delivery
 from micro_projects.community.people import joining_actions, office_queries
 from micro_projects.disclosure.notices import correcting, page_queries
 from micro_projects.disclosure.open_data import queries as open_data
+from micro_projects.execution.bank.statements import queries as bank
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import page_queries as proposals
 from micro_projects.verification.evidence import queries as evidence
 from micro_projects.voting.codes import queries as codes
 from micro_projects.web.acting import now
 
-ALL_OF_IT = re.compile(r"SCAN (journal|letter|roll_entry|log_entry)\b|\(log_id=\?\)|ix_journal_at")
+ALL_OF_IT = re.compile(
+    r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting)\b|\(log_id=\?\)|ix_journal_at"
+)
 ASKED = {
     "letters to send on": lambda: list(delivery.letters(now())),
     "whether somebody has acted": lambda: joining_actions.has_acted(1),
@@ -29,6 +33,9 @@ ASKED = {
     "an entry's corrections": lambda: correcting.chain(SimpleNamespace(log_id=1, index=1)),
     "entries of a kind": lambda: page_queries.entries(1, None, 30, "redaction"),
     "the last redaction": evidence.last_redaction,
+    "a proposal's authors": lambda: proposals.authors(1),
+    "a community's notices": lambda: page_queries.listed("QH/FT/FT-LH/", now(), None, 30),
+    "what the bank has not shown": lambda: bank.movements("QH/FT/FT-LH/"),
     "a community's feed": lambda: open_data.place_state("QH/FT/FT-LH/"),
 }
 
@@ -38,7 +45,8 @@ def test_it_is_found_by_an_index(inside, what):
     asked = []
     event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append(said[2:4]))
     ASKED[what]()
-    question, told = asked[-1]
-    plan = [row[3] for row in db.session.connection().exec_driver_sql(f"EXPLAIN QUERY PLAN {question}", told)]
+    ask = db.session.connection().exec_driver_sql
+    questions = [one for one in asked if one[0].startswith(("SELECT", "WITH"))]
+    plan = [row[3] for question, told in questions for row in ask(f"EXPLAIN QUERY PLAN {question}", told)]
     assert plan
     assert [step for step in plan if ALL_OF_IT.search(step)] == []

@@ -117,6 +117,11 @@ def _with_ids(ids: Sequence[int | None]) -> Select[Place]:
     return select(Place).where(Place.id.in_(ids)).order_by(Place.code)
 
 
+def ids_below(path: str) -> Select[int]:
+    """For another statement: the places in or below a path. By these an index is used; by a row's own path none is."""
+    return select(Place.id).where(starts_with(Place.path, path)).correlate(None)
+
+
 def below(paths: Sequence[str]) -> Sequence[Place]:
     """Every place in or below any of these paths, in the order of the tree."""
     if not paths:

@@ -103,6 +103,8 @@ class Notice(Base):
     __table_args__ = (
         ForeignKeyConstraint(["log_id", "log_index"], ["log_entry.log_id", "log_entry.index"]),
         UniqueConstraint("owner_code", "kind", "number"),
+        Index("ix_notice_log_index", "log_index"),
+        Index("ix_notice_place_id", "place_id"),
         CheckConstraint("ends_at IS NULL OR ends_at > posted_at", name="period"),
     )
 

@@ -13,6 +13,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
+from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.boards import queries as down_queries
@@ -197,7 +198,7 @@ def listed(path: str, now: datetime, after: tuple[int, int] | None, limit: int) 
     query = (
         select(Notice, LogEntry, rank, open_ones)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
-        .where(Notice.path.startswith(path, autoescape=True))
+        .where(Notice.place_id.in_(places.ids_below(path)))
         .order_by(rank, Notice.id.desc())
         .limit(limit)
     )

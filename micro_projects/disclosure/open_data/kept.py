@@ -126,7 +126,7 @@ def _feed(key: tuple[object, ...], where: _Where, name: str) -> File:
 def firms(district: Place, ending: str) -> File:
     """What each firm was paid, over the whole district; refused (404) in any other format and before anybody was."""
     base: str = current_app.extensions["settings"].base_url
-    key = (str(db.engine.url), base, district.code, queries.place_state(district.path))
+    key = (str(db.engine.url), base, district.code, queries.district_state())
     return found(_firms(key, _Where(district), found(FIRMS.get(ending) and ending, NO_FILE)), NO_FILE)
 
 

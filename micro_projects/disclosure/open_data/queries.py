@@ -110,6 +110,12 @@ def place_state(path: str) -> tuple[int | None, int | None, int]:
     return row[0], row[1], row[2]
 
 
+def district_state() -> tuple[int | None, int | None]:
+    """Where all disclosures stand, without reading one: the newest log, and how long the logs are together."""
+    row = db.session.execute(select(func.max(Log.id), func.sum(Log.size))).one()
+    return row[0], row[1]
+
+
 def _entries() -> Select[*tuple[Any, ...]]:
     query: Select[*tuple[Any, ...]] = (
         select(LogEntry, Log.code, SubjectRow.kind, SubjectRow.code)

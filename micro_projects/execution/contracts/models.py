@@ -32,7 +32,7 @@ class Contract(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
-    contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"))
+    contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"), index=True)
     award_id: Mapped[int] = mapped_column(ForeignKey("award.id"), unique=True)
     number: Mapped[str]
     amount: Mapped[Money]

@@ -8,7 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted, only_steps
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.text_fields import Text
@@ -18,7 +18,11 @@ class Proposal(IsSubject, HasState, Base):
     """An idea until resolved (提案). Its text is its versions'; the newest is in force."""
 
     __tablename__ = "proposal"
-    __table_args__ = (Index("ix_proposal_state_id", "state", "id"),)
+    __table_args__ = (
+        Index("ix_proposal_state_id", "state", "id"),
+        index_of_given("ix_proposal_merged_into_id", "merged_into_id"),
+        index_of_given("ix_proposal_entered_by", "entered_by"),
+    )
     KIND = "proposal"
 
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)

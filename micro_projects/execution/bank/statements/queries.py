@@ -10,6 +10,7 @@ from sqlalchemy import Select, and_, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.accounts import seals
@@ -103,9 +104,14 @@ def of_cycle(cycle_id: int) -> list[Outer]:
     return _outers(_outer().where(Posting.cycle_id == cycle_id))
 
 
+def _cycles_below(path: str) -> Select[int]:
+    cycle = aliased(SubjectRow)
+    return select(cycle.id).where(cycle.place_id.in_(places.ids_below(path)), cycle.kind == "cycle")
+
+
 def movements(path: str) -> list[Movement]:
     """What the ledgers of a place and below it say and the bank has not shown, with whom it concerns."""
-    rows = _outers(_outer().where(SubjectRow.path.startswith(path, autoescape=True), ~SHOWN))
+    rows = _outers(_outer().where(Posting.cycle_id.in_(_cycles_below(path)), ~SHOWN))
     firms = names({row.subject_id for row in rows if row.refund_id is None})
     others = _contributors({row.pledge_id for row in rows if row.pledge_id is not None})
     return grouped(rows, firms, others)

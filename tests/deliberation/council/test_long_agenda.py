@@ -1,0 +1,87 @@
+"""Everybody else waits while a session is called or a list is put on notice: neither asks more the longer it is."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy import select
+
+from makers.conditions import opine
+from makers.council import Council
+from micro_projects.community.letters.models import Letter
+from micro_projects.deliberation.council.recusals import finding
+from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.web.acting import act
+from support.statements import counted
+from support.voting import Story
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def story(inside, clock, founded):
+    made = Story(inside, clock, founded)
+    made.open_cycle()
+    return made
+
+
+def questions(asked):
+    """But for the log's tree, which is read as deep as it happens to be, and for places on the map."""
+    return sum(
+        one.startswith("SELECT") and "log_node" not in one and "proposal_point" not in one for one in asked
+    )
+
+
+def test_calling_a_session_asks_the_same_for_two_proposals_and_for_six(story):
+    made = [story.propose(f"项目{n}", 10_000) for n in range(8)]
+    story.deliberate(made)
+    council, found = Council(story.app, story.clock, story.founded), []
+    council.convene("垃圾分类")
+    for some in (made[:2], made[2:]):
+        with act() as now:
+            for proposal in some:
+                opine(story.actor("officer"), proposal, proposal.estimate, now)
+        with counted() as asked:
+            council.convene()
+        assert len(council.hall.items) == len(some)
+        found.append(questions(asked))
+    assert found[0] == found[1]
+
+
+def test_a_notice_asks_the_same_for_two_proposals_and_for_six(story):
+    made, found = [story.propose(f"项目{n}", 10_000) for n in range(9)], []
+    story.disclose("D2", made[:1])
+    for some in (made[1:3], made[3:]):
+        assert all(one.ref for one in some)  # read before the counting begins
+        with counted() as asked:
+            story.disclose("D2", some)
+        found.append(questions(asked))
+    assert found[0] == found[1]
+
+
+def test_the_authors_of_two_proposals_of_one_title_are_both_told(story, monkeypatch):
+    first = story.propose("加装路灯", 10_000)
+    other = story.founded.actor("resident02", story.clock.now())
+    with monkeypatch.context() as patch:
+        patch.setattr(story, "actor", lambda _login: other)
+        second = story.propose("加装路灯", 20_000)
+    notice = story.disclose("D2", [first, second])
+    told = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/notices/{notice.code}"))
+    assert sorted(told) == sorted({first.author_id, other.id})
+    assert first.author_id != other.id
+
+
+@pytest.mark.each_database
+def test_each_item_has_its_own_people_who_stand_aside(inside, clock, founded, monkeypatch):
+    one, five, six = (
+        founded.actor(f"council{n:02d}", clock.now()).id for n in (1, 5, 6)
+    )  # 5 and 6: one household
+    parties = {1: {one}, 2: {five}, 3: set(), 4: {five, six}}
+    monkeypatch.setitem(calls._answers, ("interested", "thing"), parties.get)
+    every = [finding.Asked("thing", key, founded.community, 50) for key in parties]
+    assert finding.grounds_of(every, {one, five, six}, clock.now().date()) == [
+        {one: "interested"},
+        {five: "interested", six: "household_party"},
+        {},
+        {five: "interested", six: "interested"},
+    ]
