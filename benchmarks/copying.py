@@ -233,7 +233,7 @@ def leads_to(column: sa.Column[Any]) -> str:
     if str(column) in LOOSE:
         return LOOSE[str(column)]
     for key in column.foreign_keys:
-        return leads_to(key.column) or key.column.table.name
+        return leads_to(key.column) or (key.column.table.name if column.type.python_type is int else "")
     return column.table.name if column.name == "id" and column.type.python_type is int else ""
 
 

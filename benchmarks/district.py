@@ -1,14 +1,14 @@
 """A district beside one community alone: sizes, pages, a tick, doctor, back-up, restore. Target: no page grows.
 
 `make bench ONLY="district 100"` measures the whole district: 1.5 million people, 20,000 proposals, 300,000 ballots and
-2,000 projects. It needs 15 GB of disk. Without a number it is a tenth of that.
+2,000 projects. It needs 30 GB of disk. Without a number it is a tenth of that. Where PostgreSQL is installed the district
+is moved there and measured again.
 """
 
 from __future__ import annotations
 
 import os
 import re
-import resource
 import shutil
 import sqlite3
 import subprocess
@@ -21,24 +21,27 @@ from datetime import datetime
 from functools import partial
 from pathlib import Path
 
-from filled import COMMUNITY, DATABASE, Size, fill
+from filled import COMMUNITY, DATABASE, Size, at_work, fill
 from flask import Flask
 from flask.testing import FlaskClient
 from pages import READER, application
 
 from machine import measure, show, table
-from micro_projects import doctor, keeping
+from micro_projects import doctor, keeping, to_postgresql
 from micro_projects.clockwork import tick
 from micro_projects.community.people.roll import search
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
-from support import ballot, rundir
+from support import ballot, postgres, rundir
 from support.databases import Databases
 from support.founded import PASSWORD
 from support.statements import counted
 
 USUAL, WHOLE = 10, 100
 RUNS = 15
+WAITED = 0.0005
+"""Seconds; less is noise."""
 COUNTED = {
     "communities": "SELECT count(*) FROM place WHERE level = 'community'",
     "people on the roll": "SELECT count(*) FROM roll_entry WHERE removed_at IS NULL",
@@ -69,6 +72,13 @@ INSIDE = {
     "district": {"desk of the district": "/desk"},
 }
 """By who looks at it."""
+AS_INSTALLED = {
+    "fsync": "on",
+    "synchronous_commit": "on",
+    "full_page_writes": "on",
+    "autovacuum": "on",
+    "shared_buffers": "128MB",
+}
 TYPED = "王伟 12栋"
 
 
@@ -121,64 +131,75 @@ def clock_and_roll(app: Flask) -> Iterator[tuple[str, str]]:
 
 
 def asked_and_taken(work: Callable[[], object]) -> str:
-    """Statements, and the CPU of several runs."""
+    """Statements, the CPU of several runs, and how long each waited besides: for the database's server."""
     work()
     with counted() as asked:
         work()
-    return f"{len(asked)}: {measure(work, runs=RUNS, clock=time.process_time)}"
+    began = time.perf_counter() - time.process_time()
+    times = measure(work, runs=RUNS, warm_up=0, clock=time.process_time)
+    waited = (time.perf_counter() - time.process_time() - began) / RUNS
+    return f"{len(asked)}: {times}" + (f"; {show(waited)} more" if waited > WAITED else "")
 
 
 # -- what an operator does, each in a process of its own -----------------------------------------------------
 
 
-def examined(home: Path, at: datetime) -> None:
+def examined(url: str, home: Path, at: datetime) -> None:
     """Doctor finds nothing."""
-    app = application(f"sqlite:///{home / DATABASE}", home, at)
+    app = application(url, home, at)
     with app.app_context():
         findings = doctor.examine(app)
     assert not findings, findings[:5]
 
 
-def backed_up(home: Path, at: datetime) -> None:
+def backed_up(url: str, home: Path, at: datetime) -> None:
     """Database and files, copied."""
-    app = application(f"sqlite:///{home / DATABASE}", home, at)
+    app = application(url, home, at)
     with app.app_context():
         keeping.back_up(app, home / "copy")
 
 
-def restored(home: Path, at: datetime) -> None:
+def restored(url: str, home: Path, at: datetime) -> None:
     """Brought back into an empty place, after the log in the copy was found whole."""
     again = home / "again"
     shutil.copytree(home / "keys", again / "keys")
-    app = application(f"sqlite:///{again / DATABASE}", again, at)
+    app = application(url, again, at)
     with app.app_context():
         assert keeping.restore(app, home / "copy") is None
 
 
-TASKS = {"doctor": examined, "back-up": backed_up, "restore": restored}
+def moved(url: str, home: Path, at: datetime) -> None:
+    """From SQLite into an empty PostgreSQL database, proved equal."""
+    app = application(f"sqlite:///{home / DATABASE}", home, at)
+    with app.app_context():
+        to_postgresql.move(db.engine, url)
 
 
-def apart(home: Path, at: datetime) -> Iterator[tuple[str, str]]:
-    """How long each task takes, its CPU, and the most memory it held."""
-    for what in TASKS:
-        if what == "restore":
-            (home / DATABASE).unlink()  # there may be no room for three
-        said = subprocess.run(
-            [sys.executable, __file__, what, home, at.isoformat()],
-            env=os.environ | {"PYTHONPATH": os.pathsep.join(sys.path)},
-            check=True,
-            stdout=subprocess.PIPE,
-            text=True,
-        )
-        yield what, said.stdout.strip()
+TASKS = {"doctor": examined, "back-up": backed_up, "restore": restored, "move": moved}
 
 
-def task(what: str, home: str, at: str) -> None:
+def apart(what: str, url: str, home: Path, at: datetime) -> str:
+    """How long a task takes, its CPU, and the most memory it held."""
+    said = subprocess.run(
+        [sys.executable, __file__, what, url, home, at.isoformat()],
+        env=os.environ | {"PYTHONPATH": os.pathsep.join(sys.path)},
+        check=True,
+        stdout=subprocess.PIPE,
+        text=True,
+    )
+    return said.stdout.strip()
+
+
+def task(what: str, url: str, home: str, at: str) -> None:
     """Do it here, and say what it took."""
     start = time.perf_counter()
-    TASKS[what](Path(home), datetime.fromisoformat(at))
-    took, used = time.perf_counter() - start, resource.getrusage(resource.RUSAGE_SELF)
-    print(f"{show(took)}, CPU {show(used.ru_utime + used.ru_stime)}, {used.ru_maxrss // 1024:,} MB of memory")
+    TASKS[what](url, Path(home), datetime.fromisoformat(at))
+    took = time.perf_counter() - start
+    most = re.search(
+        r"VmHWM:\s+(\d+)", Path("/proc/self/status").read_text()
+    )  # rusage knows the parent's too
+    assert most is not None
+    print(f"{show(took)}, CPU {show(time.process_time())}, {int(most[1]) // 1024:,} MB of memory")
 
 
 def megabytes(size: int) -> str:
@@ -186,17 +207,47 @@ def megabytes(size: int) -> str:
     return f"{size / 1e6:,.0f} MB"
 
 
-def measured(databases: Databases, folder: Path, size: Size) -> dict[str, str]:
-    """Everything about a district of one size."""
+def used(url: str, home: Path, at: datetime, empty: str) -> dict[str, str]:
+    """Pages, the clock, and what an operator does; `empty`: the database that the back-up is brought back into."""
+    app = application(url, home, at)
+    found = {**dict(pages(app)), **dict(clock_and_roll(app))}
+    with at_work(app):
+        sign_due(app)
+    found |= {what: apart(what, url, home, at) for what in ("doctor", "back-up")}
+    found["restore"] = apart("restore", empty, home, at)
+    for left in ("copy", "again"):
+        shutil.rmtree(home / left)
+    return found
+
+
+def on_postgresql(home: Path, at: datetime) -> dict[str, str]:
+    """The same district, moved to a server that is set as Debian sets it."""
+    postgres.SPEED.update(AS_INSTALLED)
+    folder = home / "server"
+    folder.mkdir()
+    home.chmod(0o755)  # the server's own user passes through
+    try:
+        databases = Databases(folder)
+        url = databases.bare("postgres")
+        found = {"moved there": apart("move", url, home, at)}
+        (home / DATABASE).unlink()
+        with postgres.connect(postgres.start(folder)) as asked:
+            [(size,)] = asked.execute("SELECT max(pg_database_size(oid)) FROM pg_database")
+        return found | {"database": megabytes(size)} | used(url, home, at, databases.bare("postgres"))
+    finally:
+        postgres.stop(folder)
+
+
+def measured(databases: Databases, folder: Path, size: Size) -> Iterator[dict[str, str]]:
+    """Everything about a district of one size: on SQLite; of many communities on PostgreSQL too."""
     with tempfile.TemporaryDirectory(prefix="micro-projects-district-") as disk:
         home, start = Path(disk), time.process_time()
-        app = fill(databases, folder, home, size)
+        fill(databases, folder, home, size)
         found = {"CPU to fill it": show(time.process_time() - start), **dict(sizes(home))}
-        found |= {**dict(pages(app)), **dict(clock_and_roll(app))}
-        with app.app_context():
-            db.session.remove()
-            db.engine.dispose()
-        return found | dict(apart(home, ballot.opened(folder)))
+        at, url = ballot.opened(folder), f"sqlite:///{home / DATABASE}"
+        yield found | used(url, home, at, f"sqlite:///{home / 'again' / DATABASE}")
+        if size.communities > 1 and postgres.binaries():
+            yield on_postgresql(home, at)
 
 
 def main(communities: int) -> None:
@@ -204,20 +255,21 @@ def main(communities: int) -> None:
     folder = rundir.make()
     databases = Databases(folder)
     try:
-        one, many = (measured(databases, folder, Size(number)) for number in (1, communities))
+        columns = [one for number in (1, communities) for one in measured(databases, folder, Size(number))]
     finally:
         rundir.remove(folder)
     print(
         f"{communities} communities of 15,000 people, each with an open vote and four years behind it: "
         f"{'the whole district' if communities >= WHOLE else f'{communities / WHOLE:.0%} of the whole district'}. "
-        f"Statements, then CPU of {RUNS} runs in process.\n"
+        f"Statements, then CPU of {RUNS} runs in process; “more”: what each waited for the server.\n"
     )
-    rows = [[what, figure, many[what]] for what, figure in one.items()]
-    print(table(["what", "with one", f"with {communities}"], rows))
+    rows = [[what, *(one.get(what, "") for one in columns)] for what in columns[0] | columns[-1]]
+    heads = ["what", "with one", f"with {communities}", "the same on PostgreSQL"]
+    print(table(heads[: 1 + len(columns)], rows))
 
 
 if __name__ == "__main__":
     if sys.argv[1:2] and sys.argv[1] in TASKS:
-        task(*sys.argv[1:4])
+        task(*sys.argv[1:5])
     else:
         main(int(sys.argv[1]) if len(sys.argv) > 1 else USUAL)

@@ -232,6 +232,7 @@ def live_through(connection: sqlite3.Connection, past: str, size: Size) -> None:
             '"year":2026': f'"year":{that}',
         }
         copier.copy(Copy("past", ago, ago * YEAR, words, years=ago))
+    connection.execute("UPDATE payee_account SET pledge_id = pledge_id + ?", (YEAR,))
     # Nobody is asked once more, a year after: each such lot would list the whole roll.
     connection.execute("UPDATE project SET in_use_on = NULL WHERE id > ?", (2 * YEAR,))
     connection.commit()

@@ -56,9 +56,11 @@ SET LOCAL intervalstyle = 'postgres';
 SET LOCAL extra_float_digits = 1;
 SET LOCAL standard_conforming_strings = on;
 SET LOCAL statement_timeout = 0;
+SET LOCAL jit = off;
 SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off';
 """
-"""`synchronous_commit`: what is acknowledged is on the disk; whether on a second machine too is the server's say."""
+"""`synchronous_commit`: what is acknowledged is on the disk; whether on a second machine too is the server's say.
+`jit`: with a district's rows the server would compile a statement for five seconds that it answers in half of one."""
 
 
 def begin(write: bool, *, direct: bool = False) -> str:

@@ -32,6 +32,8 @@ SHORTER = {
     "watchers": ("15",),
 }
 """Arguments with which long ones still mean something."""
+WHOLE = "*district.py 100,"
+"""A section that only its own long run writes anew: a short one says less."""
 PLAYED = ("sqlite-template_*", "template_*", "voting-opens*", "ballot-*", "year-*", "stations", "founded-*")
 """What `tests/support` keeps of the year in a run's folder."""
 
@@ -52,6 +54,8 @@ def main(wanted: list[str]) -> None:
                 continue
             given = numbers if wanted else SHORTER.get(path.stem, ())
             section = _section(path, played, given)
+            if not wanted and WHOLE in known.get(path.stem, ""):
+                continue
             known[path.stem] = "\n\n".join(
                 [*section, f"*{' '.join((path.name, *given))}, {strftime('%Y-%m-%d')}: {describe()}*"]
             )

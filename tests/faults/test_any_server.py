@@ -90,6 +90,7 @@ class TestOddSettings:
         assert sorted(codes(at_once(bank.app, [order] * 4))) == ["done", *["not_to_order"] * 3]
         assert [one.amount for one in db.session.query(OrderedPayment)] == [Money.yuan(4_000)]
         assert db.session.scalar(text("SHOW synchronous_commit")) == "on"
+        assert db.session.scalar(text("SHOW jit")) == "off"
         assert client.get("/c/FT-LH").status_code == 200
 
         def read() -> list[str]:

@@ -173,13 +173,14 @@ def _residents(now: datetime, *columns):  # type: ignore[no-untyped-def]
     offices = select(RoleHolding.id).where(
         RoleHolding.person_id == RollEntry.person_id, in_force(now.astimezone(ZONE).date())
     )
+    # Not joined: PostgreSQL would expect few without one, and begin with all people of the district.
+    account = select(Account.person_id).where(Account.person_id == RollEntry.person_id, ~without_account())
     return (
         select(*columns)
         .select_from(RollEntry)
         .join(Person, Person.id == RollEntry.person_id)
-        .outerjoin(Account, Account.person_id == Person.id)
         .outerjoin(Activation, _slip(now))
-        .where(RollEntry.removed_at.is_(None), without_account(), ~offices.exists())
+        .where(RollEntry.removed_at.is_(None), ~account.exists(), ~offices.exists())
     )
 
 
