@@ -29,6 +29,8 @@ from micro_projects.web.sentence import say
 DRAWN = N_("%(subject)s公开抽签完成：公开号码%(number)s，共%(size)d个签号，顺序已公布，任何人可以重算。")
 AT_ONCE = 1000
 """So many places are drawn in the act that enters the number; more by the clock."""
+LEAST = 200
+"""A smaller lot counts as so many: disclosing it, and what follows from it, take as long."""
 RANKS = 1500
 """So many ranks are written in one act of the clock."""
 WAITS = and_(Lot.second_entered_by.is_not(None), Lot.drawn_at.is_(None))
@@ -60,7 +62,7 @@ def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
     sizes = _sizes([lot.id for lot in lots])
     space = AT_ONCE
     for lot in lots:
-        space -= sizes.get(lot.id, AT_ONCE + 1)  # a large one has no places yet
+        space -= max(LEAST, sizes.get(lot.id, AT_ONCE + 1))  # a large one has no places yet
         if space >= 0:
             drawn = ordered(lot)
             _rank(lot, drawn, 0, len(drawn.members))

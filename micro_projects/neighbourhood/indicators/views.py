@@ -39,7 +39,7 @@ PARTS = {"grid": N_("按网格"), "age": N_("按年龄段（登记进名册那�
 def indicators(place: str, year: int) -> Any:
     """A community's year, beside the year before and the whole district."""
     community = places.community(place)
-    near = queries.of_years((Cycle.year == year) | (Cycle.year == year - 1))
+    near = queries.of_years((Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == place)))
     own = {row.year: row.figures for row in near if row.code == place}
     found(own.get(year), NO_YEAR)
     columns = [(str(year), own[year])]

@@ -323,3 +323,26 @@ def test_going_back_a_release_a_large_lot_keeps_everybody(story, database_url):
     migrating.downgrade(db.engine, "0026")
     assert dict(db.session.execute(text("SELECT code, member_id FROM lot_place")).all()) == before
     assert len(before) == 1201
+
+
+def test_of_many_lots_of_one_number_the_clock_draws_those_that_nobody_could_wait_for(story):
+    with act() as now:
+        made = [
+            lots.prepare(
+                story.actor("worker1"), "notice_test", story.cycle.subject, [1, 2, n], "骰子", now, now
+            )
+            for n in range(3, 10)
+        ]
+        for one in made:
+            one.first_entered_by, one.second_entered_by = (
+                story.actor("worker1").id,
+                story.actor("moderator").id,
+            )
+            one.first_number = one.number = "06"
+        db.session.flush()
+        drawing.begin(story.actor("moderator"), made, now)
+    assert [one.drawn_at is not None for one in made] == [True] * 5 + [False] * 2
+    tick(story.app)
+    db.session.rollback()
+    db.session.expire_all()
+    assert all(one.drawn_at for one in made)

@@ -147,9 +147,8 @@ def check_in(code: str) -> Any:
         return back(code, False)
     people, own = ticked_or_me(session)
     channel = chosen("channel", rules.CHANNELS) if "channel" in request.form else "online"
-    with act() as at, live.together(me(), session, at):
-        for person in people:
-            actions.check_in(me(), session, person, channel, at)
+    with act() as at:
+        actions.check_in_all(me(), session, people, channel, at)
     return back(code, own)
 
 

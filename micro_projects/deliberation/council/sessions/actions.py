@@ -94,14 +94,22 @@ def begin(by: Actor, session: CouncilSession, now: datetime) -> None:
     journal.move(session, rules.SESSION, "check_in", by=by, at=now)
 
 
-@in_session
 def check_in(by: Actor, session: CouncilSession, person_id: int, channel: str, now: datetime) -> None:
     """A member is here: recorded by the moderator, or by oneself online. No proxies."""
+    check_in_all(by, session, [person_id], channel, now)
+
+
+@in_session
+def check_in_all(
+    by: Actor, session: CouncilSession, people: Sequence[int], channel: str, now: datetime
+) -> None:
+    """The same for all who are ticked at one press."""
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
-    hall = halls.hall(session)
-    require(queries.chairs(by, session) or (by.id == person_id and channel == "online"), refusals.ONLINE_ONLY)
-    record_presence(by, hall, person_id, channel, now)
+    hall, chairs = halls.hall(session), queries.chairs(by, session)
+    for person_id in dict.fromkeys(people):
+        require(chairs or (by.id == person_id and channel == "online"), refusals.ONLINE_ONLY)
+        record_presence(by, hall, person_id, channel, now)
 
 
 @in_session
