@@ -1,8 +1,8 @@
 """A district beside one community alone: sizes, pages, a tick, doctor, back-up, restore. Target: no page grows.
 
 `make bench ONLY="district 100"` measures the whole district: 1.5 million people, 20,000 proposals, 300,000 ballots and
-2,000 projects. It needs 30 GB of disk. Without a number it is a tenth of that. Where PostgreSQL is installed the district
-is moved there and measured again.
+2,000 projects. It needs 30 GB of disk. Without a number it is a tenth of that. Where PostgreSQL is installed the
+district is moved there and measured again.
 """
 
 from __future__ import annotations

@@ -107,7 +107,7 @@ def _before(name: str) -> Trigger:
     """A guard as the migrations so far left it: the last of them that makes it."""
     for path in sorted((FOLDER / "versions").glob("[0-9]*.py"), reverse=True):
         made = runpy.run_path(str(path))
-        table = dict(made["GUARDED"]).get(name) or dict(made.get("REPLACED", ())).get(name)
+        table = dict(made.get("GUARDED", ())).get(name) or dict(made.get("REPLACED", ())).get(name)
         if table:
             kept = {
                 dialect: tuple(s for s in made["GUARDS"][dialect] if re.search(rf"\b{name}\b", s))

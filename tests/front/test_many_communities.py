@@ -33,6 +33,7 @@ def test_the_first_page_names_all_under_their_sub_districts(client, codes):
         page = client.get("/").text
     assert len(asked) <= VISITOR
     assert "<h1>莲花社区</h1>" in page
+    assert 'href="#communities"' in page
     listed = page.partition("<h3>北山街道</h3>")[2]
     assert re.findall(r'href="/c/([^"/]+)"', listed) == codes
 
