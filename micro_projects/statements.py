@@ -16,6 +16,7 @@ S = TypeVar("S", bound=Executable)
 _Kind = tuple[tuple[str, ...], int]
 
 ROWS_AT_ONCE = 16
+"""In one INSERT."""
 KINDS_OF_PEOPLE = 16
 """For so many a statement is kept."""
 

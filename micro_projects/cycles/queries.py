@@ -61,7 +61,7 @@ def binding(place_id: int) -> Cycle | None:
 
     What is planned or dropped binds nobody: the council votes on it under the rules there are.
     """
-    return db.session.scalar(*_binding(place_id))
+    return db.session.scalars(*_binding(place_id)).first()
 
 
 def before(place_id: int | ScalarSelect[int], year: int) -> Cycle | None:

@@ -103,7 +103,7 @@ MANY = 20
 
 
 def directory(every: Sequence[Place]) -> list[tuple[Place, list[Place]]]:
-    """Communities under the place above each, where they are `MANY`: one statement; else nothing, and none."""
+    """More than `MANY` communities, under the place above each: one statement. Of fewer nothing, and none."""
     if len(every) <= MANY:
         return []
     under: dict[int | None, list[Place]] = {}

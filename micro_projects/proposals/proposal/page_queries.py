@@ -118,8 +118,7 @@ def newest_of(person_id: int, most: int = 10) -> Sequence[Proposal]:
 
 @built_once
 def _newest_of(person_id: int, most: int) -> Executable:
-    query = select(Proposal).where(Proposal.author_id == person_id).order_by(Proposal.id.desc()).limit(most)
-    return query
+    return select(Proposal).where(Proposal.author_id == person_id).order_by(Proposal.id.desc()).limit(most)
 
 
 def submitted_from(draft_code: str, person_id: int) -> str | None:

@@ -1,4 +1,4 @@
-"""Which members have an interest in an item, as far as the program can know: five questions, five statements.
+"""Which members have an interest in an item, as far as the program can know: five questions.
 
 Author and firm (`interested`), their household, declared kin, a declared employer or post in a firm (`firms`), a home
 or property near the subject's point (`site`). What nobody declared, or put on the map, is not found; the page says so.
@@ -90,11 +90,8 @@ def site(kind: str, subject_id: int) -> At | None:
 
 def _housemates(place_id: int, parties: Collection[int]) -> list[Pair]:
     """Somebody concerned, and who is of the same household on the community's roll."""
-    return (
-        [(row[0], row[1]) for row in db.session.execute(*_households(place_id, [*parties]))]
-        if parties
-        else []
-    )
+    rows = db.session.execute(*_households(place_id, [*parties])).all() if parties else []
+    return [(row[0], row[1]) for row in rows]
 
 
 @built_once
