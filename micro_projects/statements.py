@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import cache, lru_cache, wraps
+from collections.abc import Callable, Iterable
+from functools import lru_cache, wraps
 from inspect import signature
 from typing import Any, ParamSpec, TypeVar, cast
 
-from sqlalchemy import ColumnElement, Connection, Executable, Insert, Table, bindparam, false, func, or_
+from sqlalchemy import ColumnElement, Executable, bindparam, false, func, or_
 
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 
@@ -15,8 +15,6 @@ P = ParamSpec("P")
 S = TypeVar("S", bound=Executable)
 _Kind = tuple[tuple[str, ...], int]
 
-ROWS_AT_ONCE = 16
-"""In one INSERT."""
 KINDS_OF_PEOPLE = 16
 """For so many a statement is kept."""
 
@@ -77,31 +75,3 @@ def starts_with(column: Any, value: Any) -> ColumnElement[bool]:
 def in_or_below(column: Any, paths: Iterable[Any]) -> ColumnElement[bool]:
     """That the path in `column` is one of these places', or lies below one."""
     return or_(false(), *(starts_with(column, path) for path in paths))
-
-
-def put_rows(
-    connection: Connection,
-    build: Callable[[Table, str], Insert],
-    table: Table,
-    rows: Sequence[Mapping[str, Any]],
-) -> None:
-    """Insert a few rows by one statement: sent one by one they take twice as long.
-
-    `build` is given the table and the dialect's name, once for each number of rows.
-    """
-    for start in range(0, len(rows), ROWS_AT_ONCE):
-        some = rows[start : start + ROWS_AT_ONCE]
-        statement = _of_rows(build, table, connection.dialect.name, tuple(some[0]), len(some))
-        connection.execute(
-            statement, {f"{name}_{n}": row[name] for n, row in enumerate(some) for name in row}
-        )
-
-
-@cache
-def _of_rows(
-    build: Callable[[Table, str], Insert], table: Table, dialect: str, columns: tuple[str, ...], count: int
-) -> Insert:
-    rows = [
-        {name: bindparam(f"{name}_{n}", type_=table.c[name].type) for name in columns} for n in range(count)
-    ]
-    return build(table, dialect).values(rows).inline()

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, cast
 
-from sqlalchemy import CursorResult, Insert, Table, Update, bindparam, insert, update
+from sqlalchemy import CursorResult, Table, Update, bindparam, insert, update
 from sqlalchemy.orm import attributes
 
 from micro_projects.community.journal.belonging import belongs
@@ -18,7 +18,6 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.machine import WRONG_STATE, Machine
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import put_rows
 
 
 def write(
@@ -30,12 +29,10 @@ def write(
 
 def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> None:
     """A row for each, by one plain statement: for short acts that thousands do in the same hour."""
-    rows = [_row(by, act, ref, at, None, {}) for by, act, ref in acts]
-    put_rows(db.session.connection(), _plainly, cast(Table, JournalEntry.__table__), rows)
+    db.session.connection().execute(_WRITE, [_row(by, act, ref, at, None, {}) for by, act, ref in acts])
 
 
-def _plainly(table: Table, dialect: str) -> Insert:
-    return insert(table)
+_WRITE = insert(JournalEntry.__table__).inline()  # type: ignore[arg-type]
 
 
 def _row(

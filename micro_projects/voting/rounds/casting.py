@@ -11,16 +11,16 @@ import os
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
-from typing import Any, NamedTuple, cast
+from functools import cache
+from typing import Any, NamedTuple
 
 from flask import current_app
-from sqlalchemy import Insert, Table, delete, select
+from sqlalchemy import bindparam, delete, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.refusal import found, require
-from micro_projects.statements import put_rows
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
@@ -86,8 +86,7 @@ def write(ballots: Iterable[Sealed]) -> None:
 
     Always in the voters' order, so that nobody waits for somebody who waits for them.
     """
-    last = {(ballot.round_id, ballot.entry_id): ballot for ballot in ballots}
-    rows = [last[voter]._asdict() for voter in sorted(last)]
+    rows = [ballot._asdict() for ballot in sorted(ballots, key=lambda one: (one.round_id, one.entry_id))]
     _put(RollMark, [_mark(row["round_id"], row["entry_id"], row["channel"]) for row in rows])
     _put(SealedBallot, [{name: row[name] for name in _SEALED} for row in rows])
 
@@ -139,14 +138,16 @@ def _mark(round_id: int, entry_id: int, channel: str) -> dict[str, Any]:
 
 def _put(table: type[RollMark | SealedBallot], rows: list[dict[str, Any]]) -> None:
     """Insert, or replace where the voter's row is there: two presses at once make one row."""
-    put_rows(db.session.connection(), _upsert, cast(Table, table.__table__), rows)
+    connection = db.session.connection()
+    connection.execute(_upsert(table, connection.dialect.name, tuple(rows[0])), rows)
 
 
-def _upsert(table: Table, dialect: str) -> Insert:
-    statement: Any = (postgresql.insert if dialect == "postgresql" else sqlite.insert)(table)
-    changed = {
-        column.name: statement.excluded[column.name] for column in table.columns if not column.primary_key
-    }
-    return cast(
-        Insert, statement.on_conflict_do_update(index_elements=["round_id", "entry_id"], set_=changed)
+@cache
+def _upsert(table: type[RollMark | SealedBallot], dialect: str, columns: tuple[str, ...]) -> Any:
+    """That statement, put together once: a round is many ballots."""
+    insert: Any = postgresql.insert if dialect == "postgresql" else sqlite.insert
+    statement = insert(table.__table__)
+    statement = statement.values({name: bindparam(name) for name in columns})
+    return statement.on_conflict_do_update(
+        index_elements=["round_id", "entry_id"], set_={name: statement.excluded[name] for name in columns[2:]}
     )
