@@ -195,9 +195,8 @@ def task(what: str, url: str, home: str, at: str) -> None:
     start = time.perf_counter()
     TASKS[what](url, Path(home), datetime.fromisoformat(at))
     took = time.perf_counter() - start
-    most = re.search(
-        r"VmHWM:\s+(\d+)", Path("/proc/self/status").read_text()
-    )  # rusage knows the parent's too
+    status = Path("/proc/self/status").read_text()  # rusage knows the parent's peak too
+    most = re.search(r"VmHWM:\s+(\d+)", status)
     assert most is not None
     print(f"{show(took)}, CPU {show(time.process_time())}, {int(most[1]) // 1024:,} MB of memory")
 
@@ -221,7 +220,7 @@ def used(url: str, home: Path, at: datetime, empty: str) -> dict[str, str]:
 
 
 def on_postgresql(home: Path, at: datetime) -> dict[str, str]:
-    """The same district, moved to a server that is set as Debian sets it."""
+    """The same district, moved to a server that writes durably and has the usual 128 MB of buffers."""
     postgres.SPEED.update(AS_INSTALLED)
     folder = home / "server"
     folder.mkdir()

@@ -44,9 +44,8 @@ def main() -> None:
             "MICRO_PROJECTS_WORKERS": "1",
         }
         served = Served(environment, folder / "serve.log", year.ended(folder))
-        served.command = (
-            str(Path(sys.executable).with_name("micro-projects")),
-        )  # nothing of this process in it
+        program = Path(sys.executable).with_name("micro-projects")
+        served.command = (str(program),)  # not forked: nothing of this process is in it
         served.start()
         try:
             rows = [["started", "", *held(served)]]

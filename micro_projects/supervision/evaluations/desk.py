@@ -85,8 +85,7 @@ def _to_answer(actor: Actor, now: datetime) -> Sequence[Open]:
 @built_once
 def _own(actor: Actor, now: datetime) -> Executable:
     mine = [one.entry_id for one in actor.rolls]
-    query = _silent(now).where(EvaluationAsked.entry_id.in_(mine))
-    return query
+    return _silent(now).where(EvaluationAsked.entry_id.in_(mine))
 
 
 def _to_help(actor: Actor, now: datetime) -> Sequence[Open]:
@@ -97,5 +96,4 @@ def _to_help(actor: Actor, now: datetime) -> Sequence[Open]:
 @built_once
 def _reminded(actor: Actor, now: datetime) -> Executable:
     below = in_or_below(SubjectRow.path, actor.paths(*HELPERS))
-    query = _silent(now).where(below, Evaluation.reminded_at.is_not(None))
-    return query
+    return _silent(now).where(below, Evaluation.reminded_at.is_not(None))
