@@ -1,0 +1,33 @@
+"""Macros imported with the page's context are made anew for every page; without it once, and then see none of it."""
+
+import re
+from functools import cache
+
+from jinja2 import meta, nodes
+
+from support.code import ROOT
+
+IMPORT = re.compile(r'{%-? (?:from|import) "([^"]+)"([^%]*)%}')
+
+
+def test_macros_are_given_the_context_exactly_where_they_name_something_of_it(app):
+    environment = app.jinja_env
+
+    @cache
+    def needs(name):
+        parsed = environment.parse((ROOT / "templates" / name).read_text())
+        done_once = [
+            one
+            for one in parsed.body
+            if not isinstance(one, nodes.Macro | nodes.Import | nodes.FromImport | nodes.Output)
+        ]
+        inner = meta.find_referenced_templates(parsed)
+        return bool(done_once or meta.find_undeclared_variables(parsed) or any(map(needs, inner)))
+
+    wrong = [
+        f"{file.relative_to(ROOT)}: {name}"
+        for file in sorted((ROOT / "templates").rglob("*.html"))
+        for name, rest in IMPORT.findall(file.read_text())
+        if needs(name) != ("with context" in rest)
+    ]
+    assert wrong == []
