@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import gc
 import sqlite3
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
@@ -120,11 +121,24 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
             connection = _begin(session, engine)
             if connection.dialect.name == "postgresql":
                 _postgresql().take_turn(connection, shared)
-            yield
-            session.commit()
+            with nullcontext() if shared else _no_collecting():
+                yield
+                session.commit()
         except BaseException:
             session.rollback()
             raise
+
+
+@contextmanager
+def _no_collecting() -> Iterator[None]:
+    """Python looks for garbage afterwards: that can take longer than any act, and everybody would wait for it."""
+    was = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was:
+            gc.enable()
 
 
 def _begin(session: Session, engine: Engine) -> Connection:

@@ -88,15 +88,19 @@ class Turn(NamedTuple):
 
 
 def take_turn(connection: sa.Connection, shared: bool) -> None:
-    """Wait for the one lock of all acts; the connection knows from now on what it is writing."""
+    """Wait for the one lock of all acts; the connection knows from now on what it is writing.
+
+    Shared acts find rows by their keys: left to itself, the server would plan their statements anew for each value.
+    """
     how = "_shared" if shared else ""
+    plans = ", set_config('plan_cache_mode', 'force_generic_plan', true)" if shared else ""
     row = connection.exec_driver_sql(
         f"SELECT pg_advisory_xact_lock{how}({ACTS}), pg_current_xact_id()::text,"
-        " pg_postmaster_start_time()::text, clock_timestamp()::text"
+        f" pg_postmaster_start_time()::text, clock_timestamp()::text{plans}"
     ).one()
     driver = connection.connection.driver_connection
     assert isinstance(driver, Connection)
-    driver.turn = Turn(*row[1:])
+    driver.turn = Turn(*row[1:4])
 
 
 class Unanswered(psycopg.OperationalError):

@@ -2,12 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
-from functools import lru_cache, wraps
+import json
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import datetime
+from functools import cache, lru_cache, wraps
 from inspect import signature
 from typing import Any, ParamSpec, TypeVar, cast
 
-from sqlalchemy import ColumnElement, Executable, bindparam, false, func, or_
+from sqlalchemy import (
+    ColumnElement,
+    Connection,
+    Dialect,
+    Executable,
+    SelectBase,
+    Table,
+    bindparam,
+    false,
+    func,
+    literal_column,
+    or_,
+    text,
+)
+from sqlalchemy.dialects import sqlite
+from sqlalchemy.types import TypeEngine
 
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 
@@ -65,6 +82,52 @@ def _of(actor: Actor) -> dict[str, Any]:
         values |= {f"actor_entry_{n}": roll.entry_id, f"actor_home_{n}": roll.place_id}
         values[f"actor_home_path_{n}"] = roll.path
     return values
+
+
+def as_text(build: Callable[..., SelectBase], dialect: Dialect, **types: TypeEngine[Any]) -> Executable:
+    """What `build` makes of parameters with these names and types, written out with all its constants.
+
+    For a long statement of plain columns that every request asks: there is less to bind and to look up each time.
+    """
+    built = build(**{name: literal_column(f":{name}", type_) for name, type_ in types.items()})
+    said = text(str(built.compile(dialect=dialect, compile_kwargs={"literal_binds": True})))
+    bound = said.bindparams(*(bindparam(name, type_=type_) for name, type_ in types.items()))
+    return bound.columns(*(literal_column(f"c{n}") for n in range(len(built.selected_columns))))
+
+
+def insert_few(
+    connection: Connection, table: Any, rows: Sequence[Mapping[str, Any]], key: tuple[str, ...] = ()
+) -> None:
+    """Insert the rows of acts that are done together, in their order; each in place of one with the same `key`.
+
+    PostgreSQL gets them as one value, so that it is the same statement however many they are.
+    """
+    if connection.dialect.name == "sqlite":
+        connection.execute(_into_sqlite(table, tuple(rows[0]), key), rows)
+    else:
+        last = {tuple(row[name] for name in key): row for row in rows}.values() if key else rows
+        said = json.dumps(list(last), default=_as_postgresql_reads)
+        connection.execute(_into_postgresql(table, tuple(rows[0]), key), {"rows": said})
+
+
+@cache
+def _into_sqlite(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
+    into = sqlite.insert(table).inline().values({name: bindparam(name) for name in columns})
+    others = {name: into.excluded[name] for name in columns if name not in key}
+    return into.on_conflict_do_update(index_elements=key, set_=others) if key else into
+
+
+@cache
+def _into_postgresql(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
+    names = ", ".join(columns)
+    rows = f"json_populate_recordset(CAST(NULL AS {table.name}), CAST(:rows AS json))"
+    into = f"INSERT INTO {table.name} ({names}) SELECT {names} FROM {rows}"  # noqa: S608  # nosec B608 - names of ours
+    others = ", ".join(f"{name} = excluded.{name}" for name in columns if name not in key)
+    return text(f"{into} ON CONFLICT ({', '.join(key)}) DO UPDATE SET {others}" if key else into)
+
+
+def _as_postgresql_reads(value: bytes | datetime) -> str:
+    return rf"\x{value.hex()}" if isinstance(value, bytes) else value.isoformat()
 
 
 def starts_with(column: Any, value: Any) -> ColumnElement[bool]:

@@ -100,12 +100,17 @@ GUARDED: dict[Callable[..., Any], str] = {}
 """Which act each guarded view names; the application tests walk it."""
 
 
-def allow(act: str) -> Callable[[View], View]:
-    """Let a view be reached only by somebody who may do `act` somewhere; the action decides where."""
+def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[View], View]:
+    """Let a view be reached only by somebody who may do `act` somewhere; the action decides where.
+
+    `first` is tried before anybody is looked up, for a ballot: its act must ask who they are. None leads to the view.
+    """
 
     def guard(view: View) -> View:
         @wraps(view)
         def guarded(*args: Any, **kwargs: Any) -> Any:
+            if first and (answer := first(*args, **kwargs)) is not None:
+                return answer
             allowed = TABLE[act]
             if allowed.who != "anyone":
                 if not current_user.is_authenticated:

@@ -98,6 +98,7 @@ def init(app: Any) -> None:
 
     @app.after_request
     def mark_chinese(response: Response) -> Response:
-        if response.mimetype == "text/html" and not response.is_streamed and language() == "en":
+        read = response.status_code != 303 and response.mimetype == "text/html" and not response.is_streamed
+        if read and language() == "en":
             response.set_data(marked(response.get_data(as_text=True)))
         return response

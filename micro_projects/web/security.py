@@ -43,16 +43,22 @@ def init(app: Flask, base_url: str) -> None:
         if host_of(request.host) not in {base.hostname, "127.0.0.1", "localhost"}:
             raise BadRequest
 
+    always = {
+        "X-Content-Type-Options": "nosniff",
+        "Referrer-Policy": "same-origin",
+        "Permissions-Policy": "camera=(), microphone=(), geolocation=()",
+        "Cross-Origin-Opener-Policy": "same-origin",
+    }
+    if base.scheme == "https":
+        always["Strict-Transport-Security"] = "max-age=31536000; includeSubDomains"
+
     @app.after_request
     def headers(response: Response) -> Response:
-        h = response.headers
-        h.setdefault("Content-Security-Policy", _POLICY.format(nonce=nonce()))
-        h.setdefault("X-Content-Type-Options", "nosniff")
-        h.setdefault("Referrer-Policy", "same-origin")
-        h.setdefault("Permissions-Policy", "camera=(), microphone=(), geolocation=()")
-        h.setdefault("Cross-Origin-Opener-Policy", "same-origin")
-        if base.scheme == "https":
-            h.setdefault("Strict-Transport-Security", "max-age=31536000; includeSubDomains")
+        ours = {"Content-Security-Policy": _POLICY.format(nonce=nonce()), **always}
         if request.endpoint != "static":
-            h.setdefault("Cache-Control", "no-store" if request.method != "GET" else "private, no-cache")
+            ours["Cache-Control"] = "no-store" if request.method != "GET" else "private, no-cache"
+        given = set(response.headers.keys(lower=True))
+        for name, value in ours.items():
+            if name.lower() not in given:
+                response.headers.add(name, value)
         return response

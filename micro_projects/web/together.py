@@ -1,12 +1,13 @@
 """Short acts that many do in the same minute, done together: one transaction and one wait for the disk.
 
-Whoever comes while another's is being written waits for that, and then acts for everybody who came meanwhile. Each
+The first who comes while another's is being written waits for that, and then acts for all who came meanwhile. Each
 is answered when their own is on the disk; a process that is killed has answered nobody whose act is lost.
 """
 
 from __future__ import annotations
 
 import threading
+import time
 from collections import deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
@@ -21,6 +22,8 @@ from micro_projects.web.acting import ACTED, act
 
 S = TypeVar("S")
 T = TypeVar("T")
+LINGER = 0.001
+"""Seconds in which another must come to be waited for. Each has a thread, and those are few."""
 
 
 @dataclass(eq=False, slots=True)
@@ -30,6 +33,7 @@ class _Wish:
     sent: Any
     answer: Any = None
     at: datetime | None = None
+    answered: threading.Event = field(default_factory=threading.Event)
 
 
 @dataclass(slots=True)
@@ -38,6 +42,25 @@ class Waiting:
 
     turn: threading.Lock = field(default_factory=threading.Lock)
     wishes: deque[_Wish] = field(default_factory=deque)
+    _counting: threading.Lock = field(default_factory=threading.Lock)
+    _crowded: bool = False
+
+    def join(self, wish: _Wish) -> bool:
+        """Whether it is the first that waits."""
+        with self._counting:
+            self.wishes.append(wish)
+            return len(self.wishes) == 1
+
+    def take(self) -> list[_Wish]:
+        """All of them; after an act of several, not before those have come who are nearly there."""
+        there = 0
+        while self._crowded and there < len(self.wishes):
+            there = len(self.wishes)
+            time.sleep(LINGER)
+        with self._counting:
+            taken = [self.wishes.popleft() for _ in range(len(self.wishes))]
+        self._crowded = len(taken) > 1
+        return taken
 
 
 def waiting(do: Callable[..., Any]) -> Waiting:
@@ -54,10 +77,10 @@ def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused
     if db.session.registry.has():
         db.session.rollback()  # nobody waits with a question open
     mine, others = _Wish(sent), waiting(do)
-    others.wishes.append(mine)
-    with others.turn:
-        if mine.answer is None and mine.at is None:
-            _act([others.wishes.popleft() for _ in range(len(others.wishes))], do)
+    if others.join(mine):
+        with others.turn:
+            _act(others.take(), do)
+    mine.answered.wait()
     refused = isinstance(mine.answer, BaseException)
     if has_request_context():
         request.environ.pop(ACTED, None)  # another's act is not ours
@@ -87,3 +110,6 @@ def _act(wishes: list[_Wish], do: Callable[[Sequence[Any], datetime], Sequence[A
     else:
         for one, answer in zip(wishes, answers, strict=True):
             one.answer, one.at = answer, at
+    finally:
+        for one in wishes:
+            one.answered.set()

@@ -10,10 +10,12 @@ from typing import Any
 import pytest
 from sqlalchemy import event
 
+from micro_projects.community.people import queries as people
 from micro_projects.extensions import db
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.actions import Sent, cast_all
+from micro_projects.web.acting import act
 from micro_projects.web.together import together, waiting
 from support.crowd import PATIENCE, at_once, codes
 from support.voting import Story
@@ -80,3 +82,50 @@ def test_of_two_ballots_of_one_voter_one_stays(voting: Story) -> None:
     assert len({answer.code for answer in answers}) == 2
     assert queries.turnout(voting.round.id) == {"web": 1}
     assert len(queries.sealed(voting.round.id)) == 1
+
+
+def test_who_is_answered_does_not_wait_for_those_who_came_later(voting: Story) -> None:
+    """Each would keep a thread from the voters at the door."""
+    begun, back = threading.Event(), [threading.Event() for _ in range(4)]
+
+    def do(all_sent, now):
+        if all_sent == ["later"]:
+            return [all(one.wait(PATIENCE) for one in back)]
+        begun.set()
+        while not waiting(do).wishes:
+            os.sched_yield()
+        return all_sent
+
+    def hold() -> None:
+        with waiting(do).turn:
+            held.set()
+            while len(waiting(do).wishes) < len(back):
+                os.sched_yield()
+        assert begun.wait(PATIENCE)
+        return together("later", do)[0]
+
+    def ask(n: int) -> Any:
+        assert held.wait(PATIENCE)
+        answer = together(n, do)[0]
+        back[n].set()
+        return answer
+
+    held = threading.Event()
+    assert at_once(voting.app, [hold, *(partial(ask, n) for n in range(4))]) == [True, 0, 1, 2, 3]
+
+
+def test_a_ballot_counts_only_while_its_sign_in_holds(voting: Story, client, sign_in) -> None:
+    def cast(login: str, **changed: Any) -> str:
+        sign_in(login)
+        with act():
+            account = people.account(login)
+            for name, value in changed.items():
+                setattr(account, name, value)
+        answer = client.post(f"/rounds/{voting.round.code}/ballot", data={"choices": voting.codes[0]})
+        return answer.location.partition("?")[0]
+
+    assert cast("resident01", epoch=7) == "/sign-in"  # another password since
+    assert cast("resident02", closed_at=voting.clock.now()) == "/sign-in"
+    assert queries.turnout(voting.round.id) == {}
+    assert cast("resident03") == f"/rounds/{voting.round.code}/ballot"
+    assert queries.turnout(voting.round.id) == {"web": 1}

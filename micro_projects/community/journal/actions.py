@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, cast
 
-from sqlalchemy import CursorResult, Table, Update, bindparam, insert, update
+from sqlalchemy import CursorResult, Table, Update, bindparam, update
 from sqlalchemy.orm import attributes
 
 from micro_projects.community.journal.belonging import belongs
@@ -18,6 +18,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.machine import WRONG_STATE, Machine
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
+from micro_projects.statements import insert_few
 
 
 def write(
@@ -29,10 +30,8 @@ def write(
 
 def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> None:
     """A row for each, by one plain statement: for short acts that thousands do in the same hour."""
-    db.session.connection().execute(_WRITE, [_row(by, act, ref, at, None, {}) for by, act, ref in acts])
-
-
-_WRITE = insert(JournalEntry.__table__).inline()  # type: ignore[arg-type]
+    rows = [_row(by, act, ref, at, None, {}) for by, act, ref in acts]
+    insert_few(db.session.connection(), JournalEntry.__table__, rows)
 
 
 def _row(

@@ -4,10 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from datetime import date, datetime
+from functools import cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
     CompoundSelect,
+    Date,
+    Executable,
+    Integer,
     Select,
     and_,
     func,
@@ -41,7 +45,7 @@ from micro_projects.extensions import db, read_alone
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
+from micro_projects.statements import as_text, built_once
 from micro_projects.web.show import ZONE
 
 __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"]
@@ -49,7 +53,7 @@ __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"
 
 def actor(person_id: int, now: datetime) -> Actor | None:
     """A person with roles in force and roll entries: one statement."""
-    return _actor_of(person_id, db.session.execute(*_actor(person_id, now.astimezone(ZONE).date())).all())
+    return _actor_of(person_id, db.session.execute(*_actor(person_id, now)).all())
 
 
 def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False) -> Actor | None:
@@ -57,7 +61,7 @@ def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False)
 
     `alone`: no page is read afterwards, so no transaction is begun for it.
     """
-    asked = _actor(person_id, now.astimezone(ZONE).date())
+    asked = _actor(person_id, now)
     rows = read_alone(*asked) if alone else db.session.connection().execute(*asked).all()
     return _actor_of(person_id, rows) if any(r[0] == "-" and r[3] == epoch for r in rows) else None
 
@@ -75,8 +79,19 @@ def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
     )
 
 
-@built_once
-def _actor(person_id: int, today: date) -> CompoundSelect[Any]:
+def _actor(person_id: int, now: datetime) -> tuple[Executable, dict[str, Any]]:
+    return _actor_as_text(db.engine.dialect.name), {
+        "person_id": person_id,
+        "today": now.astimezone(ZONE).date(),
+    }
+
+
+@cache
+def _actor_as_text(dialect: str) -> Executable:
+    return as_text(_select_actor, db.engine.dialect, person_id=Integer(), today=Date())
+
+
+def _select_actor(person_id: int, today: date) -> CompoundSelect[Any]:
     roles = (
         select(RoleHolding.role, RoleHolding.place_id, Place.path, literal(0).label("entry"))
         .join(Place, Place.id == RoleHolding.place_id)

@@ -5,9 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from flask import redirect, render_template, request, url_for
+from flask import Response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 
+from micro_projects.community.people.sign_in import sessions
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots import kept
 from micro_projects.voting.ballots import pages as ballot_pages
@@ -56,22 +58,39 @@ def review(code: str) -> Any:
     return ballot_pages.step(round_, BallotForm(), _way(round_))
 
 
+def _taken(code: str, sent: Sent, by: Actor, epoch: int | None = None) -> Response:
+    word = sent.own_word()
+    receipt, at = together(
+        actions.Sent(by, code, sent.ballot, word, sent.page.sheet, epoch), actions.cast_all
+    )
+    return ballot_pages.lead_on(code, url_for("voting.cast", code=code), receipt, word, at)
+
+
+def _taken_at_once(code: str) -> Response | None:
+    """Nearly every ballot: its act asks, for all who wait, whether they are signed in. `cast` answers the others."""
+    sent, named = Sent.of(request.form), sessions.named()
+    if named is None or sent.change:
+        return None
+    person_id, epoch = named
+    try:
+        return _taken(code, sent, Actor(person_id, "", (), ()), epoch)
+    except Refused:
+        return None
+
+
 @bp.post("/rounds/<code>/ballot")
-@allow("ballot.cast")
+@allow("ballot.cast", first=_taken_at_once)
 def cast(code: str) -> Any:
     """Cast; again, until closing. The page it leads to shows the receipt."""
-    sent, by = Sent.of(request.form), me()
+    sent = Sent.of(request.form)
     if sent.change:
         round_ = queries.round_or_404(code)
         return ballot_pages.choosing(round_, BallotForm(), _way(round_))
     try:
-        word = sent.own_word()
-        ballot = actions.Sent(by, code, sent.ballot, word, sent.page.sheet)
-        receipt, at = together(ballot, actions.cast_all)
+        return _taken(code, sent, me())
     except Refused as refused:
         round_ = queries.round_or_404(code)
         return ballot_pages.not_cast(round_, BallotForm(), _way(round_), refused)
-    return ballot_pages.lead_on(code, url_for("voting.cast", code=code), receipt, word, at)
 
 
 @bp.get("/rounds/<code>/ballot")

@@ -24,7 +24,7 @@ from micro_projects.voting.rounds.models import Round, SealedBallot
 from micro_projects.voting.rounds.queries import NOBODY, Casting
 from micro_projects.voting.rounds.roots import Roots, still
 from micro_projects.voting.rounds.rules import MACHINE
-from micro_projects.web.access import permit
+from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.sentence import say
 
 OPENED = N_("%(round)s开始投票：名册%(roll)d人，到%(closes)s截止。")
@@ -57,6 +57,8 @@ class Sent(NamedTuple):
     read: Callable[[str], Ballot]
     word: str
     sheet: str
+    epoch: int | None = None
+    """Of their sign-in, where nobody has asked yet whether it still holds."""
 
 
 def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Refused | None]:
@@ -75,6 +77,7 @@ def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Ref
             round_ = found(rounds[one.code], rules.NO_ROUND)
             permit(one.by, "ballot.cast", round_.place_id, round_.path)
             mine = voters[one.code].get(one.by.id, NOBODY)
+            require(one.epoch in (None, mine.epoch), NOT_ALLOWED)
             ballot = one.read(round_.form)
             sealed.append(casting.seal(round_, mine, "web", ballot, one.word, now, sheet=one.sheet))
         except Refused as refused:

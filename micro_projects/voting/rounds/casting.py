@@ -11,16 +11,15 @@ import os
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
-from functools import cache
 from typing import Any, NamedTuple
 
 from flask import current_app
-from sqlalchemy import bindparam, delete, select
-from sqlalchemy.dialects import postgresql, sqlite
+from sqlalchemy import delete, select
 
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.refusal import found, require
+from micro_projects.statements import insert_few
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
@@ -138,16 +137,4 @@ def _mark(round_id: int, entry_id: int, channel: str) -> dict[str, Any]:
 
 def _put(table: type[RollMark | SealedBallot], rows: list[dict[str, Any]]) -> None:
     """Insert, or replace where the voter's row is there: two presses at once make one row."""
-    connection = db.session.connection()
-    connection.execute(_upsert(table, connection.dialect.name, tuple(rows[0])), rows)
-
-
-@cache
-def _upsert(table: type[RollMark | SealedBallot], dialect: str, columns: tuple[str, ...]) -> Any:
-    """That statement, put together once: a round is many ballots."""
-    insert: Any = postgresql.insert if dialect == "postgresql" else sqlite.insert
-    statement = insert(table.__table__)
-    statement = statement.values({name: bindparam(name) for name in columns})
-    return statement.on_conflict_do_update(
-        index_elements=["round_id", "entry_id"], set_={name: statement.excluded[name] for name in columns[2:]}
-    )
+    insert_few(db.session.connection(), table.__table__, rows, key=("round_id", "entry_id"))

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Executable, and_, bindparam, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
@@ -87,6 +87,8 @@ class Mine(NamedTuple):
     channel: str | None
     entry_id: int | None = None
     """Under which entry they vote: their household's, where households vote."""
+    epoch: int | None = None
+    """Of the sign-ins that hold, where `mine_of_each` found an open account."""
 
 
 NOBODY = Mine(False, None)
@@ -109,7 +111,7 @@ def mine_of_each(round_id: int, person_ids: Iterable[int]) -> dict[int, Mine]:
     """The same for many, by person; who is not on the round's roll is not in it."""
     asked = {"round_id": round_id, "person_ids": list(person_ids)}
     rows = db.session.connection().execute(_MINE_OF_EACH, asked)
-    return {person_id: Mine(True, channel, entry_id) for entry_id, channel, person_id in rows}
+    return {person_id: Mine(True, channel, entry_id, epoch) for entry_id, channel, person_id, epoch in rows}
 
 
 def voter_of(round_id: int, person_id: int) -> int | None:
@@ -133,6 +135,7 @@ _PLACE = (
 _MINE = _PLACE.where(RoundVoter.entry_id == bindparam("entry_id"))
 _OF_PEOPLE = _PLACE.join(RollEntry, row_of(bindparam("round_id"), RollEntry.id) == RoundVoter.entry_id)
 _MINE_OF = _OF_PEOPLE.where(RollEntry.person_id == bindparam("person_id"))
-_MINE_OF_EACH = _OF_PEOPLE.add_columns(RollEntry.person_id).where(
-    RollEntry.person_id.in_(bindparam("person_ids", expanding=True))
-)
+_EPOCH = select(Account.epoch).where(Account.person_id == RollEntry.person_id, Account.closed_at.is_(None))
+_MINE_OF_EACH = _OF_PEOPLE.add_columns(
+    RollEntry.person_id, _EPOCH.correlate(RollEntry).scalar_subquery()
+).where(RollEntry.person_id.in_(bindparam("person_ids", expanding=True)))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from flask import current_app, has_request_context, request
+from flask import current_app, has_request_context, request, session
 from flask_login import UserMixin
 
 from micro_projects.community.people import queries
@@ -49,3 +49,12 @@ def load(session_id: str) -> SignedIn | None:
     if actor is None or (since and _asked_of(actor) and at.timestamp() - since > WORKING_DAY.total_seconds()):
         return None
     return SignedIn(actor, int(epoch), since)
+
+
+def named() -> tuple[int, int] | None:
+    """The person and epoch that this request's session names, for an act that asks itself whether they still hold.
+
+    None for nobody, and for who came with a code: whether that still holds depends on their offices.
+    """
+    person_id, _, epoch = str(session.get("_user_id", "")).partition(":")
+    return None if whole(person_id) is None or whole(epoch) is None else (int(person_id), int(epoch))
