@@ -1,13 +1,16 @@
-"""Memory of a web worker that serves every kind of page, sheets too, again and again. Target: flat, < 220 MiB."""
+"""Memory of a web worker: after 10,000 requests, then after every kind of page. Target: flat, < 220 MiB."""
 
 from __future__ import annotations
 
 import re
 import sys
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from itertools import cycle, islice
 from pathlib import Path
 
 import httpx
-from pages import application
+from pages import ENDED, PAGES, application
 from watchers import memory
 
 from machine import table
@@ -19,6 +22,9 @@ from support.routes import addresses
 from support.serving import PATIENCE, Served
 
 ROUNDS = 4
+REQUESTS, AT_ONCE = 10_000, 8
+USUAL = (*PAGES.values(), *ENDED.values(), "/desk", "/search?q=路灯")
+"""What residents ask for, by turns and several at once."""
 READERS = ("worker1", "finance", "auditor")
 
 
@@ -28,6 +34,14 @@ def held(served: Served) -> list[str]:
     [worker] = memory(served._process.pid)
     kb = dict(re.findall(r"(\w+):\s+(\d+) kB", Path(f"/proc/{worker}/smaps_rollup").read_text()))
     return [f"{int(kb[what]) // 1024}" for what in ("Rss", "Private_Dirty")]
+
+
+def browse(served: Served, pages: int, number: int) -> None:
+    """One resident, signed in."""
+    with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+        Visitor(client, f"resident{number + 1:02d}").sign_in(PASSWORD)
+        for path in islice(cycle(USUAL), number, number + pages):
+            client.get(path).raise_for_status()
 
 
 def main() -> None:
@@ -49,12 +63,18 @@ def main() -> None:
         served.start()
         try:
             rows = [["started", "", *held(served)]]
+            for part in (1, 2):
+                with ThreadPoolExecutor(AT_ONCE) as residents:
+                    list(residents.map(partial(browse, served, REQUESTS // 2 // AT_ONCE), range(AT_ONCE)))
+                rows.append(
+                    [f"{REQUESTS // 2 * part:,} requests of residents", str(len(USUAL)), *held(served)]
+                )
             clients = [httpx.Client(base_url=served.address, timeout=PATIENCE) for _ in READERS]
             for client, login in zip(clients, READERS, strict=True):
                 Visitor(client, login).sign_in(PASSWORD)
             for number in range(1, ROUNDS + 1):
                 opened = sum(any(client.get(path).status_code == 200 for client in clients) for path in paths)
-                rows.append([f"round {number}", str(opened), *held(served)])
+                rows.append([f"every kind, round {number}", str(opened), *held(served)])
         finally:
             served.stop()
     finally:

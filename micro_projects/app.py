@@ -21,6 +21,7 @@ from micro_projects.kernel.clock import Clock, SystemClock
 from micro_projects.kernel.steady import Steady
 from micro_projects.layout import top
 from micro_projects.settings import Settings, from_environment
+from micro_projects.statements import Compiled
 from micro_projects.web import access, language, numbers, once, preview, refusals, security, show, templating
 from micro_projects.web.acting import leapt, me_or_none
 from micro_projects.web.routing import Application
@@ -102,7 +103,7 @@ def _engine_options(url: str) -> dict[str, Any]:
 
     The application has more than a thousand statements, of some 15 kB compiled: all are kept, not the usual 500.
     """
-    every = {"hide_parameters": True, "query_cache_size": 2000}
+    every = {"hide_parameters": True, "execution_options": {"compiled_cache": Compiled(2000)}}
     if url.startswith("sqlite"):
         return {
             **every,

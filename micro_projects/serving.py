@@ -17,7 +17,7 @@ from flask import Flask
 from gunicorn.app.base import BaseApplication
 from sqlalchemy.orm import configure_mappers
 
-from micro_projects import cores
+from micro_projects import cores, memory
 from micro_projects.app import TICK_MARK
 from micro_projects.disclosure.periods.uptime_watch import Watch
 from micro_projects.disclosure.redactions import keeping as redaction_keeping
@@ -140,6 +140,7 @@ class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
 
 
 def _web(app: Flask, settings: Settings) -> None:
+    memory.keep_small()
     options: dict[str, Any] = {
         "bind": [f"{where}:{settings.port}" for where in _addresses(settings)],
         "workers": settings.workers,
@@ -147,6 +148,7 @@ def _web(app: Flask, settings: Settings) -> None:
         "worker_class": "gthread",
         "pre_fork": cores.pre_fork,
         "post_fork": cores.post_fork,
+        "post_request": memory.post_request,
         "loglevel": "warning",
         "control_socket_disable": True,  # it would lie in the account's home, the same for every installation
     }

@@ -25,6 +25,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.dialects import sqlite
 from sqlalchemy.types import TypeEngine
+from sqlalchemy.util import LRUCache
 
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 
@@ -44,15 +45,18 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, Any]]]:
     of person, with parameters in the place of their id, places and entries.
     """
     expects = signature(build)
+    names = tuple(expects.parameters)
 
     @lru_cache(maxsize=KINDS_OF_PEOPLE)
     def statement(kind: _Kind | None) -> S:
-        places: dict[str, Any] = {name: bindparam(name) for name in expects.parameters}
+        places: dict[str, Any] = {name: bindparam(name) for name in names}
         return cast(Callable[..., S], build)(**(places | {"actor": _anybody(*kind)} if kind else places))
 
     @wraps(build)
     def given(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, Any]]:
-        values = expects.bind(*args, **kwargs).arguments
+        values = dict(zip(names, args, strict=False), **kwargs)
+        if len(args) + len(kwargs) != len(names):
+            expects.bind(*args, **kwargs)  # it says what is wrong, if anything
         actor = values.pop("actor", None)
         if actor is None:
             return statement(None), values
@@ -82,6 +86,27 @@ def _of(actor: Actor) -> dict[str, Any]:
         values |= {f"actor_entry_{n}": roll.entry_id, f"actor_home_{n}": roll.place_id}
         values[f"actor_home_path_{n}"] = roll.path
     return values
+
+
+class Compiled(LRUCache[Any, Any]):
+    """SQLAlchemy's cache, which knows a statement that was built once without hashing all its parts at every use.
+
+    Should SQLAlchemy put its keys together otherwise one day, looking up is only slower again.
+    """
+
+    def __init__(self, capacity: int) -> None:
+        super().__init__(capacity)
+        self._lasting: dict[tuple[Any, ...], Any] = {}
+
+    def get(self, key: Any, default: Any = None) -> Any:
+        """What a statement was compiled to."""
+        short = (key[0], id(key[1]), *key[2:])
+        found = self._lasting.get(short)
+        if found is None and (found := super().get(key)) is not None and found.cache_key.key is key[1]:
+            if len(self._lasting) >= self.capacity:
+                self._lasting.clear()
+            self._lasting[short] = found  # it keeps its key, so nothing else gets that id
+        return default if found is None else found
 
 
 def as_text(build: Callable[..., SelectBase], dialect: Dialect, **types: TypeEngine[Any]) -> Executable:

@@ -290,7 +290,7 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
     shown = queries.notices([own.cycle.id], place.path, now)
     sessions, rounds = queries.meetings(place.path, now)
     line = progress(place, own, shown, rounds, now)
-    by_state, roll = queries.counts(own.cycle.id, place.id)
+    by_state = queries.by_state(own.cycle.id)
     pack = own.cycle.pack
     compared = next((y.cycle for y in years.values() if y.cycle.year < year and y.cycle.pack_hash), None)
     last = compared.pack if compared else None
@@ -303,7 +303,6 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
         "sessions": [_session_line(s) for s in sessions if s.cycle_id in (None, own.cycle.id)],
         "rounds": [_round_line(r) for r in rounds if r.cycle_id == own.cycle.id],
         "states": [(_(PROPOSAL_STATES[s]), by_state[s]) for s in PROPOSAL_STATES if by_state.get(s)],
-        "roll": roll,
         "state": _(CYCLE_STATES[own.cycle.state]),
         "pool": Money(pack.pool),
         "budget": pack.round_budget(),

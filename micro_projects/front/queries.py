@@ -217,6 +217,14 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     )
 
 
+def by_state(cycle_id: int) -> dict[str, int]:
+    """How many submitted proposals of a cycle are in each state."""
+    return {row[0]: row[1] for row in db.session.execute(*_by_state(cycle_id))}
+
+
+_by_state = built_once(select_counts)
+
+
 def counts(cycle_id: int, place_id: int) -> tuple[dict[str, int], int]:
     """How many submitted proposals of a cycle are in each state, and the size of the roll: one statement."""
     found = at_hand(cycle_id, place_id)

@@ -4,18 +4,23 @@ from __future__ import annotations
 
 from datetime import date
 from decimal import Decimal
+from functools import cache
 from typing import Any
 
+from babel import Locale
+from babel.support import NullTranslations, Translations
 from flask_babel import lazy_gettext as _l
 from flask_wtf import FlaskForm
 from werkzeug.datastructures import FileStorage
 from wtforms import Field, PasswordField, StringField, TextAreaField
+from wtforms.i18n import messages_path
 from wtforms.validators import DataRequired, InputRequired, Length, StopValidation, ValidationError
 from wtforms.widgets import TextInput
 
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.web.language import LOCALES, language
 
 YEARS = range(1900, 2200)
 """What a date typed in a form may lie in."""
@@ -26,6 +31,10 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]
         """Clean every text field as it comes in."""
+
+        def get_translations(self, form: Any) -> Any:
+            """WTForms' own messages; Flask-WTF would read their file again for every request."""
+            return _messages(LOCALES[language()])
 
         def bind_field(self, form: Any, unbound_field: Any, options: dict[str, Any]) -> Any:
             filters = unbound_field.kwargs.get("filters", [])
@@ -45,6 +54,11 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
                 field.errors = [*field.errors, field.gettext("请核对年份。")]
                 fine = False
         return fine
+
+
+@cache
+def _messages(locale: str) -> NullTranslations:
+    return Translations.load(messages_path(), [Locale.parse(locale)], domain="wtforms")
 
 
 def _line(value: Any) -> Any:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from functools import cached_property, lru_cache
 from typing import Any
 
-from flask import Flask, has_request_context, request
+from flask import Flask, Request, has_request_context, request
 from flask.templating import Environment
 from werkzeug.routing import Rule
 
@@ -14,6 +14,9 @@ from micro_projects.web.templating import Templates
 
 KEPT, LONGEST = 2048, 200
 """So many paths are remembered, of values no longer than this."""
+
+
+_request: Callable[[], Request] = request._get_current_object  # type: ignore[attr-defined]  # without the proxy
 
 
 class LazyRule(Rule):
@@ -53,11 +56,15 @@ class Application(Flask):
 
     def url_for(self, /, endpoint: str, **values: Any) -> str:
         """As Flask's; remembered where nothing but words and numbers decide it."""
-        given = [value for value in values.items() if value[1] is not None]
-        plain = all(name[0] != "_" and _is_short(value) for name, value in given)
-        if not plain or endpoint.startswith(".") or not has_request_context():
+        given = []
+        for name, value in values.items():
+            if name[0] == "_" or not (value is None or _is_short(value)):
+                return super().url_for(endpoint, **values)
+            if value is not None:
+                given.append((name, value))
+        if endpoint[0] == "." or not has_request_context():
             return super().url_for(endpoint, **values)
-        return self._built(request.root_path, endpoint, *given)
+        return self._built(_request().root_path, endpoint, *given)
 
 
 def _is_short(value: object) -> bool:

@@ -22,6 +22,7 @@ import segno
 import typst
 
 from micro_projects.layout import top
+from micro_projects.web import press
 from micro_projects.web.show import ZONE
 
 TEMPLATES = top() / "templates" / "print"
@@ -58,15 +59,10 @@ def _compiled(template: str, data: Mapping[str, Any], dated: datetime, **how: An
     stamp = [local.year, local.month, local.day, local.hour, local.minute, local.second]
     clean = _clean(dict(data))
     told = {**clean, "dated": stamp, "missing": [_named(char) for char in unprintable(data)]}
-    made = typst.compile(
-        TEMPLATES / f"{template}.typ",
-        root=TEMPLATES,
-        font_paths=_fonts(),
-        sys_inputs={"data": json.dumps(told, ensure_ascii=False)},
-        **how,
+    given = {"data": json.dumps(told, ensure_ascii=False)}
+    return press.run(
+        {"input": str(TEMPLATES / f"{template}.typ"), "root": str(TEMPLATES), "sys_inputs": given, **how}
     )
-    assert isinstance(made, bytes)
-    return made
 
 
 def on_one_side(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
@@ -155,12 +151,6 @@ def drawn_code(address: str, error: str = "m") -> str:
 
 
 # -- the fonts ------------------------------------------------------------------------------------------
-
-
-@cache
-def _fonts() -> typst.Fonts:
-    folder = str(pylopdf_fonts_zh_cn.sans_path().parent)
-    return typst.Fonts(include_system_fonts=False, include_embedded_fonts=False, font_paths=[folder])
 
 
 def _has(char: str) -> bool:

@@ -18,4 +18,5 @@ def share_compiled(engine: Engine) -> None:
         engine.connect().close()
         engine.dispose()
     first = _FIRST.setdefault(engine.dialect.name, engine)
-    engine.dialect, engine._compiled_cache = first.dialect, first._compiled_cache
+    engine.dialect = first.dialect
+    engine.update_execution_options(compiled_cache=first.get_execution_options()["compiled_cache"])

@@ -16,7 +16,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from micro_projects.web import paper
+from micro_projects.web import paper, press
 from micro_projects.web.typesetting import on_one_side, pages, printable, typeset, unprintable
 
 AT = datetime.fromisoformat("2026-03-02T09:00+08:00")
@@ -214,3 +214,11 @@ def test_a_little_too_much_is_set_smaller_and_far_too_much_is_not() -> None:
     long = on_one_side("document", rows(90), dated=AT)
     assert pages(long) == len(pypdf.PdfReader(BytesIO(long)).pages) == sizes[90] > 1
     assert long == typeset("document", rows(90), dated=AT)
+
+
+def test_a_process_of_its_own_gives_the_same_bytes_and_says_when_it_fails(monkeypatch) -> None:
+    here = typeset("document", ORDINARY, dated=AT)
+    monkeypatch.setattr(press, "own_process", True)
+    assert typeset("document", ORDINARY, dated=AT) == here
+    with pytest.raises(RuntimeError, match="typesetting ended with 1"):
+        typeset("document", {}, dated=AT)

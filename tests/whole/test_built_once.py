@@ -1,11 +1,11 @@
 """Statements that are put together once ask with each call's own values."""
 
 import pytest
-from sqlalchemy import literal, select
+from sqlalchemy import literal, literal_column, select
 
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
-from micro_projects.statements import built_once, in_or_below, starts_with
+from micro_projects.statements import Compiled, built_once, in_or_below, starts_with
 
 
 def test_built_once_asked_often(inside):
@@ -51,3 +51,12 @@ def test_people_of_one_kind_share_a_statement_and_nothing_of_their_own(inside):
     assert len(built) == 1
     assert asked(1, "officer", "A/", 7) == [False, True, True]
     assert len(built) == 2
+
+
+def test_statements_that_are_known_again_are_never_taken_for_each_other(inside):
+    cache = Compiled(4)
+    with db.engine.connect().execution_options(compiled_cache=cache) as connection:
+        for n in range(40):  # far more than are kept, and each is gone before the next is made
+            statement = select(literal_column(str(n)))
+            assert [connection.scalar(statement) for _ in range(3)] == [n] * 3
+    assert 0 < len(cache._lasting) <= 4
