@@ -143,6 +143,8 @@ def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
 
 def _do(job: Job, due: Due) -> bool:
     try:
+        while job.piece and _one_piece(job.piece, due):
+            pass
         found = [job.ahead(due)] if job.ahead else []
         with act() as at:
             if db.session.get(DueWork, (job.name, due.key)) is not None:
@@ -159,6 +161,11 @@ def _do(job: Job, due: Due) -> bool:
         log.exception("due work failed: %s %s", job.name, due.key)
         return False
     return True
+
+
+def _one_piece(piece: Callable[[Due, datetime], bool], due: Due) -> bool:
+    with act() as at:
+        return piece(due, at)
 
 
 class _Claimed(Exception):  # noqa: N818 - an answer, not an error

@@ -5,7 +5,7 @@ from __future__ import annotations
 import gc
 import sqlite3
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, nullcontext
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
@@ -116,29 +116,19 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
     session.expire_all()  # a rollback forgets only what this transaction read, not what an act before it left
     engine = session.get_bind()
     assert isinstance(engine, Engine)
-    with _queue(engine):
+    with ExitStack() as afterwards, _queue(engine):
         try:
             connection = _begin(session, engine)
             if connection.dialect.name == "postgresql":
                 _postgresql().take_turn(connection, shared)
-            with nullcontext() if shared else _no_collecting():
-                yield
-                session.commit()
+            if not shared and gc.isenabled():
+                gc.disable()  # looking for garbage can take longer than any act, and everybody would wait for it
+                afterwards.callback(gc.enable)
+            yield
+            session.commit()
         except BaseException:
             session.rollback()
             raise
-
-
-@contextmanager
-def _no_collecting() -> Iterator[None]:
-    """Python looks for garbage afterwards: that can take longer than any act, and everybody would wait for it."""
-    was = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if was:
-            gc.enable()
 
 
 def _begin(session: Session, engine: Engine) -> Connection:

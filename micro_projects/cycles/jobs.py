@@ -26,14 +26,30 @@ def _waits() -> list[ColumnElement[bool]]:
     return calls.emit("cycle_waits", "cycle", Cycle.id)
 
 
+def wind_up(due: Due, now: datetime) -> bool:
+    """Where much ends with it, a part of that."""
+    cycle = queries.by_id(int(due.key))
+    return _may_end(cycle) and any(calls.emit("cycle_ending", "cycle", cycle, CLOCK_ACTOR, now))
+
+
+def _may_end(cycle: Cycle) -> bool:
+    return cycle.state == "open" and not any(calls.emit("cycle_unfinished", "cycle", cycle.id))
+
+
 def end(due: Due, now: datetime) -> None:
     """End one."""
     cycle = queries.by_id(int(due.key))
-    if cycle.state == "open" and not any(calls.emit("cycle_unfinished", "cycle", cycle.id)):
+    if _may_end(cycle):
         actions.end_cycle(CLOCK_ACTOR, cycle, now)
 
 
 JOBS = (
-    Job("cycle.end", finished, end, among=lambda: any_of(queries.select_past_proposing(NOW, _waits()))),
+    Job(
+        "cycle.end",
+        finished,
+        end,
+        among=lambda: any_of(queries.select_past_proposing(NOW, _waits())),
+        piece=wind_up,
+    ),
     telling.JOB,
 )

@@ -24,6 +24,9 @@ class Job:
     `ahead` does slow reading and figuring before the act begins, so that nobody waits for the lock meanwhile; `run`
     is then given its answer as well, and must see for itself that it still holds.
 
+    `piece` does a short part of what is too much for one act, and says whether there was one. Each is an act of its
+    own, before `ahead` and `run`; none is claimed, so each must find for itself what is left.
+
     `among` is a condition that holds for a row whenever anything is due, or a function that says it once every package
     is connected; its times are those of `community.journal.waiting`. The clock asks for all kinds of work at once
     whether there is such a row, and goes into those only where there is.
@@ -34,3 +37,4 @@ class Job:
     run: Callable[..., None]
     ahead: Callable[[Due], Any] | None = None
     among: Any = None
+    piece: Callable[[Due, datetime], bool] | None = None

@@ -247,8 +247,16 @@ def to_expire(now: datetime) -> Sequence[Matter]:
 
 def proposed(proposal_id: int) -> Sequence[Matter]:
     """Matters that wait for what becomes of a proposal."""
-    query = select(Matter).where(Matter.proposal_id == proposal_id, Matter.state == "proposed")
-    return db.session.scalars(query.order_by(Matter.id)).all()
+    return db.session.scalars(*_proposed(proposal_id)).all()
+
+
+@built_once
+def _proposed(proposal_id: int) -> Select[Matter]:
+    return (
+        select(Matter)
+        .where(Matter.proposal_id == proposal_id, Matter.state == "proposed")
+        .order_by(Matter.id)
+    )
 
 
 def _due(state: str, now: datetime, *more: str) -> Sequence[Matter]:

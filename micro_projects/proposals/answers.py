@@ -28,6 +28,8 @@ READMIT_TEXT = N_("同意提案%(code)s《%(title)s》的申诉，恢复为通�
 ASK_TITLE = N_("提请复议：提案%(code)s《%(title)s》")
 ASK_TEXT = N_("同意就提案%(code)s《%(title)s》不予审定一事，提请区里复议一次。")
 
+LAPSE_AT_ONCE = 5
+
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """A proposal as others speak of it."""
@@ -134,6 +136,15 @@ def unfinished(cycle_id: int) -> bool:
     )
 
 
+def cycle_ending(cycle: Cycle, by: Actor, now: datetime) -> bool:
+    """Of more than one act should hold, some lapse already; whether any did."""
+    left = queries.of_cycle(cycle.id, ("draft", *rules.BEFORE_BALLOT))
+    some = left[:LAPSE_AT_ONCE] if len(left) > LAPSE_AT_ONCE else []
+    for proposal in some:
+        actions.lapse(by, proposal, now)
+    return bool(some)
+
+
 def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
     """What never reached the ballot lapses with its cycle."""
     for proposal in queries.of_cycle(cycle.id, ("draft", *rules.BEFORE_BALLOT)):
@@ -158,6 +169,7 @@ ANSWERS = {
 LISTENS = (
     ("notice_posted", "notice", disclosure_actions.note_texts),
     ("gate_opened", "proposal", gate_opened),
+    ("cycle_ending", "cycle", cycle_ending),
     ("cycle_unfinished", "cycle", unfinished),
     ("cycle_waits", "cycle", due_queries.cycle_waits),
     ("cycle_ended", "cycle", cycle_ended),

@@ -6,7 +6,8 @@ from datetime import timedelta
 
 import pytest
 from flask import current_app
-from sqlalchemy import select
+from sqlalchemy import event, func, select
+from sqlalchemy.orm import Session
 
 from makers.conditions import opine
 from micro_projects.community.journal import actions as journal
@@ -369,3 +370,26 @@ def test_a_proposals_life(voting: Story) -> None:
         after = answers.proposal_life(proposal.id)
         assert after is not None
         assert "没有入选" in after["reason"]
+
+
+def test_what_never_came_to_a_vote_lapses_with_the_cycle_a_few_in_each_act(story: Story) -> None:
+    story.open_cycle(min_turnout=0)
+    left = [story.propose(f"没有上会的{n}", 10_000) for n in range(12)]
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    story.close()
+    story.adopt()
+    lapsed, commits = select(func.count()).where(Proposal.state == "lapsed"), [0]
+
+    def note(session) -> None:
+        commits.append(session.scalar(lapsed))
+
+    event.listen(Session, "before_commit", note)
+    try:
+        story.to(story.clock.now() + timedelta(days=60))
+    finally:
+        event.remove(Session, "before_commit", note)
+    assert story.cycle.state == "ended"
+    assert {proposal.state for proposal in left} == {"lapsed"}
+    assert sorted(set(commits)) == [0, 5, 10, 12]

@@ -13,12 +13,16 @@ import pytest
 
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
+from micro_projects.voting.entry import actions as entry_actions
 from micro_projects.voting.entry import table as paper_table
 from micro_projects.voting.entry import upload as paper_upload
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperEntry
+from micro_projects.voting.paper.rules import ENTERED_BY_YOU
+from micro_projects.web.acting import act
 from support import papers
+from support.statements import counted
 from support.voting import Story
 
 
@@ -189,6 +193,25 @@ def test_nothing_is_half_done(box: tuple[Story, list[str]], client, sign_in) -> 
     assert answer.status_code == 409
     db.session.rollback()
     assert db.session.query(PaperEntry).count() == 2
+
+
+@pytest.mark.each_database
+def test_a_long_table_asks_no_more_than_a_short_one(box: tuple[Story, list[str]]) -> None:
+    story, serials = box
+    round_, asked = story.round, []
+    for login, some in (("worker1", serials[:1]), ("worker2", serials)):
+        by = story.actor(login)
+        good = paper_upload.check(
+            round_, by.id, "\n".join(["票号,选择", *(f"{s},1" for s in some)]).encode()
+        ).good
+        with pytest.raises(Refused, check=lambda no: no.refusal is ENTERED_BY_YOU), act() as now:
+            entry_actions.enter_file(by, round_, [*good, good[0]], now)
+        with counted() as statements, act() as now:
+            entry_actions.enter_file(by, round_, good, now)
+        asked.append(len(statements))
+    assert asked[0] == asked[1]
+    assert db.session.query(PaperEntry).count() == 6
+    assert paper_queries.entered(round_.id) == (1, 0, 0, 4)
 
 
 def damaged(sheet: dict[str, str]) -> dict[str, bytes]:

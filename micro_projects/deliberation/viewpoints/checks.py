@@ -21,6 +21,7 @@ from micro_projects.deliberation.viewpoints.models import (
     StanceKept,
     Statement,
 )
+from micro_projects.deliberation.viewpoints.queries import BEING_CUT
 from micro_projects.extensions import db
 from micro_projects.kernel.finding import Finding
 
@@ -38,7 +39,7 @@ def counters() -> Iterator[Finding]:
             select(SubjectRow.code, Statement)
             .join(Conversation, Conversation.id == Statement.conversation_id)
             .join(SubjectRow, SubjectRow.id == Conversation.id)
-            .where(Conversation.state == state)
+            .where(Conversation.state == state, ~BEING_CUT)
         )
         for code, statement in db.session.execute(query):
             counted = tuple(given.get((statement.id, value), 0) for value in (1, -1, 0))
@@ -53,7 +54,7 @@ def links() -> Iterator[Finding]:
             select(SubjectRow.code)
             .join(Conversation, Conversation.id == SubjectRow.id)
             .join(table, table.conversation_id == Conversation.id)
-            .where(Conversation.state == "closed")
+            .where(Conversation.state == "closed", ~BEING_CUT)
         )
         for code in db.session.scalars(query.distinct()):
             yield Finding(CHECK, f"{code} is closed and still knows who answered")
@@ -74,7 +75,7 @@ def results_again() -> Iterator[Finding]:
         select(OpinionResult, SubjectRow.code, Conversation.answers)
         .join(Conversation, Conversation.id == OpinionResult.conversation_id)
         .join(SubjectRow, SubjectRow.id == Conversation.id)
-        .where(Conversation.state == "closed")
+        .where(Conversation.state == "closed", ~BEING_CUT)
     )
     for row, code, version in db.session.execute(query).all():
         answers, kept = group_queries.of_closed(row.conversation_id), results.read(row.content)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Sequence
 from datetime import datetime
+from random import SystemRandom
 
 from sqlalchemy import delete, insert, select, update
 
@@ -34,6 +34,9 @@ CLOSED = N_(
 )
 TOO_FEW = N_("观点征集“%(question)s”结束：%(participants)d位居民参加，不足%(fewest)d人，不公开统计。")
 ENDED = N_("您发起的观点征集“%(question)s”已经结束，可以看结果了。")
+AT_ONCE = 2000
+"""Answers that one act puts under random keys."""
+_NO_ROWS = {"synchronize_session": False}
 
 
 def keep_groups(
@@ -72,12 +75,22 @@ def _keep(conversation_id: int, version: int, found: Result, now: datetime) -> N
 
 
 def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -> None:
-    """The time is over: the last groups, the answers under random keys, no link to people, the counts disclosed."""
+    """The time is over: the last groups, the answers under random keys, no link to people, the counts disclosed.
+
+    Where the answers are many, the clock goes on with `cut_some` and `disclose_closed`.
+    """
     permit(by, "conversation.close", conversation.place_id, conversation.path)
     require(now >= conversation.closes_at, rules.NOT_OPEN)
     _keep(conversation.id, conversation.answers, found, now)
     journal.move(conversation, rules.MACHINE, "close", by=by, at=now, participants=conversation.participants)
-    _cut(conversation.id)
+    if sum(_linked(conversation.id).values()) <= AT_ONCE:
+        cut_some(conversation.id)
+        disclose_closed(conversation, commitment(conversation.id), now)
+
+
+def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime) -> None:
+    """No answer leads to a person any more: the counts are disclosed, with the `commitment` to all answers."""
+    found = results.read(db.session.get_one(OpinionResult, conversation.id).content)
     sentence = TOO_FEW if rules.missing(conversation.participants) else CLOSED
     told = {"question": conversation.question, "participants": conversation.participants}
     inbox.send([conversation.opened_by], say(ENDED, question=conversation.question), _url(conversation), now)
@@ -86,7 +99,7 @@ def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -
         "conversation.closed",
         say(sentence, **told, **({"fewest": rules.FEWEST} if sentence == TOO_FEW else {})),
         at=now,
-        facts=_facts(conversation, found),
+        facts={"answers_hash": answers_hash, **_facts(conversation, found)},
     )
 
 
@@ -94,33 +107,43 @@ def _url(conversation: Conversation) -> str:
     return f"/conversations/{conversation.code}"
 
 
-def _cut(conversation_id: int) -> None:
-    """Put the answers under random keys, in the keys' order; then the rows that named the roll's entries go."""
-    here = Participant.conversation_id == conversation_id
-    entries: Sequence[int] = db.session.scalars(select(Participant.entry_id).where(here)).all()
-    if entries:
-        db.session.execute(
-            update(Participant),
-            [
-                {"conversation_id": conversation_id, "entry_id": entry, "key": os.urandom(16)}
-                for entry in entries
-            ],
-        )
+def _linked(conversation_id: int) -> dict[int, int]:
+    """How many answers each entry of the roll still has."""
+    query = select(Participant.entry_id, Participant.answers).where(
+        Participant.conversation_id == conversation_id
+    )
+    return {row[0]: row[1] for row in db.session.execute(query)}
+
+
+def cut_some(conversation_id: int) -> bool:
+    """Put the answers of some, drawn at random, under random keys, in the keys' order; the rows that named them go.
+
+    Whether anybody was left.
+    """
+    linked = _linked(conversation_id)
+    if not linked:
+        return False
+    entries = [*linked]
+    if sum(linked.values()) > AT_ONCE:
+        entries = SystemRandom().sample(entries, max(1, AT_ONCE // max(linked.values())))
+    keys = [
+        {"conversation_id": conversation_id, "entry_id": entry, "key": os.urandom(16)} for entry in entries
+    ]
+    db.session.execute(update(Participant), keys)
+    here = (Participant.conversation_id == conversation_id) & Participant.key.is_not(None)
+    theirs = (Stance.conversation_id == conversation_id) & Stance.entry_id.in_(entries)
     moved = (
         select(Participant.key, Stance.statement_id, Stance.conversation_id, Stance.value)
-        .join(
-            Stance,
-            (Stance.conversation_id == Participant.conversation_id)
-            & (Stance.entry_id == Participant.entry_id),
-        )
+        .join(Stance, theirs & (Stance.entry_id == Participant.entry_id))
         .where(here)
         .order_by(Participant.key, Stance.statement_id)
     )
     columns = ["key", "statement_id", "conversation_id", "value"]
     db.session.execute(insert(StanceKept).from_select(columns, moved))
-    db.session.execute(delete(Stance).where(Stance.conversation_id == conversation_id))
-    db.session.execute(delete(Participant).where(here))
+    db.session.execute(delete(Stance).where(theirs), execution_options=_NO_ROWS)
+    db.session.execute(delete(Participant).where(here), execution_options=_NO_ROWS)
     db.session.expire_all()
+    return True
 
 
 def commitment(conversation_id: int) -> str:
@@ -135,7 +158,6 @@ def commitment(conversation_id: int) -> str:
 
 def _facts(conversation: Conversation, found: Result) -> dict[str, object]:
     return {
-        "answers_hash": commitment(conversation.id),
         "conversation": conversation.code,
         "participants": conversation.participants,
         "topic": conversation.question,

@@ -62,7 +62,26 @@ def close(due: Due, now: datetime, found: Result) -> None:
     closing_actions.close(CLOCK_ACTOR, queries.by_id(int(due.key)), found, now)
 
 
+def being_cut(now: datetime) -> Iterator[Due]:
+    """Conversations with too many answers for the act that closed them."""
+    for conversation, since in queries.being_cut():
+        yield Due(str(conversation), since)
+
+
+def disclose(due: Due, now: datetime, answers_hash: str) -> None:
+    """Once all of one's are cut."""
+    closing_actions.disclose_closed(queries.by_id(int(due.key)), answers_hash, now)
+
+
 JOBS = (
     Job("conversation.group", changed, keep, ahead=find, among=Conversation.state == "open"),
     Job("conversation.close", over, close, ahead=find_last, among=Conversation.state == "open"),
+    Job(
+        "conversation.cut",
+        being_cut,
+        disclose,
+        piece=lambda due, now: closing_actions.cut_some(int(due.key)),
+        ahead=lambda due: closing_actions.commitment(int(due.key)),
+        among=queries.BEING_CUT,
+    ),
 )

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, and_, func, or_, select
+from sqlalchemy import ColumnElement, Executable, and_, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -22,6 +22,7 @@ from micro_projects.deliberation.viewpoints.models import (
     Stance,
     Statement,
 )
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
@@ -163,6 +164,21 @@ def to_group(now: datetime) -> list[tuple[int, int, datetime | None]]:
         if conversation.participants >= shown + rules.MORE:
             waiting.append((conversation.id, conversation.answers, last.at if last is not None else None))
     return waiting
+
+
+_DISCLOSED = exists().where(
+    LogEntry.subject_kind == Conversation.KIND,
+    LogEntry.subject_id == Conversation.id,
+    LogEntry.kind == "conversation.closed",
+)
+BEING_CUT = (Conversation.state == "closed") & ~_DISCLOSED
+"""Closed, but its answers are still being put under random keys."""
+
+
+def being_cut() -> list[tuple[int, datetime]]:
+    """Those conversations: id, since when."""
+    query = select(Conversation.id, Conversation.state_since).where(BEING_CUT).order_by(Conversation.id)
+    return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def to_close(now: datetime) -> list[tuple[int, datetime]]:

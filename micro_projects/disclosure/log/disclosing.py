@@ -97,7 +97,7 @@ def disclose(
         sentence,
         facts or {},
         attachments or {},
-        db.session.get_one(Place, place_id).code,
+        db.session.scalars(*_code_of(place_id)).one(),
         f"{ref.kind}:{code}" if ref and code else None,
         *(reason_code, supersedes, at),
     )
@@ -125,6 +125,11 @@ def disclose(
     if ref is not None:  # who follows the subject hears of it
         calls.emit("disclosed", ref.kind, ref, kind, sentence, at)
     return row
+
+
+@built_once
+def _code_of(place_id: int) -> Select[str]:
+    return select(Place.code).where(Place.id == place_id)
 
 
 def _write(row: LogEntry, salted: Salted) -> None:
@@ -248,9 +253,12 @@ def part_hash(salt: bytes, body: bytes) -> bytes:
     return hashlib.sha256(salt + body).digest()
 
 
+_ANY_LOG = select(Log.id).limit(1)
+
+
 def has_log() -> bool:
     """Whether the district's log has begun: before that there is nothing to write into."""
-    return _run.get() is not None or db.session.scalar(select(Log.id).limit(1)) is not None
+    return _run.get() is not None or db.session.scalar(_ANY_LOG) is not None
 
 
 def current_log() -> Log:

@@ -6,10 +6,11 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.people.roll import writing
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, Refused, found, require
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import queries as paper_queries
@@ -43,9 +44,15 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
     require(lines, paper_rules.NOTHING_ENTERED)
     going_on = paper_entry_queries.open_pass(round_.id, by.id)
     require(going_on is None, paper_rules.FINISH_FIRST)
-    sitting = _begin(by, round_, "file", now)
-    for serial, marks in lines:
-        _enter(by, round_, sitting, serial, marks, now)
+    there = paper_entry_queries.sheets(round_.id, by.id)
+    for serial, _marks in lines:
+        if against := there.against(serial):
+            raise Refused(against, serial=paper_numbers.serial(serial))
+        there.mine.add(serial)
+    sitting, at = _begin(by, round_, "file", now), writing.stored(now)
+    same = (round_.id, sitting.id, by.id, at)
+    rows = [(*same, serial, marks.content, marks.reason) for serial, marks in lines]
+    writing.put(PaperEntry, "round_id pass_id by_id at serial content reason", rows)
     sitting.finished_at = now
     db.session.flush()
     journal.write(by, "paper.enter_file", round_.ref, now, ballots=len(lines))

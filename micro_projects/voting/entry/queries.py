@@ -13,6 +13,8 @@ from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar, add_working_days
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refusal
+from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper.models import PaperEntry, PaperPass, PaperSerial, PaperSettlement
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
@@ -87,6 +89,39 @@ def known(round_id: int, serials: Sequence[str]) -> dict[str, bool]:
         )
         found |= {row[0]: row[1] for row in db.session.execute(query)}
     return found
+
+
+class Sheets(NamedTuple):
+    """A round's serials: all that were counted, those cancelled, those one worker has read, those two have."""
+
+    counted: set[str]
+    cancelled: set[str]
+    mine: set[str]
+    twice: set[str]
+
+    def against(self, digits: str) -> Refusal | None:
+        """Why that worker cannot enter this ballot."""
+        if digits not in self.counted:
+            return paper_rules.NO_SERIAL
+        if digits in self.cancelled:
+            return paper_rules.CANCELLED
+        if digits in self.mine:
+            return paper_rules.ENTERED_BY_YOU
+        return paper_rules.ENTERED_BY_TWO if digits in self.twice else None
+
+
+def sheets(round_id: int, person_id: int) -> Sheets:
+    """For a whole table of ballots: one statement, each list as one text."""
+    counted = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.run_id.is_(None))
+    read = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
+    lists = (
+        counted.subquery(),
+        counted.where(PaperSerial.cancelled).subquery(),
+        read.where(PaperEntry.by_id == person_id).subquery(),
+        read.group_by(PaperEntry.serial).having(func.count() > 1).subquery(),
+    )
+    joined = (select(func.aggregate_strings(one.c.serial, " ")).scalar_subquery() for one in lists)
+    return Sheets(*(set((text or "").split()) for text in db.session.execute(select(*joined)).one()))
 
 
 def last_of(pass_id: int, limit: int) -> Sequence[PaperEntry]:

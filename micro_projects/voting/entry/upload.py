@@ -14,7 +14,6 @@ from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.entry import table as paper_table
 from micro_projects.voting.paper import marks as paper_marks
 from micro_projects.voting.paper import numbers as paper_numbers
-from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper.marks import Marks
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
@@ -75,27 +74,15 @@ def _with_good_serials(
             continue
         seen[serial] = row.line
         read.append((row, serial))
-    serials = [serial for _row, serial in read]
-    known = paper_entry_queries.known(round_.id, serials)
-    entered = paper_entry_queries.entered_by(round_.id, serials)
+    there = paper_entry_queries.sheets(round_.id, person_id)
     good: list[tuple[Row, str]] = []
     for row, serial in read:
-        against = _against(known.get(serial), entered.get(serial, []), person_id)
+        against = there.against(serial)
         if against is None:
             good.append((row, serial))
         else:
             faults.append(_fault(row, against, {"serial": paper_numbers.serial(serial)}))
     return good
-
-
-def _against(cancelled: bool | None, entered: Sequence[int], person_id: int) -> Refusal | None:
-    if cancelled is None:
-        return paper_rules.NO_SERIAL
-    if cancelled:
-        return paper_rules.CANCELLED
-    if person_id in entered:
-        return paper_rules.ENTERED_BY_YOU
-    return paper_rules.ENTERED_BY_TWO if len(entered) >= 2 else None
 
 
 def _fault(row: Row, no: Refusal, facts: dict[str, object]) -> Fault:

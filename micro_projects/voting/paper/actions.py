@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import update
+from sqlalchemy import ColumnElement, func, select, update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
@@ -32,17 +32,15 @@ def hand_out(
     require(first <= last, paper_rules.BACKWARDS)
     require(purpose in paper_rules.PURPOSES, paper_rules.NOT_A_HOLDER)
     require(to_id in paper_sheet_queries.workers(round_, now), paper_rules.NOT_A_HOLDER)
-    there = paper_sheet_queries.stubs(round_.id, first, last)
-    short = (last - first + 1) - sum(1 for stub in there if stub.issue_id is None)
+    there = _between(round_, first, last) & PaperStub.issue_id.is_(None)
+    short = (last - first + 1) - db.session.scalars(select(func.count()).where(there)).one()
     require(short == 0, paper_rules.NOT_READY, count=short)
     issue = PaperIssue(
         round_id=round_.id, first=first, last=last, purpose=purpose, to_id=to_id, by_id=by.id, at=now
     )
     db.session.add(issue)
     db.session.flush()
-    for stub in there:
-        stub.issue_id = issue.id
-    db.session.flush()
+    db.session.execute(update(PaperStub).where(there).values(issue_id=issue.id))
     journal.write(by, "paper.hand_out", round_.ref, now, to=to_id, first=first, last=last, purpose=purpose)
     return issue
 
@@ -89,15 +87,16 @@ def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) ->
     permit(by, "paper.account", round_.place_id, round_.path)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)
     require(first <= last, paper_rules.BACKWARDS)
-    back = [
-        stub for stub in paper_sheet_queries.stubs(round_.id, first, last) if stub.issue_id and not stub.ended
-    ]
+    out = _between(round_, first, last) & PaperStub.issue_id.is_not(None) & (PaperStub.ended == "")
+    back = db.session.scalars(select(func.count()).where(out)).one()
     require(back, paper_rules.RETURN_NONE)
-    for stub in back:
-        stub.ended = "returned"
-    db.session.flush()
-    journal.write(by, "paper.take_back", round_.ref, now, first=first, last=last, sheets=len(back))
-    return len(back)
+    db.session.execute(update(PaperStub).where(out).values(ended="returned"))
+    journal.write(by, "paper.take_back", round_.ref, now, first=first, last=last, sheets=back)
+    return back
+
+
+def _between(round_: Round, first: int, last: int) -> ColumnElement[bool]:
+    return (PaperStub.round_id == round_.id) & PaperStub.number.between(first, last)
 
 
 def _stub(round_: Round, number: int) -> PaperStub:

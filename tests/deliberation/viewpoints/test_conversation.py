@@ -19,6 +19,7 @@ from micro_projects.deliberation.viewpoints import (
     checks,
     closing_actions,
     desk_queries,
+    jobs,
     queries,
     rules,
 )
@@ -32,7 +33,9 @@ from micro_projects.deliberation.viewpoints.models import (
 )
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.due import Due
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.acting import act
@@ -270,6 +273,30 @@ def test_at_closing_the_link_is_cut_and_the_counts_are_disclosed(talk: Talk) -> 
     assert first["total"] == {"agree": 12, "disagree": 14, "pass": None}
     assert first["groups"][0] == {"agree": None, "disagree": None, "pass": None}
     assert "author" not in json.dumps(facts)
+    assert not [found for check in checks.CHECKS for found in check()]
+
+
+@pytest.mark.each_database
+def test_many_answers_are_cut_by_many_acts_and_disclosed_after_the_last(talk: Talk, monkeypatch) -> None:
+    monkeypatch.setattr(closing_actions, "AT_ONCE", 40)
+    talk.two_camps(26)
+    before = sorted(db.session.execute(sa.select(Stance.statement_id, Stance.value)).all())
+    closed = sa.select(LogEntry).where(LogEntry.kind == "conversation.closed")
+    talk.clock.forward(timedelta(days=11))
+    found = jobs.find_last(Due(str(talk.row.id), talk.now))
+    with act() as now:
+        closing_actions.close(CLOCK_ACTOR, talk.row, found, now)
+    with act():
+        assert closing_actions.cut_some(talk.row.id)
+    # here the clock's process is lost
+    assert (talk.row.state, count(StanceKept), count(Stance), count(Participant)) == ("closed", 40, 168, 21)
+    assert db.session.scalar(closed) is None
+    assert not [found for check in checks.CHECKS for found in check()]
+    talk.pass_time(seconds=5)
+    assert (count(Stance), count(Participant)) == (0, 0)
+    assert sorted(db.session.execute(sa.select(StanceKept.statement_id, StanceKept.value)).all()) == before
+    facts = json.loads(_part(db.session.scalars(closed).one(), "facts"))
+    assert (facts["sizes"], facts["answers_hash"]) == ([14, 12], closing_actions.commitment(talk.row.id))
     assert not [found for check in checks.CHECKS for found in check()]
 
 

@@ -93,7 +93,7 @@ def convene_post(place: str) -> Any:
     form = Convene()
     return handle_form(
         form,
-        lambda at: convening_actions.convene(
+        lambda at, _waits: convening_actions.convene(
             me(),
             community,
             form.when(),
@@ -108,6 +108,8 @@ def convene_post(place: str) -> Any:
         ),
         lambda refused: _convene(community, form, lines(refused)),
         lambda session: url_for("council.session", code=session.code),
+        # The act asks again; by then this process has compiled the statements of every package.
+        ahead=lambda: convening_actions.due_motions(community.id, now()),
         within=publish,
     )
 

@@ -91,11 +91,8 @@ def remember(
     who, words = (one.strip() for one in like)
     exact = rules.plain_name(who) or len(rules.plain_name(words)) >= rules.FEWEST_SIGNS
     require(exact, refusals.RULE_TOO_WIDE)
-    there = [
-        one
-        for one in explain_queries.foreign(place)
-        if rules.is_like(who, words, one.words.name, one.words.text)
-    ]
+    waiting = explain_queries.foreign(place)
+    there = [one for one in waiting if rules.is_like(who, words, one.words.name, one.words.text)]
     left = {one.key for one in there[: rules.MOST_TOGETHER]} - set(keys)
     require(not (keys and left), refusals.RULE_TAKES_MORE, count=len(left))
     wrapped = people.vault().new_key()
@@ -115,21 +112,25 @@ def remember(
     db.session.flush()
     _explain_all(by, place, keys, there, ground, reason, now, rule)
     journal.write(by, "bank.remember", None, now, place=place.id, rule=rule.number)
-    explain_remembered(by, place, now)
+    chosen = set(keys)
+    explain_remembered(by, place, now, [one for one in waiting if one.key not in chosen])
     return rule
 
 
-def explain_remembered(by: Actor, place: Place, now: datetime) -> int:
-    """What the rules say of lines that wait; how many. The caller has permitted it."""
+def explain_remembered(
+    by: Actor, place: Place, now: datetime, waiting: Sequence[Foreign] | None = None
+) -> int:
+    """What the rules say of lines that wait, or of those `waiting` just now; how many. The caller has permitted it."""
     kept = explain_queries.remembered(place.id)
-    lines = explain_queries.foreign(place) if kept else []
-    undone = explain_queries.undone([one.line.id for one in lines])
+    if waiting is None:
+        waiting = explain_queries.foreign(place) if kept else []
+    fitting = [(one.line, next((rule for rule in kept if rule.fits(one.words)), None)) for one in waiting]
+    undone = explain_queries.undone([line.id for line, like in fitting if like])
     said = []
-    for one in lines:
-        like = next((rule for rule in kept if rule.fits(one.words)), None)
-        if like is not None and one.line.id not in undone:
-            explain(by, one.line, like.rule.ground, like.rule.reason, now, rule=like.rule)
-            said.append(one.line.id)
+    for line, like in fitting:
+        if like is not None and line.id not in undone:
+            explain(by, line, like.rule.ground, like.rule.reason, now, rule=like.rule)
+            said.append(line.id)
     if said:
         db.session.flush()
         journal.write(by, "bank.explain", None, now, place=place.id, lines=said)

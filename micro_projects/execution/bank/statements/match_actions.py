@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
+
+from sqlalchemy import insert
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
@@ -12,7 +15,6 @@ from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAcco
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements import back_queries, explain_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
@@ -37,8 +39,7 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
     rows = {row.line.id: row.line for row in statement_queries.undecided_of(accounts, of=of)}
     lines = [statement_queries.compared(line) for line in rows.values()]
     sure = rules.pairs(lines, single + whole, statement_queries.told_apart(accounts))
-    for line, movement in sure:
-        _match(by, rows[line.id], movement, "", now)
+    _match(by, [(line.id, movement) for line, movement in sure], "", now)
     if sure:
         journal.write(by, "bank.match", None, now, place=place.id, lines=[line.id for line, _ in sure])
     return len(sure) + explain_actions.explain_remembered(by, place, now)
@@ -50,33 +51,27 @@ def open_movements(account: PayingAccount) -> list[Movement]:
     return single + statement_queries.whole_orders(account.id, single)
 
 
-def _match(by: Actor, line: BankLine, movement: Movement, reason: str, now: datetime) -> None:
-    for posting in movement.postings:
-        db.session.add(
-            BankMatch(
-                line_id=line.id,
-                posting_id=posting,
-                by_id=by.id,
-                by_hand=bool(reason),
-                reason=reason,
-                at=now,
-                undone_at=None,
-                undone_by=None,
-            )
-        )
-        db.session.flush()
-    for part in movement.parts or (movement,):
+def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: datetime) -> None:
+    said = {"by_id": by.id, "by_hand": bool(reason), "reason": reason, "at": now}
+    rows = [
+        {"line_id": line, "posting_id": posting, **said} for line, one in lines for posting in one.postings
+    ]
+    if not rows:
+        return
+    db.session.execute(insert(BankMatch), rows)
+    parts = [part for _line, one in lines for part in one.parts or (one,)]
+    asked_by = statement_queries.requested_by({part.payment_id for part in parts if part.payment_id})
+    for part in parts:
         if part.refund_id is not None:
             _tell_back(part, now)
         elif part.payment_id is not None and part.amount < ZERO:
-            _tell(part, now)
+            _tell(part, asked_by[part.payment_id], now)
 
 
-def _tell(movement: Movement, now: datetime) -> None:
+def _tell(movement: Movement, asked_by: int, now: datetime) -> None:
     code, _, number = movement.code.rpartition("-P")
-    request = projects.payment(projects.project(code).id, int(number))
-    sentence = say(letters.SENT, title=movement.title, number=request.number, amount=-movement.amount)
-    inbox.send([request.requested_by], sentence, f"/projects/{code}/payments/{number}", now)
+    sentence = say(letters.SENT, title=movement.title, number=int(number), amount=-movement.amount)
+    inbox.send([asked_by], sentence, f"/projects/{code}/payments/{number}", now)
 
 
 def _tell_back(movement: Movement, now: datetime) -> None:
@@ -102,7 +97,7 @@ def settle(
             next((m for m in open_movements(account) if m.key == choice), None), refusals.NOT_EQUAL
         )
         require(movement.amount == line.amount, refusals.NOT_EQUAL)
-        _match(by, line, movement, reason, now)
+        _match(by, [(line.id, movement)], reason, now)
     journal.write(by, "bank.settle", None, now, place=place.id, line=line.id, choice=choice)
 
 

@@ -228,6 +228,12 @@ def is_known(account_id: int, digest: bytes) -> int | None:
     )
 
 
+def requested_by(payment_ids: Collection[int]) -> dict[int, int]:
+    """Who asked for each of these payments."""
+    query = select(PaymentRequest.id, PaymentRequest.requested_by).where(PaymentRequest.id.in_(payment_ids))
+    return {row[0]: row[1] for row in db.session.execute(query)}
+
+
 def known_marks(account_id: int, marks: Sequence[bytes]) -> set[bytes]:
     """Which of these lines are there already, one statement for each 500."""
     found_: set[bytes] = set()

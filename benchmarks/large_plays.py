@@ -1,0 +1,352 @@
+"""A community ten times as large, and what is done in it at once: for `large_acts.py`."""
+
+from __future__ import annotations
+
+import os
+import random
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import date, timedelta
+
+from acts import Watch
+from founded import founded_application
+from roll import people
+from sqlalchemy import func, insert, select, update
+
+from makers.bank import NUMBERS, Bank, Entry, csv_of, name
+from makers.conditions import opine
+from makers.council import Council
+from micro_projects.clockwork import tick
+from micro_projects.community.people import account_file_actions
+from micro_projects.community.people.account_file import RoleLine
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import renewal_actions, renewing
+from micro_projects.deliberation.council.convening import actions as convening
+from micro_projects.deliberation.forums import actions as forums
+from micro_projects.deliberation.forums import draw_actions
+from micro_projects.deliberation.viewpoints import actions as viewpoints
+from micro_projects.deliberation.viewpoints.models import Participant, Stance, Statement
+from micro_projects.demo.founding import again
+from micro_projects.disclosure.log import lots
+from micro_projects.disclosure.log.models import Lot
+from micro_projects.execution.bank.models import BankMatch
+from micro_projects.execution.bank.rules import payment_code
+from micro_projects.execution.bank.statements import explain_actions, explain_queries
+from micro_projects.extensions import db
+from micro_projects.founding import actions as founding
+from micro_projects.founding.plan import Human, Member, NewPlace, Office, Plan
+from micro_projects.kernel import sealing
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.money import Money
+from micro_projects.voting.counting import Ballot
+from micro_projects.voting.entry import actions as entry_actions
+from micro_projects.voting.entry import upload
+from micro_projects.voting.paper.models import PaperStub
+from micro_projects.voting.paper.rules import IN_AN_ORDER
+from micro_projects.voting.results import actions as results
+from micro_projects.voting.rounds import queries, record_content
+from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter, SealedBallot
+from micro_projects.voting.rounds.rules import GROUNDS
+from micro_projects.voting.samples import actions as samples
+from micro_projects.web.acting import act
+from support import papers
+from support.boards import HEARD, hang
+from support.voting import Story
+from support.year import BEGAN
+
+PEOPLE, BALLOTS, PROPOSALS, PROJECTS, LINES, SEATS = 20_000, 10_000, 120, 30, 5_000, 400
+PAPER, TALKING, STATEMENTS, PAID, STAFF = 3_000, 2_000, 40, 80, 100
+NOW = BEGAN + timedelta(days=49)
+"""After the day on which the founded district begins."""
+
+
+@contextmanager
+def community(watch: Watch, people_: int = PEOPLE) -> Iterator[Story]:
+    """The founded district, its first community with so many people more on the roll."""
+    clock = ManualClock(NOW)
+    with watch.away():
+        founded = founded_application(clock)
+        there = founded.__enter__()
+    try:
+        with there.app.app_context():
+            story = Story(there.app, clock, again())
+            if people_:
+                place = story.founded.place()
+                lines = people(people_, 1_000)
+                renewing.renew(
+                    CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False
+                )
+            yield story
+    finally:
+        founded.__exit__(None, None, None)
+
+
+def cast(round_: Round) -> None:
+    """Ballots as voters cast them, put there in bulk."""
+    drawn = random.Random(1)
+    codes = [line.code for line in queries.projects(round_.id)]
+    query = select(RoundVoter.entry_id).where(RoundVoter.round_id == round_.id).limit(BALLOTS)
+    marks, sealed = [], []
+    assert round_.public_key is not None
+    for entry in db.session.scalars(query):
+        said = record_content.Content(Ballot(tuple(drawn.sample(codes, drawn.randrange(1, round_.most + 1)))))
+        body = record_content.payload(round_.frozen_hash, said)
+        one = {"round_id": round_.id, "entry_id": entry}
+        marks.append({**one, "channel": "web", "salt": os.urandom(32)})
+        box = sealing.seal(round_.public_key, body, round_.ballot_size)
+        sealed.append({**one, "sealed": box, "salt": os.urandom(32)})
+    with act():
+        db.session.execute(insert(RollMark), marks)
+        db.session.execute(insert(SealedBallot), sealed)
+
+
+def opened(watch: Watch, story: Story) -> None:
+    """A round frozen and opened, its sealed ballots cast."""
+    calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+    with watch.away():
+        story.open_cycle()
+        story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
+    story.freeze()
+    story.to(story.round.opens_at)
+    with watch.away():
+        cast(story.round)
+
+
+def hand_in(round_: Round) -> None:
+    """Paper as voters hand it in, in bulk."""
+    query = select(RoundVoter.entry_id).where(RoundVoter.round_id == round_.id).offset(BALLOTS).limit(PAPER)
+    marks = [
+        {"round_id": round_.id, "entry_id": entry, "channel": "paper", "salt": os.urandom(32)}
+        for entry in db.session.scalars(query)
+    ]
+    with act():
+        db.session.execute(insert(RollMark), marks)
+        db.session.execute(update(PaperStub).where(PaperStub.number <= PAPER).values(ended="used"))
+
+
+def play_round(watch: Watch) -> None:
+    """From the freezing to the published result, paper read from two tables, with the auditor's sample of who voted."""
+    with community(watch) as story:
+        opened(watch, story)
+        sheets = PAPER + IN_AN_ORDER
+        serials = [
+            one for _ in range(sheets // IN_AN_ORDER) for one in papers.print_sheets(story, IN_AN_ORDER)
+        ]
+        papers.hand_out(story, 1, sheets)
+        with watch.away():
+            hand_in(story.round)
+        papers.take_back(story, 1, sheets)
+        papers.to_entering(story)
+        table = "票号,选择\n" + "".join(
+            f"{one},{n % PROJECTS + 1}\n" for n, one in enumerate(serials[:PAPER])
+        )
+        for worker in map(story.actor, ("worker1", "worker2")):
+            round_ = story.round
+            good = upload.check(round_, worker.id, table.encode()).good
+            with act() as now:
+                entry_actions.enter_file(worker, round_, good, now)
+        papers.finish(story, PAPER)
+        assert story.close().ballots == BALLOTS + PAPER
+        marks = samples.marks(story.round)
+        with act() as now:
+            samples.draw(story.actor("auditor"), story.round, 20, now, marks)
+        story.adopt()
+
+
+def play_void(watch: Watch) -> None:
+    """A round that is voided while people vote."""
+    with community(watch) as story:
+        opened(watch, story)
+        moderator, round_ = story.actor("moderator"), story.round
+        with act() as now:
+            results.void(moderator, round_, next(iter(GROUNDS)), now)
+
+
+def play_end(watch: Watch) -> None:
+    """What the end of a cycle does where no proposal came to a vote."""
+    with community(watch, 0) as story:
+        calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+        with watch.away():
+            story.open_cycle(min_turnout=0)
+            for n in range(PROPOSALS):
+                story.propose(f"项目{n}", 10_000)
+            story.pass_days(2)
+        cycle, more = story.cycle, True
+        while more:
+            with act() as now:
+                more = any(calls.emit("cycle_ending", "cycle", cycle, CLOCK_ACTOR, now))
+        with act() as now:
+            calls.emit("cycle_ended", "cycle", cycle, CLOCK_ACTOR, now)
+
+
+def play_conversation(watch: Watch) -> None:
+    """Many answer every statement; their groups are found, and the conversation closes."""
+    with community(watch, TALKING) as story:
+        place, drawn = story.founded.place(), random.Random(1)
+        with watch.away(), act() as now:
+            seeds, period = [f"第{n}个说法是这样的。" for n in range(8)], (now, now + timedelta(days=10))
+            talk = viewpoints.open_conversation(
+                story.actor("moderator"), place, "电动车能不能进楼道？", "", period, seeds, now
+            )
+            of = {"conversation_id": talk.id}
+            more = {
+                "seed": False,
+                "author_id": talk.opened_by,
+                "at": now,
+                "agree": 0,
+                "disagree": 0,
+                "passed": 0,
+            }
+            db.session.execute(
+                insert(Statement),
+                [{**of, **more, "number": n, "text": f"说法{n}"} for n in range(9, STATEMENTS + 1)],
+            )
+            said = db.session.scalars(select(Statement.id)).all()
+            listed = select(RollEntry.id).where(RollEntry.place_id == place.id).limit(TALKING)
+            who = [{**of, "entry_id": entry} for entry in db.session.scalars(listed)]
+            db.session.execute(insert(Participant), [{**one, "answers": STATEMENTS} for one in who])
+            db.session.execute(
+                insert(Stance),
+                [{**one, "statement_id": n, "value": drawn.choice((1, 0, -1))} for one in who for n in said],
+            )
+            talk.participants, talk.answers = TALKING, TALKING * STATEMENTS
+        story.pass_days(1)
+        story.to(talk.closes_at)
+        assert talk.state == "closed"
+
+
+def play_staff(watch: Watch) -> None:
+    """The operator gives the people of a table their roles."""
+    with community(watch, 0) as story:
+        place, since = story.founded.place(), NOW.date()
+        lines = [RoleLine(f"王{n}", f"staff{n}", "worker", place.id, since, None) for n in range(STAFF)]
+        with act() as now:
+            account_file_actions.take_up(CLOCK_ACTOR, lines, {}, now)
+
+
+def play_council(watch: Watch) -> None:
+    """From the notice of all proposals, through one session that advances some of them, to the notice of those."""
+    with community(watch, 0) as story:
+        calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+        with watch.away():
+            story.open_cycle()
+            made = [story.propose(f"项目{n}", 10_000 + 70 * n) for n in range(PROPOSALS)]
+        while not all(proposal.state == "deliberating" for proposal in made):
+            story.pass_days(1)
+        for proposal in made[:PROJECTS]:
+            with watch.away(), act() as now:
+                opine(story.actor("officer"), proposal, proposal.estimate, now)
+        council = Council(story.app, story.clock, story.founded)
+        convening.due_motions(story.founded.place().id, story.clock.now())  # as its view does
+        council.convene()
+        council.open(21)
+        for number in range(1, PROJECTS + 1):
+            council.open_item(number)
+            council.call(number)
+            voters = [
+                n
+                for n in range(1, 22)
+                if council.member(n).id not in council.hall.recused(council.item(number))
+            ]
+            with watch.away():
+                council.vote(number, yes=voters[1:])
+            council.vote(number, yes=voters[:1])
+            council.declare(number)
+        council.close()
+        council.draw()
+        council.sign()
+        story.wait_for("D2", made[:PROJECTS])
+
+
+def play_forum(watch: Watch) -> None:
+    """A forum whose participants are drawn from the whole roll."""
+    with community(watch) as story:
+        soon = story.clock.now() + timedelta(hours=1)
+        plan = forums.Plan(
+            form="talk",
+            topic="楼道堆物怎么办",
+            starts_at=soon + timedelta(days=10),
+            venue="二楼会议室",
+            method="每人三分钟。",
+            chosen="lot",
+            places=30,
+            responsible="committee",
+            parts=(("moderator", "林主持"), ("notes", "周记录")),
+            dimensions=("grid", "age", "sex"),
+        )
+        with act() as now:
+            forum = forums.call(story.actor("worker1"), story.founded.place(), plan, now)
+        ahead = draw_actions.frozen(forum)
+        with act() as now:
+            lot = draw_actions.prepare(story.actor("worker1"), forum, "体彩排列五第26001期", soon, now, ahead)
+        story.clock.move_to(soon)
+        for login in ("worker1", "moderator"):
+            with act() as now:
+                lots.enter_number(story.actor(login), db.session.get_one(Lot, lot.id), "47110", now)
+        tick(story.app)
+
+
+def play_bank(watch: Watch) -> None:
+    """A year's statement of the account that a community pays from."""
+    with community(watch, 0) as story:
+        calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+        bank, drawn = Bank(story.app, story.clock, story.founded), random.Random(1)
+        with watch.away():
+            bank.begin().to_execution()
+            bank.with_account().confirmed()
+            bank.advanced(*range(1, PAID + 1))
+        bank.ordered(*range(1, PAID + 1))
+        lines = [
+            Entry(
+                bank.today() - timedelta(days=60 - n * 60 // LINES),
+                Money(drawn.randrange(-900_000, 1_000_000) * 10 + 1),
+                f"第{n % 90}号公司",
+                f"622200001{n % 90:08d}",
+                f"货款{n}",
+            )
+            for n in range(LINES - PAID)
+        ]
+        lines += [
+            Entry(bank.today(), -Money.yuan(n), name(1), NUMBERS[1], payment_code(bank.code, n))
+            for n in range(1, PAID + 1)
+        ]
+        bank.imported(csv_of(lines, Money.yuan(90_000_000)))
+        assert db.session.scalar(select(func.count()).select_from(BankMatch)) == PAID
+        finance, place = bank.as_("finance"), bank.place
+        keys = [one.key for one in explain_queries.foreign(place) if one.words.name == "第7号公司"]
+        with act() as now:
+            explain_actions.remember(
+                finance, place, keys, ("第7号公司", ""), "other_money", "别的经费。", now
+            )
+
+
+def play_founding(watch: Watch) -> None:
+    """A district of twenty communities from its workbook."""
+    since, until = date(BEGAN.year, 1, 1), date(BEGAN.year + 5, 1, 1)
+    district, office = ("青禾区",), ("青禾区", "福田坊街道")
+    communities = [(*office, f"第{n}社区") for n in range(SEATS // 20)]
+    who = iter(Human(f"王{n}", "", f"138{n:08d}") for n in range(2 * SEATS))
+    plan = Plan(
+        district,
+        [
+            NewPlace(district, "QH", ""),
+            NewPlace(office, "FT", ""),
+            *(NewPlace(key, f"FT-C{n}", "") for n, key in enumerate(communities)),
+        ],
+        [
+            Office(next(who), "admin", "管理员", district, since, None),
+            *(Office(next(who), "worker", "社工", key, since, None) for key in communities),
+        ],
+        [
+            Member(next(who), key, n, "building", f"{n}号楼", None, "elected", since, until)
+            for key in communities
+            for n in range(1, 21)
+        ],
+    )
+    first, rest = plan.begun(BEGAN.date())
+    with founded_application(ManualClock(BEGAN), empty=True) as empty, empty.app.app_context():
+        with act() as now:
+            made = founding.found(first, now)
+        founding.add_rest(rest, made.administrator)
