@@ -13,7 +13,7 @@ from pathlib import Path
 
 from flask import Flask
 
-from micro_projects import migrating, packages, schema
+from micro_projects import migrating, packages, schema, sqlite
 from micro_projects.extensions import db
 from micro_projects.kernel.finding import Finding
 from micro_projects.web.acting import leapt
@@ -46,6 +46,8 @@ def _place(app: Flask) -> Iterator[Finding]:
     with db.engine.connect() as connection:
         for difference in migrating.differences(connection):
             yield Finding("schema", f"the database differs from the models: {difference}")
+        if connection.dialect.name == "sqlite":
+            yield from (Finding("references", fault) for fault in sqlite.dangling(connection))
     if shutil.disk_usage(settings.home).free < LEAST_FREE:
         yield Finding("disk", f"less than {LEAST_FREE // 2**20} MiB free at the data folder")
     if (

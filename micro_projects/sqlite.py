@@ -44,6 +44,13 @@ def prepare(connection: Any) -> None:
         connection.execute(f"PRAGMA {pragma}")
 
 
+def dangling(connection: Any) -> Iterator[str]:
+    """Rows that name a row which is not there: whoever writes with a program of their own can leave such."""
+    query = 'SELECT "table", parent, count(*) FROM pragma_foreign_key_check GROUP BY 1, 2 ORDER BY 1, 2'
+    for table, parent, rows in connection.exec_driver_sql(query):
+        yield f"{rows} of the rows of {table} name a row of {parent} that is not there"
+
+
 @contextmanager
 def queue(database: str | None) -> Iterator[None]:
     """Wait in a fair queue for the turn to write: the library's busy handler starves writers.

@@ -64,6 +64,9 @@ def move(source: Engine, url: str) -> list[Proved]:
     database = source.url.database
     require(source.dialect.name == "sqlite" and database, NOT_FROM_HERE)
     require(schema.is_newest(source), NOT_NEWEST)
+    with source.connect() as rows:
+        for fault in sqlite.dangling(rows):  # the new database would say so only after everything is copied
+            require(False, NOT_MOVED, what=fault)
     target = _target(url)
     try:
         for fault in schema.faults(target):

@@ -58,10 +58,11 @@ class Application(Flask):
         """As Flask's; remembered where nothing but words and numbers decide it."""
         given = []
         for name, value in values.items():
-            if name[0] == "_" or not (value is None or _is_short(value)):
+            if value is None:
+                continue
+            if name[0] == "_" or not _is_short(value):
                 return super().url_for(endpoint, **values)
-            if value is not None:
-                given.append((name, value))
+            given.append((name, value))
         if endpoint[0] == "." or not has_request_context():
             return super().url_for(endpoint, **values)
         return self._built(_request().root_path, endpoint, *given)

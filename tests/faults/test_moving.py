@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import sqlite3
 import time
+from contextlib import closing
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -22,6 +24,7 @@ from micro_projects.demo.visitor import Visitor
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.finding import Finding
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support import ballot
@@ -93,6 +96,17 @@ def test_what_cannot_be_taken_over_leaves_everything_as_it_was(inside: Flask, ne
     assert migrating.is_empty(create_engine(new, poolclass=NullPool))
     with act():
         pass
+
+
+@pytest.mark.founded
+def test_rows_that_name_nothing_are_found_before_anything_is_copied(inside: Flask, new: str) -> None:
+    with closing(sqlite3.connect(db.engine.url.database)) as plain, plain:
+        plain.execute("UPDATE roll_entry SET grid_id = 999999 WHERE id < 3")
+    said = "2 of the rows of roll_entry name a row of place that is not there"
+    assert Finding("references", said) in doctor.examine(inside)
+    with pytest.raises(Refused, check=lambda refused: refused.facts == {"what": said}):
+        to_postgresql.move(db.engine, new)
+    assert migrating.is_empty(create_engine(new, poolclass=NullPool))
 
 
 @pytest.mark.founded

@@ -22,3 +22,8 @@ def test_at_any_address_and_asked_again(app: Flask, base: str) -> None:
         with app.test_request_context("/", base_url=where):
             for endpoint, values in ASKED:
                 assert url_for(endpoint, **values) == Flask.url_for(app, endpoint, **values)
+
+
+def test_a_path_asked_for_again_is_not_built_again(app: Flask) -> None:
+    with app.test_request_context("/"):
+        assert url_for("front.community", place="FT-LH") is url_for("front.community", place="FT-LH")

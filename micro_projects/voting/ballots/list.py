@@ -119,8 +119,9 @@ def listed(lines: Sequence[BallotLine], form: BallotForm, ballot_form: str, soug
     against = _against(lines)
     found: list[Item] = []
     kept: list[Item] = []
+    everything = sought_ == Sought()
     for line in lines:
-        finds = sought_.finds(line)
+        finds = everything or sought_.finds(line)
         if finds or line.code in named:
             (found if finds else kept).append(_item(line, line.code in named, typed, against))
     return Listed(found, kept)

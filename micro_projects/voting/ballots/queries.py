@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import Executable, and_, select
+from sqlalchemy import Executable, and_, func, select
 
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -47,11 +47,8 @@ _SAME_TEXT = and_(
 
 def lines(round_id: int) -> Sequence[BallotLine]:
     """What may be chosen, in the frozen order. One statement."""
-    once = {
-        row[1]: BallotLine(*row[:5], *(value or "" for value in row[5:]))
-        for row in db.session.execute(*_lines(round_id))
-    }
-    return list(once.values())
+    rows = db.session.connection().execute(*_lines(round_id)).all()
+    return list({row[1]: BallotLine._make(row) for row in rows}.values())
 
 
 @built_once
@@ -63,9 +60,9 @@ def _lines(round_id: int) -> Executable:
             RoundProject.title,
             RoundProject.cost,
             RoundProject.exclusive_group,
-            ProposalVersion.kind,
-            ProposalVersion.location,
-            photos.first(RoundProject.proposal_id),
+            func.coalesce(ProposalVersion.kind, ""),
+            func.coalesce(ProposalVersion.location, ""),
+            func.coalesce(photos.first(RoundProject.proposal_id), ""),
         )
         .outerjoin(ProposalVersion, _SAME_TEXT)
         .where(RoundProject.round_id == round_id, ~RoundProject.withdrawn)

@@ -13,12 +13,15 @@ from makers.bank import NUMBERS, Bank, Entry, csv_of, name, refused
 from micro_projects.community.letters.models import Letter
 from micro_projects.execution.bank.models import BankLine, PayingAccount
 from micro_projects.execution.bank.orders import actions as order_actions
+from micro_projects.execution.bank.statements import actions as statement_actions
+from micro_projects.execution.bank.statements import file as statement_file
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from support.people import People
+from support.statements import counted
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -194,3 +197,26 @@ def test_what_the_bank_writes_is_sealed(bank: Bank) -> None:
     kept = line(bank)
     assert "张三丰".encode() not in kept.sealed
     assert kept.name_index is not None
+
+
+@pytest.mark.each_database
+def test_a_file_with_a_statement_for_each_day(bank: Bank) -> None:
+    """The last day stands in it twice, with one more line the second time."""
+    bank.with_account()
+    days = [Entry(bank.today() - timedelta(days=30 - n), Money.yuan(n + 1), "某公司") for n in range(30)]
+    files = [csv_of([one], OPENING) for one in days]
+    files.append(csv_of([days[-1], Entry(days[-1].on, Money.yuan(77), "某公司")], OPENING))
+    read = [one for data in files for one in statement_file.read(data, bank.today(), None, None).statements]
+    ready, by, place, account = (
+        statement_file.ready(bank.account, b"", read),
+        bank.as_("finance"),
+        bank.place,
+        bank.account,
+    )
+    with counted() as asked, act() as now:
+        last = statement_actions.import_statement(by, place, account, ready, now)
+    assert (last.number, last.repeated, last.whole) == (31, Money.yuan(30), True)
+    assert sorted(undecided(bank)) == [Money.yuan(n) for n in (*range(1, 31), 77)]
+    assert sum(one.startswith("SELECT") for one in asked) < 20
+    with refused("known_statement"), act() as now:
+        statement_actions.import_statement(by, place, account, ready, now)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from operator import itemgetter
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
@@ -25,6 +26,8 @@ from micro_projects.web.sentence import say
 
 _AS_IT_IS = ("number", "mark", "sealed", "codes", "name_index", "number_index")
 _COLUMNS = " ".join(("statement_id", "account_id", "returned_id", "amount", "booked_on", *_AS_IT_IS))
+_as_it_is = itemgetter(*_AS_IT_IS)
+Columns = dict[str, Any]
 
 
 def import_statement(
@@ -32,61 +35,74 @@ def import_statement(
 ) -> BankStatement:
     """Keep the statements of one file and match their lines; the last of them."""
     permit(by, "bank.import_statement", place.id, place.path)
-    kept = [_keep(by, place, account, one, now) for one in ready]
+    known = statement_queries.known_statements(account.id, [one.digest for one in ready])
+    days = [line["booked_on"] for one in ready for line in one.lines]
+    there = statement_queries.marks_between(account.id, min(days), max(days)) if days else set()
+    first = queries.next_number(BankStatement, place.id)
+    kept: list[tuple[BankStatement, list[Columns]]] = []
+    for number, one in enumerate(ready, first):
+        require(one.digest not in known, refusals.KNOWN_STATEMENT, number=known.get(one.digest))
+        fresh = [line for line in one.lines if line["mark"] not in there]
+        require(fresh or not one.lines, refusals.NOTHING_NEW, count=len(one.lines))
+        repeated = Money.sum(line["amount"] for line in one.lines if line["mark"] in there)
+        there.update(line["mark"] for line in fresh)
+        kept.append((_statement(by, place, account, one, number, repeated, now), fresh))
+    _keep(by, place, kept, now)
     match_actions.match_lines(by, place, account, now)
-    return kept[-1]
+    return kept[-1][0]
 
 
-def _keep(by: Actor, place: Place, account: PayingAccount, ready: Ready, now: datetime) -> BankStatement:
-    known = statement_queries.is_known(account.id, ready.digest)
-    require(known is None, refusals.KNOWN_STATEMENT, number=known)
-    there = statement_queries.known_marks(account.id, [line["mark"] for line in ready.lines])
-    fresh = [line for line in ready.lines if line["mark"] not in there]
-    require(fresh or not ready.lines, refusals.NOTHING_NEW, count=len(ready.lines))
+def _statement(
+    by: Actor, place: Place, account: PayingAccount, ready: Ready, number: int, repeated: Money, now: datetime
+) -> BankStatement:
     one = ready.statement
-    statement = BankStatement(
+    return BankStatement(
         account_id=account.id,
         place_id=place.id,
-        number=queries.next_number(BankStatement, place.id),
+        number=number,
         since=one.since,
         until=one.until,
         opening=one.opening,
         closing=one.closing,
-        repeated=Money.sum(line["amount"] for line in ready.lines if line["mark"] in there),
+        repeated=repeated,
         digest=ready.digest,
         wrapped=ready.wrapped,
         by_id=by.id,
         at=now,
     )
-    db.session.add(statement)
+
+
+def _keep(
+    by: Actor, place: Place, kept: Sequence[tuple[BankStatement, Sequence[Columns]]], now: datetime
+) -> None:
+    """Statements with their new lines; a file of the bank's may have one for each day of a year."""
+    db.session.add_all(statement for statement, _fresh in kept)
     db.session.flush()
-    if fresh:
-        came_back = _came_back(place, fresh, now)
-        writing.put(
-            BankLine, _COLUMNS, [_row(line, statement, came_back.get(line["mark"])) for line in fresh]
+    rows = []
+    for statement, fresh in kept:
+        came_back, of = _came_back(place, fresh, now), (statement.id, statement.account_id)
+        rows += [_row(line, of, came_back.get(line["mark"])) for line in fresh]
+        if came_back:  # the next statement asks which payments are still out
+            writing.put(BankLine, _COLUMNS, rows)
+            rows = []
+    writing.put(BankLine, _COLUMNS, rows)
+    for statement, fresh in kept:
+        statement.whole = True
+        journal.write(
+            by, "bank.import_statement", None, now, place=place.id, statement=statement.id, lines=len(fresh)
         )
-    statement.whole = True
     db.session.flush()
-    journal.write(
-        by, "bank.import_statement", None, now, place=place.id, statement=statement.id, lines=len(fresh)
-    )
-    return statement
 
 
-def _row(line: dict[str, Any], statement: BankStatement, returned_id: int | None) -> tuple[Any, ...]:
-    return (
-        statement.id,
-        statement.account_id,
-        returned_id,
-        line["amount"].fen,
-        line["booked_on"].isoformat(),
-        *(line[name] for name in _AS_IT_IS),
-    )
+def _row(line: Columns, of: tuple[int, int], returned_id: int | None) -> tuple[Any, ...]:
+    return (*of, returned_id, line["amount"].fen, line["booked_on"].isoformat(), *_as_it_is(line))
 
 
-def _came_back(place: Place, lines: Sequence[dict[str, Any]], now: datetime) -> dict[bytes, int]:
+def _came_back(place: Place, lines: Sequence[Columns], now: datetime) -> dict[bytes, int]:
     """Which payment the bank sent back with which line (退汇): the one it names, else the only one that it can be."""
     back = [line for line in lines if line["sent_back"]]
+    if not back:
+        return {}
     sent = statement_queries.sent_out(place.path, {line["amount"] for line in back})
     names = statement_queries.names({payment.project_id for payment in sent})
     found = {}
