@@ -51,6 +51,7 @@ def _job(
     read: Callable[..., Sequence[Round]] = queries.in_states,
     ahead: Callable[[Round], object] | None = None,
     only: Sequence[ColumnElement[bool]] = (),
+    piece: Callable[[Round], bool] | None = None,
 ) -> Job:
     """A job that takes `step` on every round that `read` finds in `states` once its `due_at` has come.
 
@@ -74,7 +75,8 @@ def _job(
             step(CLOCK_ACTOR, round_, now, *found)
 
     look = None if ahead is None else lambda due: ahead(of(due))
-    return Job(name, waiting, run, look, among=and_(Round.state.in_(states), *only))
+    part = None if piece is None else lambda due, _now: piece(of(due))
+    return Job(name, waiting, run, look, among=and_(Round.state.in_(states), *only), piece=part)
 
 
 def _to_open(round_: Round) -> datetime | None:
@@ -86,8 +88,12 @@ def _to_open(round_: Round) -> datetime | None:
 def _to_unseal(round_: Round) -> datetime | None:
     if round_.keepers and not round_keys.is_kept(round_.code):
         return None  # until two keepers gave theirs back
-    by_residents = round_.resolve_by == "residents" and round_.opened_at is None
+    by_residents = round_.resolve_by == "residents" and round_.ballots is None
     return round_.state_since if by_residents else None
+
+
+def _to_finish_opening(round_: Round) -> datetime | None:
+    return round_.state_since if round_.ballots is not None and round_.opened_at is None else None
 
 
 def _to_count(round_: Round) -> datetime | None:
@@ -120,6 +126,14 @@ JOBS = (
     _job("round.enter", ("closed",), lambda r: r.state_since, actions.enter),
     *reconcile_jobs.JOBS,
     _job("round.unseal", ("reconciled",), _to_unseal, count_actions.unseal, ahead=count_actions.ready),
+    _job(
+        "round.finish_opening",
+        ("reconciled",),
+        _to_finish_opening,
+        count_actions.finish_opening,
+        only=[Round.ballots.is_not(None), Round.opened_at.is_(None)],
+        piece=count_actions.drop_some,
+    ),
     _job("round.count", ("reconciled",), _to_count, count_actions.count_round, ahead=count_actions.found),
     _job(
         "round.destroy_key",

@@ -12,8 +12,9 @@ from pathlib import Path
 import pytest
 from nacl.exceptions import CryptoError
 from nacl.public import PrivateKey
-from sqlalchemy import insert, inspect, select, text
+from sqlalchemy import event, insert, inspect, select, text
 from sqlalchemy.exc import DBAPIError
+from sqlalchemy.orm import Session
 
 from micro_projects import keeping
 from micro_projects.community.journal import actions as journal
@@ -21,9 +22,11 @@ from micro_projects.community.journal.models import JournalEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.voting import checks
 from micro_projects.voting.keepers import words as keeper_words
+from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.rounds import queries, record_content
-from micro_projects.voting.rounds.models import CastVoteRecord
+from micro_projects.voting.rounds.models import CastVoteRecord, Round
 from micro_projects.web.acting import act
 from support.keepers import frozen as frozen_with_keepers
 from support.keepers import opened
@@ -228,3 +231,27 @@ def test_nothing_of_postgresql_tells_in_which_order_ballots_came(voting: Story) 
     assert len({row.xmin for row in rows}) == 1  # one transaction wrote them all
     assert [row.id for row in rows] == sorted(row.id for row in rows)  # on the disk by random id
     assert [json.loads(row.content)["choices"] for row in rows] != [[a]] * 10 + [[b]] * 10
+
+
+@pytest.mark.each_database
+def test_many_sealed_ballots_go_in_many_acts(voting: Story, monkeypatch) -> None:
+    """After each of them the process may be lost: doctor finds nothing, and the next tick goes on."""
+    a, b, _ = voting.codes
+    voting.cast_many([[a]] * 15 + [[b]] * 7)
+    monkeypatch.setattr(opening, "AT_ONCE", 5)
+    round_id, seen = voting.round.id, []
+
+    def look(session) -> None:
+        round_ = session.get_one(Round, round_id)
+        seen.append((queries.sealed_count(round_id), round_.ballots, round_.opened_at is not None))
+        assert not [*checks.keys(), *checks.one_ballot(), *checks.roots(), *checks.reconciled()]
+
+    event.listen(Session, "before_commit", look)
+    try:
+        round_ = voting.close()
+    finally:
+        event.remove(Session, "before_commit", look)
+    under_way = [(left, 22, False) for left in (22, 17, 12, 7, 2)]
+    assert list(dict.fromkeys(seen)) == [(22, None, False), *under_way, (0, 22, True)]
+    assert round_.state == "counted"
+    assert [line.tally.votes for line in queries.result(round_id)] == [15, 7, 0]

@@ -10,6 +10,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from sqlalchemy import delete, select
+
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.people.roll import writing
@@ -31,14 +33,22 @@ from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import letters, queries, record_content, rules
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed
-from micro_projects.voting.rounds.models import Allocation, CastVoteRecord, Round, RoundProject, Tally
+from micro_projects.voting.rounds.models import (
+    Allocation,
+    CastVoteRecord,
+    Round,
+    RoundProject,
+    SealedBallot,
+    Tally,
+)
 from micro_projects.voting.rounds.record_content import Content
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
 
 COUNTED = N_("%(round)s计票完成：%(ballots)d张选票，%(winners)d个项目入选，共%(spent)s，等待议事会确认。")
 TIE = N_("%(round)s有项目得票和费用都相同，先后由公开抽签决定；签号与项目的对应已公布。")
-
+AT_ONCE = 2000
+"""Sealed ballots that one act deletes: each is written over on the disk."""
 
 Record = tuple[str, str]
 """A random id, and what a ballot says."""
@@ -77,16 +87,36 @@ def ready(round_: Round, sealed: Sequence[Content] | None = None) -> Opened:
 def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Content] | None = None) -> None:
     """Keep what every ballot says: random order, random ids, the sealed gone.
 
-    `rows`: as `ready`, or `opened`, found them before the act.
+    `rows`: as `ready`, or `opened`, found them before the act. Where the sealed are many, the clock goes on with
+    `drop_some` and `finish_opening`: the round is not opened until the last of them is gone.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
     found = rows if isinstance(rows, Opened) else ready(round_, rows)
-    require(found.sealed == queries.sealed_count(round_.id), rules.NOT_COUNTED)
+    require(round_.ballots is None and found.sealed == queries.sealed_count(round_.id), rules.NOT_COUNTED)
     _put(round_, found.records)
-    round_.invalid, round_.ballots, round_.opened_at = found.invalid, len(found.records), now
-    drop_sealed(round_)
+    round_.invalid, round_.ballots = found.invalid, len(found.records)
     journal.write(by, "round.unseal", round_.ref, now, ballots=len(found.records))
+    if found.sealed <= AT_ONCE:
+        finish_opening(by, round_, now)
+
+
+def drop_some(round_: Round) -> bool:
+    """Some sealed ballots of a round whose records are all kept; whether there were more than one act takes."""
+    here = SealedBallot.round_id == round_.id
+    query = select(SealedBallot.entry_id).where(here).order_by(SealedBallot.entry_id)
+    stays = db.session.scalar(query.offset(AT_ONCE).limit(1)) if round_.ballots is not None else None
+    if stays is not None:
+        db.session.execute(delete(SealedBallot).where(here, SealedBallot.entry_id < stays))
+    return stays is not None
+
+
+def finish_opening(by: Actor, round_: Round, now: datetime) -> None:
+    """Its records are all kept: the last sealed ballots go, and it is opened."""
+    permit(by, "round.run", round_.place_id, round_.path)
+    require(round_.ballots is not None and round_.opened_at is None, rules.NOT_COUNTED)
+    round_.opened_at = now
+    drop_sealed(round_)
 
 
 def records(ballots: Iterable[Content]) -> Sequence[Record]:
