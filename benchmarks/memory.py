@@ -10,7 +10,7 @@ from itertools import cycle, islice
 from pathlib import Path
 
 import httpx
-from pages import ENDED, PAGES, application
+from pages import ENDED, PAGES, STAFF, application
 from watchers import memory
 
 from machine import table
@@ -25,7 +25,6 @@ ROUNDS = 4
 REQUESTS, AT_ONCE = 10_000, 8
 USUAL = (*PAGES.values(), *ENDED.values(), "/desk", "/search?q=路灯")
 """What residents ask for, by turns and several at once."""
-READERS = ("worker1", "finance", "auditor")
 
 
 def held(served: Served) -> list[str]:
@@ -69,8 +68,8 @@ def main() -> None:
                 rows.append(
                     [f"{REQUESTS // 2 * part:,} requests of residents", str(len(USUAL)), *held(served)]
                 )
-            clients = [httpx.Client(base_url=served.address, timeout=PATIENCE) for _ in READERS]
-            for client, login in zip(clients, READERS, strict=True):
+            clients = [httpx.Client(base_url=served.address, timeout=PATIENCE) for _ in STAFF]
+            for client, login in zip(clients, STAFF, strict=True):
                 Visitor(client, login).sign_in(PASSWORD)
             for number in range(1, ROUNDS + 1):
                 opened = sum(any(client.get(path).status_code == 200 for client in clients) for path in paths)

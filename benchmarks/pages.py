@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import re
+import statistics
 import time
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
 from flask import Flask, template_rendered
@@ -12,7 +14,7 @@ from flask.testing import FlaskClient
 from sqlalchemy import Connection, create_engine, text
 
 from config import from_environment
-from machine import Times, table
+from machine import Times, measure, show, table
 from micro_projects.app import create_app
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -20,6 +22,7 @@ from micro_projects.proposals.listing.queries import derived
 from support import ballot, rundir, year
 from support.databases import Databases
 from support.founded import PASSWORD
+from support.routes import addresses
 from support.statements import counted
 
 SIZES = (50, 5_000, 50_000)
@@ -27,6 +30,8 @@ RUNS = 50
 WARM_UP = 5
 CHOICES = 200
 READER = "resident01"
+STAFF = ("worker1", "finance", "auditor")
+TARGET = 0.008
 CYCLE = "FT-LH-2026"
 PAGES = {
     "list": "/c/FT-LH/2026/proposals",
@@ -144,15 +149,21 @@ def by_turns(*works: Callable[[], object]) -> list[Times]:
     return [Times(tuple(into), WARM_UP) for into in taken]
 
 
+def signed_in(app: Flask, login: str) -> FlaskClient:
+    """As people do."""
+    client = app.test_client()
+    token = re.search(r'name="csrf_token"[^>]*value="([^"]+)"', client.get("/sign-in").text)
+    assert token is not None
+    who = {"login": login, "password": PASSWORD, "next": "", "csrf_token": token[1]}
+    assert client.post("/sign-in", data=who).status_code == 303
+    return client
+
+
 def figures(
     app: Flask, pages: dict[str, str], size: int, *, signed_out: bool = True
 ) -> Iterator[list[object]]:
     """One row per page."""
-    visitor, reader = app.test_client(), app.test_client()
-    token = re.search(r'name="csrf_token"[^>]*value="([^"]+)"', reader.get("/sign-in").text)
-    assert token is not None
-    who = {"login": READER, "password": PASSWORD, "next": "", "csrf_token": token[1]}
-    assert reader.post("/sign-in", data=who).status_code == 303
+    visitor, reader = app.test_client(), signed_in(app, READER)
     for name, path in pages.items():
         asked = []
         for client in (visitor, reader):
@@ -210,6 +221,26 @@ def rows(folder: Path) -> Iterator[list[object]]:
         yield from figures(application(url, home, year.ended(folder)), ENDED, size)
 
 
+def every_kind(folder: Path) -> str:
+    """Each kind of page of the played year, as the first of `STAFF` sees it who may; the dearest by name."""
+    home = folder / "ended-all"
+    app = application(year.url(Databases(folder), "sqlite", folder, home), home, year.ended(folder))
+    clients, taken = [signed_in(app, login) for login in STAFF], {}
+    for path in [path for _, path in addresses(app) if path]:
+        answers = ((client, client.get(path, buffered=True)) for client in clients)
+        client, answer = next((pair for pair in answers if pair[1].status_code == 200), (None, None))
+        if client and answer.mimetype == "text/html":
+            taken[path] = measure(
+                partial(client.get, path), runs=7, warm_up=1, clock=time.process_time
+            ).median
+    dearest = sorted(taken, key=taken.get, reverse=True)[:5]
+    return (
+        f"All {len(taken)} kinds of pages, signed in, each the median of 7: half take under "
+        f"{show(statistics.median(taken.values()))}, {sum(one > TARGET for one in taken.values())} more than "
+        f"{show(TARGET)}. The dearest: {', '.join(f'`{path}` {show(taken[path])}' for path in dearest)}."
+    )
+
+
 def main() -> None:
     """A year played through the pages, then copies of its first proposal in bulk."""
     folder = rundir.make()
@@ -222,6 +253,7 @@ def main() -> None:
         heads = ["page", "proposals", "statements out / in", "CPU (least / median / most)"]
         heads += ["filled from memory", "ratio", "bare Flask", "ratio"]
         print(table(heads, rows(folder)))
+        print(f"\n{every_kind(folder)}")
     finally:
         rundir.remove(folder)
 

@@ -54,7 +54,7 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, Any]]]:
 
     @wraps(build)
     def given(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, Any]]:
-        values = dict(zip(names, args, strict=False), **kwargs)
+        values: dict[str, Any] = dict(zip(names, args, strict=False), **kwargs)
         if len(args) + len(kwargs) != len(names):
             expects.bind(*args, **kwargs)  # it says what is wrong, if anything
         actor = values.pop("actor", None)

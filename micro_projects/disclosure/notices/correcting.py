@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import Executable, select
 
 from micro_projects.disclosure.facts import view as facts_view
 from micro_projects.disclosure.facts.values import Where
@@ -14,27 +14,32 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import word_diff
+from micro_projects.statements import built_once
 
 LONGEST_CHAIN = 100
 
 
 def chain(entry: LogEntry) -> Sequence[LogEntry]:
     """Every entry that corrects another of the same story, this one among them, newest first: one statement."""
+    return db.session.scalars(*_chain(entry.log_id, entry.index)).all()
+
+
+@built_once
+def _chain(log_id: int, index: int) -> Executable:
     first = (
         select(LogEntry.index, LogEntry.supersedes)
-        .where(LogEntry.log_id == entry.log_id, LogEntry.index == entry.index)
+        .where(LogEntry.log_id == log_id, LogEntry.index == index)
         .cte("chain", recursive=True)
     )
-    here = LogEntry.log_id == entry.log_id  # said of both ways, so that each has its index
+    here = LogEntry.log_id == log_id  # said of both ways, so that each has its index
     linked = (here & (LogEntry.supersedes == first.c.index)) | (here & (LogEntry.index == first.c.supersedes))
     whole = first.union(select(LogEntry.index, LogEntry.supersedes).where(linked))
-    query = (
+    return (
         select(LogEntry)
-        .where(LogEntry.log_id == entry.log_id, LogEntry.index.in_(select(whole.c.index)))
+        .where(LogEntry.log_id == log_id, LogEntry.index.in_(select(whole.c.index)))
         .order_by(LogEntry.index.desc())
         .limit(LONGEST_CHAIN)
     )
-    return db.session.scalars(query).all()
 
 
 class Change(NamedTuple):

@@ -242,15 +242,19 @@ class Leaf(NamedTuple):
 
 def leaf(log_code: str, index: int) -> Leaf:
     """One entry of a log; refused (404) when there is none."""
-    query = (
+    row = found(db.session.execute(*_leaf(log_code, index)).first(), NO_ENTRY)
+    return Leaf(row[0], row[1], row[2], row[3])
+
+
+@built_once
+def _leaf(log_code: str, index: int) -> Executable:
+    return (
         select(LogEntry, Log, Place, Notice.code)
         .join(Log, Log.id == LogEntry.log_id)
         .join(Place, Place.id == LogEntry.place_id)
         .outerjoin(Notice, (Notice.log_id == LogEntry.log_id) & (Notice.log_index == LogEntry.index))
         .where(Log.code == log_code, LogEntry.index == index)
     )
-    row = found(db.session.execute(query).first(), NO_ENTRY)
-    return Leaf(row[0], row[1], row[2], row[3])
 
 
 def corrections(entry: LogEntry) -> tuple[LogEntry | None, Sequence[LogEntry]]:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
+from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, func, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.disclosure.log.models import Log, LogEntry, LogNode
@@ -99,6 +100,7 @@ def all_signed() -> Sequence[Signed]:
     return [Signed(row[0], row[1]) for row in db.session.execute(_newest().order_by(Log.id))]
 
 
+@cache
 def _newest() -> Select[Log, LogCheckpoint]:
     every = aliased(LogCheckpoint)
     newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
@@ -181,6 +183,11 @@ class Seen(NamedTuple):
 
 def witnesses(log_id: int) -> Sequence[Seen]:
     """Every named witness with the newest cosignature it left on a log, in one statement."""
+    return [Seen(row[0], row[1]) for row in db.session.execute(*_witnesses(log_id))]
+
+
+@built_once
+def _witnesses(log_id: int) -> Executable:
     rank = func.row_number().over(
         partition_by=LogCosignature.witness_id,
         order_by=(LogCosignature.size.desc(), LogCosignature.seen_at.desc()),
@@ -190,7 +197,7 @@ def witnesses(log_id: int) -> Sequence[Seen]:
         .where(LogCosignature.log_id == log_id)
         .subquery()
     )
-    query = (
+    return (
         select(LogWitness, LogCosignature)
         .outerjoin(newest, and_(newest.c.witness_id == LogWitness.id, newest.c.rank == 1))
         .outerjoin(
@@ -202,8 +209,8 @@ def witnesses(log_id: int) -> Sequence[Seen]:
                 LogCosignature.seen_at == newest.c.seen_at,
             ),
         )
+        .order_by(LogWitness.id)
     )
-    return [Seen(row[0], row[1]) for row in db.session.execute(query.order_by(LogWitness.id))]
 
 
 def named() -> Sequence[LogWitness]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Executable, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
@@ -25,6 +25,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.execution.project.refusals import NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 
 class Turn(NamedTuple):
@@ -65,18 +66,7 @@ class Round(NamedTuple):
 
 def rounds(project_id: int) -> list[Round]:
     """Every acceptance of a project, newest first: three statements."""
-    before, after = aliased(File), aliased(File)
-    supervisor, officer = aliased(Person), aliased(Person)
-    query = (
-        select(Acceptance, before, after, supervisor.public_name, officer.public_name)
-        .outerjoin(before, before.id == Acceptance.before_file_id)
-        .outerjoin(after, after.id == Acceptance.after_file_id)
-        .outerjoin(supervisor, supervisor.id == Acceptance.cosigned_by)
-        .outerjoin(officer, officer.id == Acceptance.confirmed_by)
-        .where(Acceptance.project_id == project_id)
-        .order_by(Acceptance.number.desc())
-    )
-    rows = [(r[0], r[1], r[2], r[3], r[4]) for r in db.session.execute(query)]
+    rows = [(r[0], r[1], r[2], r[3], r[4]) for r in db.session.execute(*_rounds(project_id))]
     lines: dict[int, list[Line]] = {row[0].id: [] for row in rows}
     items = db.session.scalars(
         select(CheckItem)
@@ -88,6 +78,21 @@ def rounds(project_id: int) -> list[Round]:
     for item in items:
         lines[item.acceptance_id].append(Line(item, turns.get(item.id, ())))
     return [Round(*row, lines[row[0].id]) for row in rows]
+
+
+@built_once
+def _rounds(project_id: int) -> Executable:
+    before, after = aliased(File), aliased(File)
+    supervisor, officer = aliased(Person), aliased(Person)
+    return (
+        select(Acceptance, before, after, supervisor.public_name, officer.public_name)
+        .outerjoin(before, before.id == Acceptance.before_file_id)
+        .outerjoin(after, after.id == Acceptance.after_file_id)
+        .outerjoin(supervisor, supervisor.id == Acceptance.cosigned_by)
+        .outerjoin(officer, officer.id == Acceptance.confirmed_by)
+        .where(Acceptance.project_id == project_id)
+        .order_by(Acceptance.number.desc())
+    )
 
 
 def _turns(items: Sequence[int]) -> dict[int, list[Turn]]:

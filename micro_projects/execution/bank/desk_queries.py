@@ -166,6 +166,11 @@ class Work(NamedTuple):
 
 def accounts(place_id: int) -> Sequence[Work]:
     """Every account a place paid from, the one in use first; each with its own open work: one statement."""
+    return [Work(*row) for row in db.session.execute(*_accounts(place_id))]
+
+
+@built_once
+def _accounts(place_id: int) -> Executable:
     lines = select(func.count()).where(BankLine.account_id == PayingAccount.id, unmatched())
     shown = exists().where(
         BankMatch.posting_id == Posting.id,
@@ -187,8 +192,11 @@ def accounts(place_id: int) -> Sequence[Work]:
     )
     until = select(func.max(BankStatement.until)).where(BankStatement.account_id == PayingAccount.id)
     said = (one.correlate(PayingAccount).scalar_subquery() for one in (lines, ordered, until))
-    query = select(PayingAccount, *said).where(PayingAccount.place_id == place_id)
-    return [Work(*row) for row in db.session.execute(query.order_by(PayingAccount.id.desc()))]
+    return (
+        select(PayingAccount, *said)
+        .where(PayingAccount.place_id == place_id)
+        .order_by(PayingAccount.id.desc())
+    )
 
 
 def lacks_account(by: Actor) -> bool:

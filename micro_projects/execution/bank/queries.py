@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, exists, false, func, null, or_, select
+from sqlalchemy import ColumnElement, Executable, Select, exists, false, func, null, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -31,7 +31,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import in_or_below
+from micro_projects.statements import built_once, in_or_below, starts_with
 
 PAID_OUT = ("pay", "release_retention")
 """The ledger's acts that send money to a firm."""
@@ -261,10 +261,18 @@ MOST_IN_ORDER = 200
 
 def to_order(path: str) -> Sequence[ToOrder]:
     """What waits for an order in a place and below it: payments, soonest due first, then what goes back."""
-    here = SubjectRow.path.startswith(path, autoescape=True)
-    firms = db.session.execute(left_to_order().where(here).limit(MOST_IN_ORDER))
-    others = db.session.execute(refunds_to_order().where(here).limit(MOST_IN_ORDER))
+    firms, others = db.session.execute(*_to_pay(path)), db.session.execute(*_to_refund(path))
     return [*(ToOrder(*row) for row in firms), *(ToOrder(*row)._replace(is_refund=True) for row in others)]
+
+
+@built_once
+def _to_pay(path: str) -> Executable:
+    return left_to_order().where(starts_with(SubjectRow.path, path)).limit(MOST_IN_ORDER)
+
+
+@built_once
+def _to_refund(path: str) -> Executable:
+    return refunds_to_order().where(starts_with(SubjectRow.path, path)).limit(MOST_IN_ORDER)
 
 
 def next_number(model: type[PaymentOrder | BankStatement], place_id: int) -> int:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from typing import Any
 
-from sqlalchemy import Select, func, literal, or_, select
+from sqlalchemy import Executable, Select, func, literal, or_, select
 
 from micro_projects.execution.firms.rules import Record
 from micro_projects.execution.funds.models import Posting
@@ -22,11 +22,17 @@ from micro_projects.execution.project.waiting import ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
+from micro_projects.statements import built_once
 
 
 def records(contractor_ids: Collection[int]) -> dict[int, Record]:
     """By firm."""
-    query = select(
+    return {row[0]: _record(*row[1:]) for row in db.session.execute(*_records([*contractor_ids]))}
+
+
+@built_once
+def _records(contractor_ids: Sequence[int]) -> Executable:
+    return select(
         Contractor.id,
         _of(select(func.count()).select_from(Contract)),
         _of(select(func.count()).select_from(Contract).where(Contract.ended_at.is_not(None))),
@@ -54,7 +60,6 @@ def records(contractor_ids: Collection[int]) -> dict[int, Record]:
             .where(Posting.act == "penalty", _during(Posting.at))
         ),
     ).where(Contractor.id.in_(contractor_ids))
-    return {row[0]: _record(*row[1:]) for row in db.session.execute(query)}
 
 
 def defects(contractor_id: int) -> tuple[int, int, int]:

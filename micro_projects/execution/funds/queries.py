@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from functools import cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, func, literal, or_, select, union_all
@@ -88,6 +89,7 @@ class Line(NamedTuple):
     subject_code: str
 
 
+@cache
 def _lines() -> Any:
     debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
     return (

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, ScalarSelect, Select, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, case, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import IsSubject, SubjectRow
@@ -28,6 +28,7 @@ from micro_projects.neighbourhood.lists.models import ServiceRating
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once
 from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
 from micro_projects.web.show import ZONE
 
@@ -217,17 +218,21 @@ class Shown(NamedTuple):
 
 def cells(place_code: str, year: int) -> Sequence[Shown]:
     """The turnout of a community's vote by grid and age band: one statement."""
+    return [Shown(*row) for row in db.session.execute(*_cells(f"{place_code}-{year}"))]
+
+
+@built_once
+def _cells(code: str) -> Executable:
     newest = select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id)
     cycle = aliased(SubjectRow)
     newest = newest.join(cycle, cycle.id == SubjectRow.cycle_id)
-    newest = newest.where(cycle.kind == "cycle", cycle.code == f"{place_code}-{year}", Round.state != "void")
-    query = (
+    newest = newest.where(cycle.kind == "cycle", cycle.code == code, Round.state != "void")
+    return (
         select(TurnoutCell.part, TurnoutCell.key, Place.name, TurnoutCell.on_roll, TurnoutCell.voted)
         .outerjoin(Place, and_(Place.code == TurnoutCell.key, TurnoutCell.part == "grid"))
         .where(TurnoutCell.round_id == newest.scalar_subquery(), TurnoutCell.part != "all")
         .order_by(TurnoutCell.part, TurnoutCell.key == "", TurnoutCell.key)
     )
-    return [Shown(*row) for row in db.session.execute(query)]
 
 
 def select_uncounted() -> Select[int, datetime]:

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from sqlalchemy import and_, func, select
+from sqlalchemy import Executable, and_, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import Person
@@ -14,6 +14,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar, add_working_days
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal
+from micro_projects.statements import built_once
 from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper.models import PaperEntry, PaperPass, PaperSerial, PaperSettlement
 from micro_projects.voting.rounds import queries
@@ -184,6 +185,21 @@ class Difference(NamedTuple):
 
 def differences(round_id: int, digits: str = "") -> list[Difference]:
     """Every ballot two read differently, settled or not, or only that serial: one statement."""
+    asked = _difference(round_id, digits) if digits else _differences(round_id)
+    return [Difference(row[0].serial, *row) for row in db.session.execute(*asked)]
+
+
+@built_once
+def _differences(round_id: int) -> Executable:
+    return _differing(round_id, None)
+
+
+@built_once
+def _difference(round_id: int, digits: str) -> Executable:
+    return _differing(round_id, digits)
+
+
+def _differing(round_id: int, digits: str | None) -> Executable:
     first, second = aliased(PaperEntry), aliased(PaperEntry)
     first_pass, second_pass = aliased(PaperPass), aliased(PaperPass)
     one, other = aliased(Person), aliased(Person)
@@ -211,6 +227,4 @@ def differences(round_id: int, digits: str = "") -> list[Difference]:
         )
         .order_by(first.serial)
     )
-    if digits:
-        query = query.where(first.serial == digits)
-    return [Difference(row[0].serial, *row) for row in db.session.execute(query)]
+    return query if digits is None else query.where(first.serial == digits)

@@ -260,13 +260,17 @@ def _waiting(place_ids: Sequence[int]) -> Executable:
 
 def vacancies_below(place_ids: Sequence[int]) -> list[tuple[str, CouncilSeat, Vacancy]]:
     """Open vacancies of these places with no by-election running."""
+    return [(r[0], r[1], r[2]) for r in db.session.execute(*_vacancies_below(place_ids))] if place_ids else []
+
+
+@built_once
+def _vacancies_below(place_ids: Sequence[int]) -> Executable:
     started = select(ByElection.id).where(
         ByElection.vacancy_id == Vacancy.id, ByElection.state.in_(("announced", "counted"))
     )
-    query = (
+    return (
         select(Place.code, CouncilSeat, Vacancy)
         .join(CouncilSeat, CouncilSeat.id == Vacancy.seat_id)
         .join(Place, Place.id == CouncilSeat.place_id)
         .where(CouncilSeat.place_id.in_(place_ids), Vacancy.filled_at.is_(None), ~started.exists())
     )
-    return [(r[0], r[1], r[2]) for r in db.session.execute(query)] if place_ids else []

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import Executable, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -18,6 +18,7 @@ from micro_projects.deliberation.discussion.comments.rules import NO_COMMENT
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 REPLIES_SHOWN = 10
 """Of each thread in the list; all of them are on the thread's own page."""
@@ -86,16 +87,20 @@ def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> Spok
 
 
 def _first_replies(ids: Sequence[int]) -> list[tuple[Comment, str]]:
+    return [(r[0], r[1]) for r in db.session.execute(*_first_replies_query(ids))]
+
+
+@built_once
+def _first_replies_query(ids: Sequence[int]) -> Executable:
     rank = func.row_number().over(partition_by=Comment.parent_id, order_by=Comment.id)
     inner = select(Comment.id, rank.label("rank")).where(Comment.parent_id.in_(ids)).subquery()
-    query = (
+    return (
         select(Comment, Person.public_name)
         .join(inner, inner.c.id == Comment.id)
         .join(Person, Person.id == Comment.author_id)
         .where(inner.c.rank <= REPLIES_SHOWN)
         .order_by(Comment.id)
     )
-    return [(r[0], r[1]) for r in db.session.execute(query)]
 
 
 def _with_replies(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import cache
 from typing import Any
 
 from sqlalchemy import ColumnElement, Executable, Select, or_, select
@@ -70,6 +71,7 @@ def of_cycle(cycle_id: int, after: int, limit: int, viewer: int | None, *, unans
     return _standing([Asked(*row) for row in rows], viewer)
 
 
+@cache
 def _asked() -> Select[*tuple[Any, ...]]:
     asker, giver = aliased(Person), aliased(Person)
     return (

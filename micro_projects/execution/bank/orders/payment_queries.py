@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import and_, exists, func, select
+from sqlalchemy import Executable, and_, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.execution.bank.models import (
@@ -24,6 +24,7 @@ from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.project.models import Contractor, PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.statements import built_once
 
 
 class Way(NamedTuple):
@@ -44,11 +45,17 @@ class Way(NamedTuple):
 
 def way(payment_id: int) -> Way | None:
     """One statement; None when nothing was paid out."""
+    row: Sequence[Any] | None = db.session.execute(*_way(payment_id)).first()
+    return Way(*row) if row else None
+
+
+@built_once
+def _way(payment_id: int) -> Executable:
     debit, back = aliased(LedgerAccount), aliased(Posting)
     ordered = and_(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.dropped_at.is_(None))
     returned: Any = select(func.max(BankLine.booked_on)).where(BankLine.returned_id == PaymentRequest.id)
     line = aliased(BankLine)
-    query = (
+    return (
         select(
             Posting.amount,
             Contractor.name,
@@ -72,8 +79,6 @@ def way(payment_id: int) -> Way | None:
         .outerjoin(PaymentReceipt, PaymentReceipt.payment_id == PaymentRequest.id)
         .where(PaymentRequest.id == payment_id)
     )
-    row: Sequence[Any] | None = db.session.execute(query).first()
-    return Way(*row) if row else None
 
 
 class RefundWay(NamedTuple):

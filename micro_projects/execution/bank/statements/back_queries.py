@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import and_, exists, select
+from sqlalchemy import Executable, and_, exists, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -17,6 +17,7 @@ from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.project.models import PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.statements import built_once, starts_with
 
 
 class SentOut(NamedTuple):
@@ -76,12 +77,17 @@ class RefundOut(NamedTuple):
 
 def refunds_out(path: str, amount: Money) -> Sequence[RefundOut]:
     """Refunds of one sum that the bank has shown alone, in a place and below it, the newest first."""
+    return [RefundOut(*row) for row in db.session.execute(*_refunds_out(path, -amount))]
+
+
+@built_once
+def _refunds_out(path: str, went: Money) -> Executable:
     debit, other = aliased(LedgerAccount), aliased(BankMatch)
     alone = ~exists().where(
         other.line_id == BankMatch.line_id, other.id != BankMatch.id, other.undone_at.is_(None)
     )
     ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
-    query = (
+    return (
         select(BankMatch, BankLine, OrderedPayment, Pledge, SubjectRow.code, Project.title, Posting.number)
         .join(BankLine, BankLine.id == BankMatch.line_id)
         .join(Posting, Posting.id == BankMatch.posting_id)
@@ -92,15 +98,14 @@ def refunds_out(path: str, amount: Money) -> Sequence[RefundOut]:
         .join(SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(OrderedPayment, ordered)
         .where(
-            SubjectRow.path.startswith(path, autoescape=True),
+            starts_with(SubjectRow.path, path),
             BankMatch.undone_at.is_(None),
-            BankLine.amount == -amount,
+            BankLine.amount == went,
             alone,
         )
         .order_by(BankLine.booked_on.desc(), BankMatch.id.desc())
         .limit(10)
     )
-    return [RefundOut(*row) for row in db.session.execute(query)]
 
 
 def said_together(match: BankMatch) -> Sequence[BankMatch]:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date, datetime
+from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, and_, exists, func, select
+from sqlalchemy import Executable, Select, and_, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -33,6 +34,7 @@ from micro_projects.execution.project.models import Contract, Contractor, Paymen
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 # -- what the ledger says -------------------------------------------------------------------------------
@@ -59,6 +61,7 @@ class Outer(NamedTuple):
     pledge_id: int | None
 
 
+@cache
 def _outer() -> Select[*tuple[Any, ...]]:
     """Postings with one side outside the bank account, oldest first."""
     debit, credit, cycle = aliased(LedgerAccount), aliased(LedgerAccount), aliased(SubjectRow)
@@ -372,10 +375,18 @@ class Matched(NamedTuple):
 
 def matches(line_ids: Sequence[int]) -> dict[int, list[Matched]]:
     """What each line is, one statement; nothing for those undecided."""
+    made: dict[int, list[Matched]] = {}
+    for row in db.session.execute(*_matches(line_ids)) if line_ids else ():
+        made.setdefault(row[0].line_id, []).append(Matched(*row))
+    return made
+
+
+@built_once
+def _matches(line_ids: Sequence[int]) -> Executable:
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
     debit = aliased(LedgerAccount)
     what = (SubjectRow.code, Project.title, PaymentRequest.number, debit.kind == "contributed")
-    query = (
+    return (
         select(BankMatch, Posting.act, *what)
         .outerjoin(Posting, Posting.id == BankMatch.posting_id)
         .outerjoin(debit, debit.id == Posting.debit_id)
@@ -385,10 +396,6 @@ def matches(line_ids: Sequence[int]) -> dict[int, list[Matched]]:
         .where(BankMatch.line_id.in_(line_ids), BankMatch.undone_at.is_(None))
         .order_by(BankMatch.id)
     )
-    made: dict[int, list[Matched]] = {}
-    for row in db.session.execute(query) if line_ids else ():
-        made.setdefault(row[0].line_id, []).append(Matched(*row))
-    return made
 
 
 def payment_codes(ids: Sequence[int]) -> dict[int, tuple[str, int]]:
