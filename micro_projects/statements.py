@@ -148,7 +148,8 @@ def _into_postgresql(table: Table, columns: tuple[str, ...], key: tuple[str, ...
     rows = f"json_populate_recordset(CAST(NULL AS {table.name}), CAST(:rows AS json))"
     into = f"INSERT INTO {table.name} ({names}) SELECT {names} FROM {rows}"  # noqa: S608  # nosec B608 - names of ours
     others = ", ".join(f"{name} = excluded.{name}" for name in columns if name not in key)
-    return text(f"{into} ON CONFLICT ({', '.join(key)}) DO UPDATE SET {others}" if key else into)
+    instead = f" ON CONFLICT ({', '.join(key)}) DO UPDATE SET {others}"  # nosec B608 - names of ours
+    return text(into + instead if key else into)
 
 
 def _as_postgresql_reads(value: bytes | datetime) -> str:

@@ -13,7 +13,7 @@ from micro_projects.community.people.roll import writing
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import letters, queries, refusals
 from micro_projects.execution.bank.models import BankLine, BankStatement, PayingAccount
-from micro_projects.execution.bank.statements import match_actions
+from micro_projects.execution.bank.statements import known_queries, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.file import Ready
 from micro_projects.execution.project import queries as projects
@@ -35,9 +35,9 @@ def import_statement(
 ) -> BankStatement:
     """Keep the statements of one file and match their lines; the last of them."""
     permit(by, "bank.import_statement", place.id, place.path)
-    known = statement_queries.known_statements(account.id, [one.digest for one in ready])
+    known = known_queries.statements(account.id, [one.digest for one in ready])
     days = [line["booked_on"] for one in ready for line in one.lines]
-    there = statement_queries.marks_between(account.id, min(days), max(days)) if days else set()
+    there = known_queries.marks(account.id, min(days), max(days)) if days else set()
     first = queries.next_number(BankStatement, place.id)
     kept: list[tuple[BankStatement, list[Columns]]] = []
     for number, one in enumerate(ready, first):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from datetime import date, datetime
+from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
 
@@ -229,20 +229,6 @@ def is_known(account_id: int, digest: bytes) -> int | None:
             BankStatement.account_id == account_id, BankStatement.digest == digest
         )
     )
-
-
-def known_statements(account_id: int, digests: Sequence[bytes]) -> dict[bytes, int]:
-    """The same for all statements of a file."""
-    query = select(BankStatement.digest, BankStatement.number).where(BankStatement.account_id == account_id)
-    return {row[0]: row[1] for row in db.session.execute(query.where(BankStatement.digest.in_(digests)))}
-
-
-def marks_between(account_id: int, since: date, until: date) -> set[bytes]:
-    """The lines of these days that are there already; a line's day is part of its mark."""
-    query = select(BankLine.mark).where(
-        BankLine.account_id == account_id, BankLine.booked_on.between(since, until)
-    )
-    return set(db.session.scalars(query))
 
 
 def requested_by(payment_ids: Collection[int]) -> dict[int, int]:

@@ -1,0 +1,25 @@
+"""What of a bank's file was brought in before."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+
+from sqlalchemy import select
+
+from micro_projects.execution.bank.models import BankLine, BankStatement
+from micro_projects.extensions import db
+
+
+def statements(account_id: int, digests: Sequence[bytes]) -> dict[bytes, int]:
+    """The numbers of those statements that came from the same file."""
+    query = select(BankStatement.digest, BankStatement.number).where(BankStatement.account_id == account_id)
+    return {row[0]: row[1] for row in db.session.execute(query.where(BankStatement.digest.in_(digests)))}
+
+
+def marks(account_id: int, since: date, until: date) -> set[bytes]:
+    """The lines of these days that are there; a line's day is part of its mark."""
+    query = select(BankLine.mark).where(
+        BankLine.account_id == account_id, BankLine.booked_on.between(since, until)
+    )
+    return set(db.session.scalars(query))
