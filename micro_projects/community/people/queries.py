@@ -80,10 +80,8 @@ def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
 
 
 def _actor(person_id: int, now: datetime) -> tuple[Executable, dict[str, Any]]:
-    return _actor_as_text(db.engine.dialect.name), {
-        "person_id": person_id,
-        "today": now.astimezone(ZONE).date(),
-    }
+    today = now.astimezone(ZONE).date()
+    return _actor_as_text(db.engine.dialect.name), {"person_id": person_id, "today": today}
 
 
 @cache

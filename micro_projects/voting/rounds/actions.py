@@ -19,6 +19,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers.rules import NOT_KEPT_YET
 from micro_projects.voting.rounds import casting, queries, receipts, rules, telling
+from micro_projects.voting.rounds.casting_queries import with_epochs
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, SealedBallot
 from micro_projects.voting.rounds.queries import NOBODY, Casting
@@ -65,7 +66,7 @@ def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Ref
     """What `cast` does, for all who wait, with as many statements as for one: each one's receipt or refusal."""
     rounds = {code: queries.casting_of(code) for code in {one.code for one in sent}}
     voters = {
-        code: queries.mine_of_each(round_.id, {one.by.id for one in sent if one.code == code})
+        code: with_epochs(round_.id, {one.by.id for one in sent if one.code == code})
         for code, round_ in rounds.items()
         if round_
     }
@@ -76,8 +77,8 @@ def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Ref
         try:
             round_ = found(rounds[one.code], rules.NO_ROUND)
             permit(one.by, "ballot.cast", round_.place_id, round_.path)
-            mine = voters[one.code].get(one.by.id, NOBODY)
-            require(one.epoch in (None, mine.epoch), NOT_ALLOWED)
+            mine, epoch = voters[one.code].get(one.by.id, (NOBODY, None))
+            require(one.epoch in (None, epoch), NOT_ALLOWED)
             ballot = one.read(round_.form)
             sealed.append(casting.seal(round_, mine, "web", ballot, one.word, now, sheet=one.sheet))
         except Refused as refused:

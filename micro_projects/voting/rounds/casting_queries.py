@@ -87,8 +87,6 @@ class Mine(NamedTuple):
     channel: str | None
     entry_id: int | None = None
     """Under which entry they vote: their household's, where households vote."""
-    epoch: int | None = None
-    """Of the sign-ins that hold, where `mine_of_each` found an open account."""
 
 
 NOBODY = Mine(False, None)
@@ -109,9 +107,14 @@ def mine_of(round_id: int, person_id: int | None) -> Mine:
 
 def mine_of_each(round_id: int, person_ids: Iterable[int]) -> dict[int, Mine]:
     """The same for many, by person; who is not on the round's roll is not in it."""
+    return {person_id: mine for person_id, (mine, _epoch) in with_epochs(round_id, person_ids).items()}
+
+
+def with_epochs(round_id: int, person_ids: Iterable[int]) -> dict[int, tuple[Mine, int | None]]:
+    """Each with the epoch of the sign-ins that hold; None without an open account."""
     asked = {"round_id": round_id, "person_ids": list(person_ids)}
     rows = db.session.connection().execute(_MINE_OF_EACH, asked)
-    return {person_id: Mine(True, channel, entry_id, epoch) for entry_id, channel, person_id, epoch in rows}
+    return {person_id: (Mine(True, channel, entry_id), epoch) for entry_id, channel, person_id, epoch in rows}
 
 
 def voter_of(round_id: int, person_id: int) -> int | None:
