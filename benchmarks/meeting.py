@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 PLAYS = "--plays"
-ROUNDS = 5
+ROUNDS = 3
 WARM_UP = 1
 MEMBERS = range(1, 22)
 TABLET = {"width": 820, "height": 1180}

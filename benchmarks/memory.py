@@ -21,7 +21,7 @@ from support.founded import PASSWORD
 from support.routes import addresses
 from support.serving import PATIENCE, Served
 
-ROUNDS = 4
+ROUNDS = 3
 REQUESTS, AT_ONCE = 10_000, 8
 USUAL = (*PAGES.values(), *ENDED.values(), "/desk", "/search?q=路灯")
 """What residents ask for, by turns and several at once."""

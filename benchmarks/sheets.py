@@ -24,7 +24,8 @@ from micro_projects.disclosure.facts import view as facts_view
 from micro_projects.disclosure.sheets import printing
 from micro_projects.disclosure.sheets.printing import Proof
 from micro_projects.web import paper
-from micro_projects.web.typesetting import STANDARDS, _fonts, on_one_side, pages, typeset
+from micro_projects.web.press import _fonts
+from micro_projects.web.typesetting import STANDARDS, on_one_side, pages, typeset
 
 RUNS = 15
 WARM_UP = 2

@@ -50,12 +50,10 @@ def main(wanted: list[str]) -> None:
     began = perf_counter()
     with tempfile.TemporaryDirectory(prefix="micro-projects-played-") as played:
         for path in paths:
-            if wanted and path.stem not in wanted:
+            if path.stem not in wanted if wanted else WHOLE in known.get(path.stem, ""):
                 continue
             given = numbers if wanted else SHORTER.get(path.stem, ())
             section = _section(path, played, given)
-            if not wanted and WHOLE in known.get(path.stem, ""):
-                continue
             known[path.stem] = "\n\n".join(
                 [*section, f"*{' '.join((path.name, *given))}, {strftime('%Y-%m-%d')}: {describe()}*"]
             )
