@@ -1,6 +1,6 @@
 """Run every benchmark in turn, or those named, and write their sections of benchmarks/results.md.
 
-All of them take less than 20 minutes on two cores: the year that several stand on is played once, and long ones are
+They are to take less than 20 minutes on two cores: the year that several stand on is played once, and long ones are
 shorter. One that is named runs whole, or with the numbers that follow its name.
 """
 
