@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -88,21 +89,36 @@ class Answer(BaseHTTPRequestHandler):
         """Nothing."""
 
 
-@pytest.fixture
-def upstream() -> Iterator[Upstream]:
+@contextmanager
+def machine(port: int = 0) -> Iterator[Upstream]:
     """In place of the application: what a slow phone would hold there."""
-    server = Upstream(("127.0.0.1", 0), Answer)
+    server = Upstream(("127.0.0.1", port), Answer)
     server.asked, server.taken = threading.Event(), threading.Event()
     thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02})
     thread.start()
-    yield server
-    server.shutdown()
-    thread.join()
-    server.server_close()
+    try:
+        yield server
+    finally:
+        server.shutdown()
+        thread.join()
+        server.server_close()
 
 
-def test_slow_readers_and_writers_hold_no_worker(upstream: Upstream, tmp_path: Path) -> None:
-    with proxy(tmp_path, upstream.server_port) as before:
+def test_a_machine_that_is_just_back_is_asked_when_the_other_goes(tmp_path: Path) -> None:
+    with ExitStack() as one, ExitStack() as other:
+        ports = [each.enter_context(machine()).server_port for each in (one, other)]
+        with proxy(tmp_path, *ports) as before, before.client() as client:
+            one.close()
+            assert [client.post("/", content=b"x").status_code for _ in range(2)] == [204, 204]
+            one.enter_context(machine(ports[0]))
+            other.close()
+            assert [client.post("/", content=b"x").status_code for _ in range(2)] == [204, 204]
+            one.close()
+            assert client.post("/", content=b"x").status_code == 503
+
+
+def test_slow_readers_and_writers_hold_no_worker(tmp_path: Path) -> None:
+    with machine() as upstream, proxy(tmp_path, upstream.server_port) as before:
         with before.connect() as reader:
             reader.sendall(HEAD % (b"GET", 0))
             assert upstream.taken.wait(SOON), "the answer waits for whoever reads it"

@@ -42,8 +42,6 @@ from support.proxy import Proxy, proxy
 from support.serving import COMMAND, PATIENCE, Served
 
 pytestmark = [pytest.mark.founded, pytest.mark.postgres, pytest.mark.xdist_group("storage")]
-NOTICED = 2.5
-"""Seconds after which nginx has tried a machine again that did not answer."""
 MOST_AN_HOUR = 10
 """What the usual rule lets one resident say."""
 NEXT = '''"""A later release adds something."""
@@ -201,16 +199,13 @@ def test_nobody_is_refused_and_nothing_is_done_twice(
 
 
 def _while_machines_come_and_go(one: Host, other: Host, later: Path, go_on: Callable[[], object]) -> None:
-    """One dies and comes back newer, its migration runs beside the older one; then that one ends, too."""
+    """One dies and comes back newer, its migration runs beside the older one; that one ends as soon as it is ready."""
     go_on()
     one.kill()
     _disclosed_and_signed()
     go_on()
     one.release = later
     one.start()
-    known = time.monotonic() + NOTICED
-    while time.monotonic() < known:
-        go_on()
     other.stop()
     go_on()
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import signal
 import socket
@@ -19,6 +20,7 @@ import pytest
 from support.code import ROOT
 
 SITE = ROOT / "deploy" / "etc" / "nginx" / "conf.d" / "micro-projects.conf"
+SEVERAL = ROOT / "docs" / "several-machines.md"
 MAIN = """{user}
 worker_processes 1;
 pid {folder}/pid;
@@ -56,10 +58,7 @@ class Proxy:
             ("listen 443 ", f"listen 127.0.0.1:{https} "),
             ("/etc/micro-projects/", f"{self.folder}/"),
             ("/var/log/nginx/", f"{self.folder}/site-"),
-            (
-                "server 127.0.0.1:8000 fail_timeout=2s;",
-                " ".join(f"server {_whole(one)} fail_timeout=2s;" for one in upstream),
-            ),
+            ("server 127.0.0.1:8000 fail_timeout=2s;", _servers([_whole(one) for one in upstream])),
         ):
             assert there in site, there
             site = site.replace(there, here)
@@ -78,6 +77,14 @@ class Proxy:
         context = ssl.create_default_context()
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         return context.wrap_socket(socket.create_connection(("127.0.0.1", self.ports[1])))
+
+
+def _servers(addresses: list[str]) -> str:
+    """One machine's line as the file has it; those of several as the manual gives them."""
+    if len(addresses) == 1:
+        return f"server {addresses[0]} fail_timeout=2s;"
+    lines = re.findall(r"server 10\.0\.0\.5:8000 (.*;)", SEVERAL.read_text())
+    return " ".join(f"server {address} {line}" for line in lines for address in addresses)
 
 
 def _whole(upstream: int | str) -> str:
