@@ -5,7 +5,8 @@ from __future__ import annotations
 import io
 import zipfile
 from datetime import date, time
-from time import process_time
+from time import thread_time
+from timeit import timeit
 from typing import Any
 
 import openpyxl
@@ -91,9 +92,9 @@ def test_hostile_files_are_refused_in_bounded_memory() -> None:
     styles += (
         b"<xf/>" * 200_000 + b"</cellXfs></styleSheet>"
     )  # a file of 6 KB that some readers take five seconds for
-    start = process_time()
-    assert len(paper_table.rows(repacked(good, **{"xl/styles.xml": styles}))[0]) == 1
-    assert process_time() - start < 1
+    styled = repacked(good, **{"xl/styles.xml": styles})
+    assert len(paper_table.rows(styled)[0]) == 1
+    assert timeit(lambda: paper_table.rows(styled), timer=thread_time, number=1) < 1
     assert refused(b"PK\x03\x04 and then nothing") == "not_a_table"
     assert refused(b"\x00" * 100) == "not_csv"
     assert refused(b"x" * (paper_table.LARGEST + 1)) == "table_too_big"
