@@ -10,7 +10,6 @@ from acts import Watch, tell
 WHY = {
     "round.unseal": "all records are written by one transaction, so that nothing tells them apart",
     "round.void": "no sealed ballot may be left of a void round, and both roots are fixed before they go",
-    "people.add_person": "the operator's table of staff is taken over whole or not at all",
     "paper.enter_file": "a table of paper ballots is entered whole or not at all",
     "bank.explain": "every line that waits is read, so that the rule takes no other than those shown",
     "round.count": "each of the projects takes its step, and whoever follows it is told",

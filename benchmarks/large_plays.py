@@ -18,7 +18,7 @@ from makers.conditions import opine
 from makers.council import Council
 from micro_projects.clockwork import tick
 from micro_projects.community.people import account_file_actions
-from micro_projects.community.people.account_file import RoleLine
+from micro_projects.community.people.account_file import RoleLine, in_turns
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import renewal_actions, renewing
 from micro_projects.deliberation.council.convening import actions as convening
@@ -222,8 +222,9 @@ def play_staff(watch: Watch) -> None:
     with community(watch, 0) as story:
         place, since = story.founded.place(), NOW.date()
         lines = [RoleLine(f"王{n}", f"staff{n}", "worker", place.id, since, None) for n in range(STAFF)]
-        with act() as now:
-            account_file_actions.take_up(CLOCK_ACTOR, lines, {}, now)
+        for turn in in_turns(lines):
+            with act() as now:
+                account_file_actions.take_up(CLOCK_ACTOR, turn, {}, now)
 
 
 def play_council(watch: Watch) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -37,6 +37,9 @@ TABLE = Table(
     most=20_000,
 )
 SAMPLE = TABLE.sample
+
+TURN = 5
+"""Lines that one act takes: everybody else waits some 4 ms for each."""
 
 COLUMNS = TABLE.headings
 NEEDED = ("name", "login", "role", "place", "from")
@@ -106,6 +109,21 @@ def read(
             told = (cells.get("national_id", ""), cells.get("phone", ""))
             good.append(RoleLine(name, login, words[role], places[place], from_on, until_on, *told))
     return good, faults
+
+
+def in_turns(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:
+    """The lines for one short act after the other; those of one person stay together."""
+    of: dict[tuple[str, ...], list[RoleLine]] = {}
+    for line in lines:
+        of.setdefault(line.same, []).append(line)
+    turn: list[RoleLine] = []
+    for theirs in of.values():
+        if turn and len(turn) + len(theirs) > TURN:
+            yield turn
+            turn = []
+        turn += theirs
+    if turn:
+        yield turn
 
 
 def _day(cell: object) -> date | None:

@@ -1,4 +1,4 @@
-"""``roll import`` and ``people import``: files put in by whoever operates the machine, all lines or none."""
+"""``roll import`` and ``people import``: files put in by whoever operates the machine; a wrong line stops all."""
 
 from __future__ import annotations
 
@@ -12,8 +12,15 @@ from pathlib import Path
 import click
 
 from micro_projects import tables
-from micro_projects.community.people import account_file, account_file_actions, actions, queries
+from micro_projects.community.people import (
+    account_file,
+    account_file_actions,
+    account_file_queries,
+    actions,
+    queries,
+)
 from micro_projects.community.people import joining_actions as joining
+from micro_projects.community.people.account_file import RoleLine
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.activation import printing
 from micro_projects.community.people.activation import queries as codes
@@ -104,29 +111,54 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     """Give people the roles of a table (CSV, XLSX); who is known already stays one person.
 
     An account named in the file gets a password, printed once; with --slips, and without a name, its owner chooses.
+    Nothing is done while a line is wrong. Broken off, it goes on with the same file.
     """
-    table = account_file.TABLE
-    read = tables.read(tables.read_workbook(_read(file)), table, told_in(table, columns))
-    known = _known_places()
-    logins = [row.cells.get("login", "").lower() for row in read.rows]
-    lines, faults = account_file.read(read.rows, known, queries.taken(logins))
-    _say([note(one) for one in read.notes])
-    _stop_at(sorted([*read.faults, *faults], key=lambda fault: fault.line))
-    passwords = {} if slips else {line.login: secrets.token_urlsafe(12) for line in lines if line.login}
-    hashes = {login: actions.hash_password(password) for login, password in passwords.items()}
-    with act() as at:
-        people_made = account_file_actions.take_up(CLOCK_ACTOR, lines, hashes, at)
-    waiting = codes.without_password(people_made)
+    lines, there = _role_lines(file, columns)
+    if there:
+        click.echo(f"{len(there)} lines are there already", err=True)
+    new = [line for line in lines if line not in there]
+    everybody = [*there.values(), *_take_up(new, with_passwords=not slips)]
+    waiting = codes.without_password(list(dict.fromkeys(everybody)))
     if slips and waiting:
         _print_slips(db.session.get_one(Place, lines[0].place_id), waiting, slips)
     elif waiting:
         click.echo(
             f"{len(waiting)} people without an account: micro-projects people slips PLACE FILE.pdf", err=True
         )
-    if passwords:
-        click.echo("login,password")
-    for login, password in passwords.items():
-        click.echo(f"{login},{password}")
+
+
+def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dict[RoleLine, int]]:
+    """The lines of a file without a fault, and those of them that are there already, with their people."""
+    table = account_file.TABLE
+    read = tables.read(tables.read_workbook(_read(file)), table, told_in(table, columns))
+    known = _known_places()
+    good, _ = account_file.read(read.rows, known, frozenset())
+    there = account_file_queries.there_already(good)
+    done = {line.login for line in there} - {line.login for line in good if line not in there}
+    taken = queries.taken([row.cells.get("login", "").lower() for row in read.rows]) - done
+    lines, faults = account_file.read(read.rows, known, taken)
+    _say([note(one) for one in read.notes])
+    _stop_at(sorted([*read.faults, *faults], key=lambda fault: fault.line))
+    return lines, there
+
+
+def _take_up(lines: Sequence[RoleLine], *, with_passwords: bool) -> list[int]:
+    """One short act after the other; the passwords of each are printed as soon as they open an account."""
+    everybody: list[int] = []
+    heading = ["login,password"]
+    for turn in account_file.in_turns(lines):
+        passwords = {line.login: secrets.token_urlsafe(12) for line in turn if line.login and with_passwords}
+        hashes = {login: actions.hash_password(password) for login, password in passwords.items()}
+        with act() as at:
+            everybody += account_file_actions.take_up(CLOCK_ACTOR, turn, hashes, at)
+        made = queries.taken(list(passwords))
+        for login, password in passwords.items():
+            if login in made:
+                click.echo("\n".join([*heading, f"{login},{password}"]))
+                heading = []
+            else:
+                click.echo(f"{login} is not made: that person has an account and keeps it", err=True)
+    return everybody
 
 
 @people.command("slips")

@@ -6,9 +6,13 @@ from datetime import date, timedelta
 
 import pytest
 from click.testing import CliRunner
+from sqlalchemy import event, func, select
+from sqlalchemy.orm import Session
 
 from micro_projects.community.people import commands, office_queries, queries
+from micro_projects.community.people.models import Account, Person, RoleHolding
 from micro_projects.community.places import commands as place_commands
+from micro_projects.extensions import db
 from micro_projects.web.acting import now
 
 pytestmark = pytest.mark.founded
@@ -75,6 +79,83 @@ def test_people(app, founded, tmp_path, client):
     login, password = answer.output.splitlines()[1].split(",")
     assert client.post("/sign-in", data={"login": login, "password": password, "next": ""}).status_code == 303
     assert client.get("/c/FT-LH/cycles/new").status_code == 200
+
+
+STAFF = [
+    "何一,,,he1,worker,FT-LH,2026-01-01,",
+    "何二,NEW0000002,,,worker,FT-LH,2026-01-01,",
+    "何三,,13800000053,,worker,FT-LH,2026-01-01,2027-01-01",
+    "何四,,,,worker,FT-LH,2026-01-01,",
+    *(f"何{chr(0x4E00 + 40 * n)},,,he{n},worker,FT-LH,2026-01-01," for n in range(5, 14)),
+    "何一,,,he1,moderator,FT-LH,2026-01-01,",
+]
+
+
+def staff(tmp_path, lines):
+    return write(tmp_path, "\n".join(["姓名,证件号码,电话,账号,职务,辖区,任期开始,任期结束", *lines]))
+
+
+def counts(app):
+    with app.app_context():
+        return [
+            db.session.scalar(select(func.count()).select_from(one)) for one in (Person, Account, RoleHolding)
+        ]
+
+
+def printed(answer):
+    return dict(line.split(",") for line in answer.stdout.splitlines()[1:])
+
+
+@pytest.mark.each_database
+def test_a_long_table_that_is_broken_off_goes_on_and_makes_nobody_twice(app, founded, tmp_path, client):
+    before, file = counts(app), staff(tmp_path, STAFF)
+
+    def power_goes(session, *_):
+        if any(getattr(one, "login", "") == "he7" for one in session.new):
+            raise KeyboardInterrupt
+
+    event.listen(Session, "before_flush", power_goes)
+    try:
+        first = run(app, commands.import_people, file)
+    finally:
+        event.remove(Session, "before_flush", power_goes)
+    assert (first.exit_code, list(printed(first))) == (1, ["he1"])
+    assert counts(app) == [before[0] + 4, before[1] + 1, before[2] + 5]
+    second = run(app, commands.import_people, file)
+    assert (second.exit_code, list(printed(second))) == (0, [f"he{n}" for n in range(5, 14)])
+    assert "5 lines are there already" in second.stderr
+    assert "3 people without an account" in second.stderr
+    third = run(app, commands.import_people, file)
+    assert (third.exit_code, third.stdout) == (0, "")
+    assert counts(app) == [before[0] + 13, before[1] + 10, before[2] + 14]
+    signing_in = {"login": "he1", "password": printed(first)["he1"], "next": ""}
+    assert client.post("/sign-in", data=signing_in).status_code == 303
+
+
+def test_only_the_same_person_and_term_is_passed_over(app, founded, tmp_path):
+    assert run(app, commands.import_people, staff(tmp_path, STAFF[:4])).exit_code == 0
+    before = counts(app)
+    for wrong in ([STAFF[0], STAFF[-1]], [STAFF[0].replace("何一", "王一")], [*STAFF[4:-1], STAFF[-1]]):
+        answer = run(app, commands.import_people, staff(tmp_path, wrong))
+        assert (answer.exit_code, counts(app)) == (2, before)
+        assert "账号“he1”已有人使用" in answer.output
+    others = [
+        STAFF[0].replace("he1", "he21"),
+        STAFF[1].replace("002", "003"),
+        STAFF[2].replace("2027", "2028"),
+    ]
+    assert run(app, commands.import_people, staff(tmp_path, others)).exit_code == 0
+    assert counts(app) == [before[0] + 2, before[1] + 1, before[2] + 3]
+
+
+def test_no_password_is_printed_for_who_keeps_their_account(app, founded, tmp_path):
+    line = "何一,NEW0000001,,{},{},FT-LH,2026-01-01,"
+    assert list(
+        printed(run(app, commands.import_people, staff(tmp_path, [line.format("he1", "worker")])))
+    ) == ["he1"]
+    answer = run(app, commands.import_people, staff(tmp_path, [line.format("he2", "moderator")]))
+    assert (answer.exit_code, answer.stdout) == (0, "")
+    assert "he2 is not made" in answer.stderr
 
 
 def test_people_without_a_password_are_given_slips(app, founded, tmp_path, client):

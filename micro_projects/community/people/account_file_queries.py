@@ -1,0 +1,36 @@
+"""Which lines of a file of people are there already, so that a file brought again makes nothing twice."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+
+from sqlalchemy import select
+
+from micro_projects.community.people.account_file import RoleLine
+from micro_projects.community.people.identity import recognised
+from micro_projects.community.people.models import Account, Person, RoleHolding
+from micro_projects.extensions import db
+
+
+def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
+    """The lines whose person holds that role there for that very term, and who that is.
+
+    A person is known by number or telephone; without either by name, and by the account if the line names one.
+    """
+    term = (RoleHolding.role, RoleHolding.place_id, RoleHolding.from_on, RoleHolding.until_on)
+    query = (
+        select(Person.id, Person.public_name, Account.login, *term)
+        .join(RoleHolding, RoleHolding.person_id == Person.id)
+        .outerjoin(Account, Account.person_id == Person.id)
+        .where(RoleHolding.place_id.in_({line.place_id for line in lines}))
+    )
+    holders: defaultdict[tuple[object, ...], dict[object, int]] = defaultdict(dict)
+    for person_id, name, login, *of in db.session.execute(query):
+        holders[tuple(of)].update(dict.fromkeys((person_id, (name, ""), (name, login)), person_id))
+    found = {}
+    for line, known in zip(lines, recognised(lines), strict=True):
+        who = known if line.national_id or line.phone else (line.name, line.login)
+        if holder := holders[line.role, line.place_id, line.from_on, line.until_on].get(who):
+            found[line] = holder
+    return found
