@@ -316,10 +316,12 @@ def play_bank(watch: Watch) -> None:
         bank.imported(csv_of(lines, Money.yuan(90_000_000)))
         assert db.session.scalar(select(func.count()).select_from(BankMatch)) == PAID
         finance, place = bank.as_("finance"), bank.place
-        keys = [one.key for one in explain_queries.foreign(place) if one.words.name == "第7号公司"]
+        there = explain_queries.foreign(place)
+        like = [one for one in there if one.words.name == "第7号公司"]
+        keys, only = [one.key for one in like], explain_queries.among(like, there)  # as its view does
         with act() as now:
             explain_actions.remember(
-                finance, place, keys, ("第7号公司", ""), "other_money", "别的经费。", now
+                finance, place, keys, ("第7号公司", ""), "other_money", "别的经费。", now, only
             )
 
 

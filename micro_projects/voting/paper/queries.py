@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, and_, case, func, select
+from sqlalchemy import ColumnElement, Select, and_, case, func, select
+from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.extensions import db
 from micro_projects.voting.paper.models import PaperEntry, PaperFinish, PaperSettlement, PaperStub
@@ -59,11 +60,10 @@ def _number_of(condition: ColumnElement[bool]) -> ColumnElement[int]:
 
 def entered(round_id: int) -> Entered:
     """How far entry is."""
-    readings = settled(round_id)
-    valid = sum(1 for one in readings if one.content)
-    invalid = sum(1 for one in readings if one.reason)
-    differing = len(readings) - valid - invalid
-    return Entered(valid, invalid, differing, account(round_id).used - len(readings))
+    read = _readings(round_id).subquery()
+    query = select(func.count(), _number_of(read.c.content != ""), _number_of(read.c.reason != ""))
+    twice, valid, invalid = map(int, db.session.execute(query).one())
+    return Entered(valid, invalid, twice - valid - invalid, account(round_id).used - twice)
 
 
 def contents(round_id: int) -> list[Content]:
@@ -94,30 +94,26 @@ class Reading(NamedTuple):
 
 def settled(round_id: int) -> list[Reading]:
     """Every ballot that two have read, by serial: one statement."""
-    agree = func.min(PaperEntry.content + "|" + PaperEntry.reason) == func.max(
-        PaperEntry.content + "|" + PaperEntry.reason
-    )
-    query = (
+    return [Reading(*row) for row in db.session.execute(_readings(round_id).order_by("serial"))]
+
+
+def _readings(round_id: int) -> Select[str, str, str]:
+    content, reason = func.min(PaperEntry.content), func.min(PaperEntry.reason)
+    agree = and_(content == func.max(PaperEntry.content), reason == func.max(PaperEntry.reason))
+
+    def third(column: InstrumentedAttribute[str]) -> ColumnElement[str]:
+        query = select(column).where(
+            PaperSettlement.round_id == round_id, PaperSettlement.serial == PaperEntry.serial
+        )
+        return func.coalesce(query.scalar_subquery(), "")
+
+    return (
         select(
             PaperEntry.serial,
-            case(
-                (agree, func.min(PaperEntry.content)),
-                else_=func.coalesce(func.max(PaperSettlement.content), ""),
-            ),
-            case(
-                (agree, func.min(PaperEntry.reason)),
-                else_=func.coalesce(func.max(PaperSettlement.reason), ""),
-            ),
-        )
-        .outerjoin(
-            PaperSettlement,
-            and_(
-                PaperSettlement.round_id == PaperEntry.round_id, PaperSettlement.serial == PaperEntry.serial
-            ),
+            case((agree, content), else_=third(PaperSettlement.content)).label("content"),
+            case((agree, reason), else_=third(PaperSettlement.reason)).label("reason"),
         )
         .where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
         .group_by(PaperEntry.serial)
         .having(func.count() == 2)
-        .order_by(PaperEntry.serial)
     )
-    return [Reading(*row) for row in db.session.execute(query)]

@@ -7,10 +7,17 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 import pytest
+from sqlalchemy import select
 
 from makers.bank import NUMBERS, Bank, Entry, csv_of
+from micro_projects.execution.bank import refusals
+from micro_projects.execution.bank.models import BankMatch
+from micro_projects.execution.bank.statements import explain_actions, explain_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
 from support.people import People
 
 if TYPE_CHECKING:
@@ -102,3 +109,25 @@ def test_what_somebody_took_back_no_rule_explains_again(bank: Bank, client: Clie
     finance.post("/c/FT-LH/bank/statements/1/5/undo", reason="是活动室的电费，要另算")
     finance.post("/c/FT-LH/bank/match")
     assert Money(-45_600) in open_(bank)
+
+
+@pytest.mark.each_database
+def test_a_rule_sees_the_lines_that_came_while_its_form_was_read(bank: Bank) -> None:
+    bank.with_account()
+    wages(bank, 3)
+    read = explain_queries.foreign(bank.place)
+    like = [one for one in read if one.words.text == "电费"]
+    keys, only = [one.key for one in like], explain_queries.among(like, read)
+    wages(bank, 4)
+    finance, said = bank.as_("finance"), (("青禾 供电局", ""), "other_money", "电费")
+    with pytest.raises(Refused) as refused, act() as now:
+        explain_actions.remember(finance, bank.place, keys, *said, now, only)
+    assert refused.value.refusal is refusals.RULE_TAKES_MORE
+    with act() as now:
+        explain_actions.remember(finance, bank.place, [*keys, "2-5"], *said, now, only)
+    wages(bank, 5)
+    assert (len(open_(bank)), Money(-45_600) in open_(bank)) == (12, False)
+    kept = db.session.execute(
+        select(BankMatch.by_hand, BankMatch.sent_back, BankMatch.reason, BankMatch.at)
+    ).all()
+    assert kept == [(False, False, "电费", bank.clock.now())] * 3

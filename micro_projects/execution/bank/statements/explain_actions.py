@@ -4,9 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from datetime import datetime
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.roll import writing
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import refusals, rules
 from micro_projects.execution.bank.accounts import seals
@@ -49,11 +53,20 @@ def explain(
 
 
 def explain_together(
-    by: Actor, place: Place, keys: Collection[str], ground: str, reason: str, now: datetime
+    by: Actor,
+    place: Place,
+    keys: Collection[str],
+    ground: str,
+    reason: str,
+    now: datetime,
+    *only: ColumnElement[bool],
 ) -> None:
-    """Many lines, one reason. Refused whole when one of them may be a payment, or was decided meanwhile."""
+    """Many lines, one reason. Refused whole when one of them may be a payment, or was decided meanwhile.
+
+    `only`: as `explain_queries.among` found before the act.
+    """
     permit(by, "bank.settle", place.id, place.path)
-    _explain_all(by, place, keys, explain_queries.foreign(place), ground, reason, now)
+    _explain_all(by, place, keys, explain_queries.foreign(place, *only), ground, reason, now)
 
 
 def _explain_all(
@@ -71,10 +84,25 @@ def _explain_all(
     lines = {one.key: one.line for one in there}
     require(set(keys) <= lines.keys(), refusals.NOT_TOGETHER)
     chosen = [lines[key] for key in dict.fromkeys(keys)]
-    for line in chosen:
-        explain(by, line, ground, reason, now, rule=rule)
+    _keep(by, place, [_Said(line.id, ground, reason, rule.id if rule else None) for line in chosen], now)
+
+
+class _Said(NamedTuple):
+    """What is said of a line, by hand or by a rule."""
+
+    line_id: int
+    ground: str
+    reason: str
+    rule_id: int | None
+
+
+def _keep(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> None:
+    """What `explain` does, for many lines and journalled."""
     db.session.flush()
-    journal.write(by, "bank.explain", None, now, place=place.id, lines=[line.id for line in chosen])
+    alike = (by.id, writing.stored(now), "")
+    columns = "line_id ground reason rule_id by_hand by_id at undone_reason"
+    writing.put(BankMatch, columns, [(*one, one.rule_id is None, *alike) for one in said])
+    journal.write(by, "bank.explain", None, now, place=place.id, lines=[one.line_id for one in said])
 
 
 def remember(
@@ -85,13 +113,17 @@ def remember(
     ground: str,
     reason: str,
     now: datetime,
+    *only: ColumnElement[bool],
 ) -> BankRule:
-    """These lines, and from now on all like them, have this reason. `like` is whom a line names, and what it says."""
+    """These lines, and from now on all like them, have this reason. `like` is whom a line names, and what it says.
+
+    `only`: as `explain_queries.among` found before the act.
+    """
     permit(by, "bank.settle", place.id, place.path)
     who, words = (one.strip() for one in like)
     exact = rules.plain_name(who) or len(rules.plain_name(words)) >= rules.FEWEST_SIGNS
     require(exact, refusals.RULE_TOO_WIDE)
-    waiting = explain_queries.foreign(place)
+    waiting = explain_queries.foreign(place, *only)
     there = [one for one in waiting if rules.is_like(who, words, one.words.name, one.words.text)]
     left = {one.key for one in there[: rules.MOST_TOGETHER]} - set(keys)
     require(not (keys and left), refusals.RULE_TAKES_MORE, count=len(left))
@@ -123,17 +155,20 @@ def explain_remembered(
     """What the rules say of lines that wait, or of those `waiting` just now; how many. The caller has permitted it."""
     kept = explain_queries.remembered(place.id)
     if waiting is None:
-        waiting = explain_queries.foreign(place) if kept else []
+        waiting = (
+            explain_queries.foreign(place, explain_queries.naming([one.like.name for one in kept]))
+            if kept
+            else []
+        )
     fitting = [(one.line, next((rule for rule in kept if rule.fits(one.words)), None)) for one in waiting]
     undone = explain_queries.undone([line.id for line, like in fitting if like])
-    said = []
-    for line, like in fitting:
-        if like is not None and line.id not in undone:
-            explain(by, line, like.rule.ground, like.rule.reason, now, rule=like.rule)
-            said.append(line.id)
+    said = [
+        _Said(line.id, like.rule.ground, like.rule.reason, like.rule.id)
+        for line, like in fitting
+        if like is not None and line.id not in undone
+    ]
     if said:
-        db.session.flush()
-        journal.write(by, "bank.explain", None, now, place=place.id, lines=said)
+        _keep(by, place, said, now)
     return len(said)
 
 

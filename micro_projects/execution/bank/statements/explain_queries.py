@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import ColumnElement, func, or_, select, true
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -33,15 +33,15 @@ class Foreign(NamedTuple):
         return f"{self.statement}-{self.line.number}"
 
 
-def foreign(place: Place) -> list[Foreign]:
-    """Undecided lines that surely are no payment of a project, oldest first.
+def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
+    """Undecided lines that surely are no payment of a project, oldest first; `only`: which are looked at.
 
     Left to people, one by one: what names a payment or a firm that works here, came back, or is as much as something
     the bank has not shown yet.
     """
     accounts = queries.accounts(place.id)
     ids = [one.id for one in accounts]
-    rows = statement_queries.undecided_of(ids)
+    rows = statement_queries.undecided_of(ids, only=only)
     if not rows:
         return []
     single = statement_queries.movements(place.path)
@@ -57,6 +57,19 @@ def foreign(place: Place) -> list[Foreign]:
         and row.line.amount not in sums
         and not firms & {row.line.name_index, row.line.number_index}
     ]
+
+
+def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[bool]:
+    """For an act: the lines found `fitting` among those `read` before it, and all that came since. No line changes."""
+    newest = max((one.line.id for one in read), default=0)
+    return or_(BankLine.id.in_([one.line.id for one in fitting]), BankLine.id > newest)
+
+
+def naming(names: Sequence[str]) -> ColumnElement[bool]:
+    """The lines that name one of these; an empty name stands for anybody."""
+    if not all(map(rules.plain_name, names)):
+        return true()
+    return BankLine.name_index.in_([seals.name_index(name) for name in names])
 
 
 def _firms(path: str) -> frozenset[bytes]:

@@ -38,12 +38,13 @@ def explain_lines(place: str) -> Any:
     who, words = find.who.data or "", find.words.data or ""
     found = [one for one in there if rules.is_like(who, words, one.words.name, one.words.text)]
     form.lines.choices = [SelectChoice(one.key, _said(one)) for one in found[: rules.MOST_TOGETHER]]
+    only = explain_queries.among(found, there)
     looks = request.method == "GET" or "look" in request.form
     if looks and (who or words):
         form.lines.data = [one.key for one in found[: rules.MOST_TOGETHER]]
 
     def do(now: datetime) -> None:
-        keys, said = form.lines.data or [], (form.ground.data, form.reason.data or "", now)
+        keys, said = form.lines.data or [], (form.ground.data, form.reason.data or "", now, only)
         if form.remember.data:
             explain_actions.remember(me(), here, keys, (who, words), *said)
         else:

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, Select, and_, exists, func, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -287,10 +287,14 @@ def undecided(account_id: int, after: int = 0, limit: int | None = None) -> Sequ
 
 
 def undecided_of(
-    accounts: Collection[int], after: int = 0, limit: int | None = None, of: Collection[Money] | None = None
+    accounts: Collection[int],
+    after: int = 0,
+    limit: int | None = None,
+    of: Collection[Money] | None = None,
+    only: Sequence[ColumnElement[bool]] = (),
 ) -> Sequence[BankRow]:
-    """The same of several accounts; with `of`, those of these amounts only."""
-    query = _lines().where(BankLine.account_id.in_(accounts), unmatched(), BankLine.id > after)
+    """The same of several accounts; with `of`, those of these amounts only. `only`: what else holds of each."""
+    query = _lines().where(BankLine.account_id.in_(accounts), unmatched(), BankLine.id > after, *only)
     if of is not None:
         query = query.where(BankLine.amount.in_(of))
     return [BankRow(*row) for row in db.session.execute(query.order_by(BankLine.id).limit(limit))]
