@@ -24,11 +24,13 @@ from sqlalchemy import (
     text,
 )
 from sqlalchemy.dialects import sqlite
+from sqlalchemy.orm import aliased
 from sqlalchemy.types import TypeEngine
 from sqlalchemy.util import LRUCache
 
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 
+M = TypeVar("M")
 P = ParamSpec("P")
 S = TypeVar("S", bound=Executable)
 _Kind = tuple[tuple[str, ...], int]
@@ -86,6 +88,19 @@ def _of(actor: Actor) -> dict[str, Any]:
         values |= {f"actor_entry_{n}": roll.entry_id, f"actor_home_{n}": roll.place_id}
         values[f"actor_home_path_{n}"] = roll.path
     return values
+
+
+def another(model: type[M], part: str) -> type[M]:
+    """`aliased`, made once for each `part` that the table plays: making one takes as long as a small query.
+
+    Two pieces of one statement that name the same part mean the same row.
+    """
+    return cast("type[M]", _alias(cast(Any, model), part))
+
+
+@cache
+def _alias(model: Any, part: str) -> Any:
+    return aliased(model)
 
 
 class Compiled(LRUCache[Any, Any]):

@@ -7,7 +7,6 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, String, and_, cast, func, or_, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.delivery.models import Announcement, Dispatch
 from micro_projects.community.delivery.rules import PAPER
@@ -17,7 +16,7 @@ from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.statements import in_or_below
+from micro_projects.statements import another, in_or_below
 
 
 class OnPaper(NamedTuple):
@@ -58,7 +57,7 @@ def _not_told() -> list[ColumnElement[bool]]:
 
 def _at_their_doors(chosen: Select[RollEntry]) -> list[OnPaper]:
     """In the order in which somebody walks from door to door."""
-    grid = aliased(Place)
+    grid = another(Place, "grid")
     query = chosen.with_only_columns(RollEntry.person_id, func.coalesce(grid.name, ""), RollEntry.household)
     query = query.outerjoin(grid, grid.id == RollEntry.grid_id)
     return [

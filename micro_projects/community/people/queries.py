@@ -20,7 +20,6 @@ from sqlalchemy import (
     select,
     union_all,
 )
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.waiting import Day
 from micro_projects.community.people.models import (
@@ -45,7 +44,7 @@ from micro_projects.extensions import db, read_alone
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import as_text, built_once
+from micro_projects.statements import another, as_text, built_once
 from micro_projects.web.show import ZONE
 
 __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"]
@@ -357,7 +356,7 @@ class MyEntry(NamedTuple):
 
 def my_entry(person_id: int) -> MyEntry | None:
     """A person's own entry in force."""
-    community, grid = aliased(Place), aliased(Place)
+    community, grid = another(Place, "community"), another(Place, "grid")
     query = (
         select(community.name, community.code, grid.name, RollEntry.household, RollEntry.added_at)
         .join(community, community.id == RollEntry.place_id)

@@ -9,7 +9,6 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import and_, case, func, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.deliberation.conduct.actions import month_of
 from micro_projects.deliberation.conduct.models import (
@@ -21,6 +20,7 @@ from micro_projects.deliberation.conduct.models import (
 )
 from micro_projects.deliberation.conduct.rules import GROUNDS, HIDING
 from micro_projects.extensions import db
+from micro_projects.statements import another
 
 
 @dataclass
@@ -110,7 +110,7 @@ def waiting(place_id: int, now: datetime) -> list[Waiting]:
 
 def listed(place_id: int, before: int, limit: int) -> Sequence[Line]:
     """What was hidden, newest first, before an id (0: from the newest): one statement."""
-    second = aliased(WordsDecision)
+    second = another(WordsDecision, "second")
     looks = select(func.count()).where(HiddenReading.review_id == WordsReview.id)
     query = (
         select(WordsReview, WordsDecision, second, looks.correlate(WordsReview).scalar_subquery())

@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import Select, func, select
-from sqlalchemy.orm import aliased, contains_eager
+from sqlalchemy.orm import contains_eager
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
@@ -25,7 +25,7 @@ from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once, starts_with
+from micro_projects.statements import another, built_once, starts_with
 
 COMING = ("called", "drawing", "open")
 
@@ -42,7 +42,7 @@ class Page(NamedTuple):
 
 def page(code: str) -> Page:
     """The forum of that code with what its page shows: one statement; refused (404) when there is none."""
-    subject = aliased(SubjectRow)
+    subject = another(SubjectRow, "subject")
     query = (
         _joined(select(Forum, Place, Lot, subject.code, Proposal.title).select_from(Forum))
         .join(Place, Place.id == SubjectRow.place_id)

@@ -7,7 +7,6 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, and_, exists, func, or_, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
@@ -26,7 +25,7 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 
 
 def _by_code(code: str) -> ColumnElement[bool]:
@@ -62,7 +61,7 @@ class Sheet(NamedTuple):
 
 def sheet(code: str) -> Sheet:
     """A conversation's page; refused (404) when there is none."""
-    of = aliased(SubjectRow)
+    of = another(SubjectRow, "of")
     query = (
         select(Conversation, Place, Proposal.title, of.code, OpinionResult)
         .join(SubjectRow, SubjectRow.id == Conversation.id)

@@ -9,7 +9,6 @@ from datetime import datetime
 from typing import Any, NamedTuple, TypeVar
 
 from sqlalchemy import Executable, Select, String, and_, case, cast, false, func, or_, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
@@ -38,7 +37,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.kernel.tlog import merkle
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 
 Made = TypeVar("Made")
 
@@ -307,7 +306,7 @@ class LotPage(NamedTuple):
 
 def lot_page(code: str) -> LotPage:
     """The lot of that code; refused (404) when there is none."""
-    first, second = aliased(Person), aliased(Person)
+    first, second = another(Person, "first"), another(Person, "second")
     query = (
         select(Lot, Place, first.public_name, second.public_name, Objection.code)
         .join(Place, Place.id == Lot.place_id)

@@ -24,7 +24,7 @@ from micro_projects.disclosure.objections.rules import NO_OBJECTION, OPEN
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 
 
 class Case(NamedTuple):
@@ -159,7 +159,7 @@ def of_lot(lot_id: int) -> Objection | None:
 
 def upheld_answer(notice_id: int, subject_id: int, outcome: str = "fact") -> str | None:
     """The answer to the objection upheld last as `outcome`, to a notice or to one it corrects: what is right."""
-    corrected, first = aliased(Notice), aliased(Notice)
+    corrected, first = another(Notice, "corrected"), another(Notice, "first")
     query = (
         select(Objection.answer)
         .join(first, first.id == Objection.notice_id)

@@ -31,7 +31,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once, in_or_below, starts_with
+from micro_projects.statements import another, built_once, in_or_below, starts_with
 
 PAID_OUT = ("pay", "release_retention")
 """The ledger's acts that send money to a firm."""
@@ -62,7 +62,7 @@ def last_called(contractor_id: int) -> str:
 
 def is_used_elsewhere(account: PayeeAccount) -> bool:
     """Whether another firm's confirmed account has the same number."""
-    other = aliased(PayeeAccount)
+    other = another(PayeeAccount, "other")
     query = select(other.id).where(
         other.number_index == account.number_index,
         other.state == "confirmed",

@@ -6,7 +6,6 @@ from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
 from sqlalchemy import and_, case, func, or_, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
@@ -16,6 +15,7 @@ from micro_projects.execution.funds.models import LedgerAccount, TopUp
 from micro_projects.execution.project.models import PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.statements import another
 
 OF_YEAR = and_(BudgetCode.top_up_id.is_(None), BudgetCode.payment_id.is_(None))
 
@@ -57,7 +57,7 @@ class OfPayment(NamedTuple):
 
 def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
     """What finance said for it; else what it gets when it is released: one statement."""
-    other, paid = aliased(Project), aliased(PaymentRequest)
+    other, paid = another(Project, "other"), another(PaymentRequest, "paid")
     rank = case((BudgetCode.payment_id == request.id, 0), (BudgetCode.payment_id.is_not(None), 1), else_=2)
     query = (
         select(BudgetCode, rank)

@@ -7,7 +7,6 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import case, func, or_, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
 from micro_projects.disclosure.log import queries as notices
@@ -26,6 +25,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
+from micro_projects.statements import another
 
 
 def sealed(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
@@ -100,9 +100,9 @@ def replaced(procurement_id: int) -> set[int]:
 
 def rest_for(invitation: Procurement) -> Money | None:
     """What a project had for the rest of its work when another firm was looked for; None: it was for the whole."""
-    debit = aliased(LedgerAccount)
+    debit = another(LedgerAccount, "debit")
     inward = case((debit.kind == "committed", Posting.amount), else_=-Posting.amount)
-    credit = aliased(LedgerAccount)
+    credit = another(LedgerAccount, "credit")
     query = (
         select(func.sum(inward), func.count().filter(Posting.act == "replace"))
         .join(debit, debit.id == Posting.debit_id)

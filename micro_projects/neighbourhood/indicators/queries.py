@@ -57,15 +57,30 @@ class Year(NamedTuple):
 
 def of_years(*conditions: ColumnElement[bool]) -> Sequence[Year]:
     """Every community and year that `conditions` let through, by code, the newest year first: two statements."""
-    counts = _counts()
-    query = (
-        select(Cycle.id, Place.code, Place.name, Place.name_en, Cycle.year, *counts.values())
+    return _read(db.session.execute(_select(*conditions)).all())
+
+
+def of_year(year: int, also_before: str = "") -> Sequence[Year]:
+    """The same of one year, and of the year before of the community with this code."""
+    return _read(db.session.execute(*_of_year(year, also_before)).all())
+
+
+@built_once
+def _of_year(year: int, code: str) -> Executable:
+    return _select((Cycle.year == year) | ((Cycle.year + 1 == year) & (Place.code == code)))
+
+
+def _select(*conditions: ColumnElement[bool]) -> Executable:
+    return (
+        select(Cycle.id, Place.code, Place.name, Place.name_en, Cycle.year, *_counts().values())
         .join(_HERE, _HERE.id == Cycle.id)
         .join(Place, Place.id == _HERE.place_id)
         .where(Cycle.pack_hash.is_not(None), *conditions)
         .order_by(Place.code, Cycle.year.desc())
     )
-    rows = db.session.execute(query).all()
+
+
+def _read(rows: Sequence[Any]) -> Sequence[Year]:
     days = _days([row[0] for row in rows])
     return [
         Year(
@@ -73,7 +88,7 @@ def of_years(*conditions: ColumnElement[bool]) -> Sequence[Year]:
             row[2],
             row[3],
             row[4],
-            Figures(enough(dict(zip(counts, map(_number, row[5:]), strict=True))), days.get(row[0], [])),
+            Figures(enough(dict(zip(_counts(), map(_number, row[5:]), strict=True))), days.get(row[0], [])),
         )
         for row in rows
     ]

@@ -11,7 +11,6 @@ from flask_babel import gettext as _
 from micro_projects.community.people.roll.rules import AGE_BANDS
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
-from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.refusal import N_, found
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.indicators import queries
@@ -39,7 +38,7 @@ PARTS = {"grid": N_("按网格"), "age": N_("按年龄段（登记进名册那�
 def indicators(place: str, year: int) -> Any:
     """A community's year, beside the year before and the whole district."""
     community = places.community(place)
-    near = queries.of_years((Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == place)))
+    near = queries.of_year(year, place)
     own = {row.year: row.figures for row in near if row.code == place}
     found(own.get(year), NO_YEAR)
     columns = [(str(year), own[year])]
@@ -64,7 +63,7 @@ def indicators(place: str, year: int) -> Any:
 @allow("indicators.read")
 def compared(year: int) -> Any:
     """Every community of a year side by side."""
-    rows = found(queries.of_years(Cycle.year == year) or None, NO_YEAR)
+    rows = found(queries.of_year(year) or None, NO_YEAR)
     shown = [one for one in INDICATORS if one.code in COMPARED]
     return render_template(
         "neighbourhood/indicators/compared.html",

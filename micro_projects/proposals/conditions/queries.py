@@ -8,7 +8,6 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import select, union_all
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places import queries as places
@@ -22,6 +21,7 @@ from micro_projects.proposals.conditions.rows import Row
 from micro_projects.proposals.conditions.rules import Aspect, Line, Standing
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import another
 
 
 def of(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
@@ -112,7 +112,7 @@ def interested(proposal: Proposal, person_id: int) -> bool:
     authors = page_queries.authors(proposal.id)
     if person_id in authors or person_id == proposal.entered_by:
         return True
-    mine, theirs = aliased(RollEntry), aliased(RollEntry)
+    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
     query = (
         select(mine.id)
         .join(theirs, (theirs.place_id == mine.place_id) & (theirs.household == mine.household))

@@ -7,12 +7,12 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import BigInteger, ColumnElement, Select, cast, func, literal, null, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.extensions import UtcDateTime
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise
 from micro_projects.proposals.conditions.rules import HIGH, Standing, level_of
+from micro_projects.statements import another
 
 NONE = -1
 """Stands for no amount: nought is one."""
@@ -61,7 +61,7 @@ def amount(column: Any) -> ColumnElement[int]:
 def risks(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     """The newest assessment of each, with its worst score and the worst its version was ever given."""
     newest = select(func.max(RiskAssessment.id)).where(RiskAssessment.proposal_id.in_(ids))
-    worst, other = aliased(RiskAspect), aliased(RiskAssessment)
+    worst, other = another(RiskAspect, "worst"), another(RiskAssessment, "of that version")
     own = select(func.max(RiskAspect.likelihood * RiskAspect.severity)).where(
         RiskAspect.assessment_id == RiskAssessment.id
     )

@@ -6,7 +6,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, String, and_, cast, func, or_, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -15,6 +14,7 @@ from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Log
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found, require
+from micro_projects.statements import another
 from micro_projects.verification.evidence.refusals import BEFORE_REDACTION, NO_SIZE, NO_SUCH, NOT_SIGNED
 
 ALWAYS = ("calendar.%", "log.%", "uptime.%")
@@ -72,7 +72,7 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
 
     Three statements. Refused when nothing is signed, when no head of `size` was, or when a redaction came after it.
     """
-    every = aliased(LogCheckpoint)
+    every = another(LogCheckpoint, "every")
     newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
     inside = select(LogEntry.index).where(LogEntry.log_id == Log.id, within(about)).exists()
     query = (

@@ -26,6 +26,7 @@ from micro_projects.community.people.models import Account, Person, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import another
 from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
@@ -141,7 +142,7 @@ class Area(NamedTuple):
 
 def areas(round_id: int) -> list[Area]:
     """Every grid of the round's roll, one statement."""
-    grid = aliased(Place)
+    grid = another(Place, "grid")
     query = (
         select(
             RollEntry.grid_id,
@@ -234,7 +235,7 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
     person = people.person_with("national_id", national_id) if national_id else None
     if not (household or code or person):
         return []
-    grid = aliased(Place)
+    grid = another(Place, "grid")
     query = (
         select(
             RoundVoter.entry_id,

@@ -8,7 +8,6 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import Select, and_, exists, func, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
@@ -18,6 +17,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
+from micro_projects.statements import another
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import RUNNING, WAITING, Standing
 
@@ -89,7 +89,7 @@ def _with_d2(cycle_ids: Sequence[int]) -> Sequence[tuple[Proposal, datetime | No
         .correlate(Proposal)
         .scalar_subquery()
     )
-    against, of = aliased(NoticeSubject), aliased(Notice)
+    against, of = another(NoticeSubject, "against"), another(Notice, "of")
     held = (
         select(func.count())
         .select_from(Objection)

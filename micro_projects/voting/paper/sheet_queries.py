@@ -7,13 +7,13 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import func, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found
+from micro_projects.statements import another
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperRun, PaperSerial, PaperStub
 from micro_projects.voting.paper.queries import PaperAccount
@@ -133,7 +133,7 @@ class Found(NamedTuple):
 
 def find_voters(round_: Round, typed: str) -> list[Found]:
     """Those of the roll with this number of a document or telephone, of this household, or of this entry."""
-    grid, person = aliased(Place), aliased(Person)
+    grid, person = another(Place, "grid"), another(Person, "person")
     own = row_of(round_.id, RollEntry.id)
     query = (
         select(RollEntry, person.public_name, grid.name, RoundVoter.entry_id, RollMark.channel)

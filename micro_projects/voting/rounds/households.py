@@ -10,10 +10,10 @@ from collections.abc import Iterable
 from typing import Any
 
 from sqlalchemy import ColumnElement, func, insert, literal, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
+from micro_projects.statements import another
 from micro_projects.voting.rounds.models import RoundMember
 
 
@@ -38,7 +38,7 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
 
 def enrol(round_id: int, place_id: int) -> None:
     """Freeze who shares a ballot: everybody on the roll whose household has a number, in one statement."""
-    own, first = RollEntry, aliased(RollEntry)
+    own, first = RollEntry, another(RollEntry, "first")
     least = (
         select(func.min(first.id))
         .where(first.place_id == place_id, first.removed_at.is_(None), first.household == own.household)

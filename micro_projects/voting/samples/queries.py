@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from sqlalchemy import func, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
@@ -15,6 +14,7 @@ from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import another
 from micro_projects.voting.rounds.households import row_of
 from micro_projects.voting.rounds.models import RollMark
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
@@ -84,7 +84,7 @@ class Drawn(NamedTuple):
 
 def drawn(sample: MarkSample) -> list[Drawn]:
     """Everybody drawn, in order; one statement."""
-    grid = aliased(Place)
+    grid = another(Place, "grid")
     query = (
         select(
             MarkAsked.rank,

@@ -18,7 +18,7 @@ from micro_projects.deliberation.discussion.comments.rules import NO_COMMENT
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 
 REPLIES_SHOWN = 10
 """Of each thread in the list; all of them are on the thread's own page."""
@@ -58,7 +58,7 @@ def threads(
     proposal_id: int, before: int, limit: int, viewer: int | None, stance: str | None = None
 ) -> list[Spoken]:
     """Comments with their first replies, newest first, before an id (0: from the newest): four statements."""
-    answered = aliased(Comment)
+    answered = another(Comment, "answered")
     count = select(func.count()).where(answered.parent_id == Comment.id).correlate(Comment).scalar_subquery()
     query = (
         select(Comment, Person.public_name, count)
@@ -147,7 +147,7 @@ def is_hidden(comment_id: int) -> bool:
 
 def said(ids: Sequence[int]) -> dict[int, Said]:
     """Comments as conduct speaks of them (call ``said``): one statement."""
-    root = aliased(Comment)
+    root = another(Comment, "root")
     query = (
         select(Comment, CommentText, SubjectRow)
         .join(CommentText, CommentText.comment_id == Comment.id)

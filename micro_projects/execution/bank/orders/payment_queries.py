@@ -24,7 +24,7 @@ from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.project.models import Contractor, PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 
 
 class Way(NamedTuple):
@@ -96,7 +96,7 @@ class RefundWay(NamedTuple):
 
 def refund_ways(project_id: int) -> Sequence[RefundWay]:
     """All that a project gave back to its contributors, oldest first: one statement."""
-    debit, account = aliased(LedgerAccount), aliased(PayeeAccount)
+    debit, account = another(LedgerAccount, "debit"), another(PayeeAccount, "account")
     state = select(func.min(account.state)).where(account.pledge_id == Pledge.id, account.state.in_(LIVE))
     ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     query = (

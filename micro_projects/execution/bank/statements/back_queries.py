@@ -17,7 +17,7 @@ from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.project.models import PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.statements import built_once, starts_with
+from micro_projects.statements import another, built_once, starts_with
 
 
 class SentOut(NamedTuple):
@@ -37,7 +37,7 @@ class SentOut(NamedTuple):
 
 def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
     """Payments of these sums that were not reversed, in a place and below it."""
-    debit, back = aliased(LedgerAccount), aliased(Posting)
+    debit, back = another(LedgerAccount, "debit"), another(Posting, "back")
     query = (
         select(
             PaymentRequest.id,

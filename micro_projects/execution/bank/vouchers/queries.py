@@ -7,7 +7,6 @@ from datetime import datetime
 from typing import Any
 
 from sqlalchemy import case, func, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.bank.queries import PAID_OUT
@@ -19,12 +18,13 @@ from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.statements import another
 from micro_projects.web.show import ZONE
 
 
 def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
     """Payments and reversals of a place and below it, as they were posted: two statements."""
-    debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
+    debit, credit = another(LedgerAccount, "debit"), another(LedgerAccount, "credit")
 
     def into(kind: str) -> Any:
         moved = case((debit.kind == kind, Posting.amount), (credit.kind == kind, -Posting.amount), else_=0)

@@ -7,7 +7,6 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import func, literal, select, text
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
@@ -17,6 +16,7 @@ from micro_projects.execution.funds.statement.adding_up import Moved
 from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.statements import another
 
 
 class Closed(NamedTuple):
@@ -40,7 +40,7 @@ def moved(cycle_id: int) -> list[Moved]:
 
 def moved_until(cycle_id: int, until: datetime | None) -> tuple[list[Moved], list[Moved]]:
     """The same up to an instant, that included, and after it: still one statement."""
-    debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
+    debit, credit = another(LedgerAccount, "debit"), another(LedgerAccount, "credit")
     later = literal(False) if until is None else Posting.at > until
     query = (
         select(
@@ -93,7 +93,7 @@ class Carried(NamedTuple):
 
 def waiting(place_id: int, before: int) -> Sequence[Carried]:
     """What waits of a community's years before a year."""
-    brought = aliased(Posting)
+    brought = another(Posting, "brought")
     taken = select(brought.id).where(brought.act == "bring", brought.voucher_id == LedgerAccount.cycle_id)
     query = (
         select(LedgerAccount.cycle_id, SubjectRow.code, LedgerAccount.balance)

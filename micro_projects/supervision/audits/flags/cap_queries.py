@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from sqlalchemy import and_, false, or_, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.pack import Pack
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import another
 from micro_projects.supervision.audits.flags import rules
 from micro_projects.supervision.audits.flags.scope import within
 
@@ -44,7 +44,7 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
         for kind, cap in sorted(caps)
     ]
     dear = select(Proposal.id).where(or_(false(), *near))  # these first, else every pair of a cycle is read
-    other, its = aliased(Proposal), aliased(SubjectRow)
+    other, its = another(Proposal, "other"), another(SubjectRow, "its")
     same = and_(its.cycle_id == SubjectRow.cycle_id, its.id != SubjectRow.id)
     query = (
         select(Proposal, its.code, other.title)

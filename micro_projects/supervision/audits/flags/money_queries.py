@@ -7,7 +7,6 @@ from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import Select, String, and_, case, cast, exists, literal, null, or_, select, union_all
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -15,6 +14,7 @@ from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatem
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.models import Contractor, PaymentRequest
 from micro_projects.extensions import db
+from micro_projects.statements import another
 from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, Line, Paid
 from micro_projects.supervision.audits.flags.scope import within
 
@@ -98,7 +98,7 @@ def _payments(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
 
 def _lines(paths: Sequence[str], now: datetime) -> Select[*tuple[Any, ...]]:
     """Lines that nobody explained in time, or that name a payment and were said to have nothing to do with it."""
-    cycle = aliased(SubjectRow)
+    cycle = another(SubjectRow, "newest cycle")
     newest = (
         select(cycle.code)
         .where(cycle.kind == "cycle", cycle.path.startswith(Place.path))
