@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import Executable, case, exists, func, or_, select
 from sqlalchemy.sql.elements import ColumnElement
 
+from micro_projects.community.places.models import Place
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.periods.models import NoticeExtension
@@ -37,13 +38,14 @@ def at_board(actor: Actor, now: datetime) -> Sequence[AtBoard]:
 @built_once
 def _at_board(actor: Actor, now: datetime) -> Executable:
     waiting = exists().where(NoticeSubject.notice_id == Notice.id, NoticeSubject.released_at.is_(None))
+    theirs = select(Place.id).where(in_or_below(Place.path, actor.paths("worker")))
     to_post = (Notice.ends_at > now) & ~down_queries.hangs()
     to_look = (Notice.ends_at > now) & down_queries.hinted()
     to_renew = (Notice.ends_at > now) & down_queries.hangs() & _outdated()
     to_empty = (Notice.ends_at <= now) & Notice.letter_box_at.is_(None) & waiting
     return (
         select(Notice, case((to_look, "look"), (to_post, "post"), (to_renew, "new"), else_="box"))
-        .where(in_or_below(Notice.path, actor.paths("worker")), or_(to_look, to_post, to_renew, to_empty))
+        .where(Notice.place_id.in_(theirs), or_(to_look, to_post, to_renew, to_empty))
         .order_by(Notice.ends_at, Notice.id)
         .limit(200)
     )

@@ -12,10 +12,12 @@ from sqlalchemy import event
 
 from micro_projects.community.delivery import jobs as delivery
 from micro_projects.community.people import joining_actions, office_queries
+from micro_projects.disclosure import desk_queries as desk
 from micro_projects.disclosure.notices import correcting, page_queries
 from micro_projects.disclosure.open_data import queries as open_data
 from micro_projects.execution.bank.statements import queries as bank
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.proposals.proposal import page_queries as proposals
 from micro_projects.verification.evidence import queries as evidence
 from micro_projects.voting.codes import queries as codes
@@ -24,6 +26,7 @@ from micro_projects.web.acting import now
 ALL_OF_IT = re.compile(
     r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting)\b|\(log_id=\?\)|ix_journal_at"
 )
+WORKER = Actor(1, "", (Holding("worker", 3, "QH/FT/FT-LH/"),), ())
 ASKED = {
     "letters to send on": lambda: list(delivery.letters(now())),
     "whether somebody has acted": lambda: joining_actions.has_acted(1),
@@ -35,6 +38,7 @@ ASKED = {
     "the last redaction": evidence.last_redaction,
     "a proposal's authors": lambda: proposals.authors(1),
     "a community's notices": lambda: page_queries.listed("QH/FT/FT-LH/", now(), None, 30),
+    "what a worker must hang": lambda: desk.at_board(WORKER, now()),
     "what the bank has not shown": lambda: bank.movements("QH/FT/FT-LH/"),
     "a community's feed": lambda: open_data.place_state("QH/FT/FT-LH/"),
 }

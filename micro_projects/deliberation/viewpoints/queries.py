@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, and_, exists, func, or_, select
+from sqlalchemy import ColumnElement, Executable, and_, func, literal, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
@@ -165,12 +165,12 @@ def to_group(now: datetime) -> list[tuple[int, int, datetime | None]]:
     return waiting
 
 
-_DISCLOSED = exists().where(
-    LogEntry.subject_kind == Conversation.KIND,
-    LogEntry.subject_id == Conversation.id,
-    LogEntry.kind == "conversation.closed",
+_DISCLOSED = (
+    select(LogEntry.kind)  # asked by its kind, an entry would be looked for among those of all conversations
+    .where(LogEntry.subject_kind == Conversation.KIND, LogEntry.subject_id == Conversation.id)
+    .correlate(Conversation)
 )
-BEING_CUT = (Conversation.state == "closed") & ~_DISCLOSED
+BEING_CUT = (Conversation.state == "closed") & literal("conversation.closed").not_in(_DISCLOSED)
 """Closed, but its answers are still being put under random keys."""
 
 

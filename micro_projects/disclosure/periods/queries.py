@@ -110,4 +110,4 @@ def reported(notice_id: int) -> bool:
 
 
 def _waiting() -> ColumnElement[bool]:
-    return exists().where(NoticeSubject.notice_id == Notice.id, NoticeSubject.released_at.is_(None))
+    return Notice.id.in_(select(NoticeSubject.notice_id).where(NoticeSubject.released_at.is_(None)))

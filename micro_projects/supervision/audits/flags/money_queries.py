@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, String, and_, case, cast, exists, literal, null, or_, select, union_all
+from sqlalchemy import Select, String, and_, case, cast, exists, func, literal, null, or_, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -99,13 +99,9 @@ def _payments(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
 def _lines(paths: Sequence[str], now: datetime) -> Select[*tuple[Any, ...]]:
     """Lines that nobody explained in time, or that name a payment and were said to have nothing to do with it."""
     cycle = another(SubjectRow, "newest cycle")
-    newest = (
-        select(cycle.code)
-        .where(cycle.kind == "cycle", cycle.path.startswith(Place.path))
-        .order_by(cycle.id.desc())
-        .limit(1)
-        .scalar_subquery()
-    )
+    last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
+    own, below = last.where(cycle.place_id == Place.id), last.where(cycle.path.startswith(Place.path))
+    newest = func.coalesce(own.scalar_subquery(), below.scalar_subquery())  # a community's is found by index
     said = exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
     denied = said.where(BankMatch.ground != "")
     words = cast(BankLine.booked_on, String) + " " + BankLine.codes

@@ -148,11 +148,12 @@ def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
 
 def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     """Votes by channel of each closed round."""
+    closed = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).correlate(None)
+    closed = closed.where(within(SubjectRow.path, paths), Round.mark_root.is_not(None))
     return (
         select(SubjectRow.code.label("code"), RollMark.channel.label("channel"), func.count().label("number"))
-        .join(Round, Round.id == RollMark.round_id)
-        .join(SubjectRow, SubjectRow.id == Round.id)
-        .where(within(SubjectRow.path, paths), Round.mark_root.is_not(None))
+        .join(SubjectRow, SubjectRow.id == RollMark.round_id)
+        .where(RollMark.round_id.in_(closed))
         .group_by(SubjectRow.code, RollMark.channel)
         .order_by(SubjectRow.code.desc())
         .limit(LOOKED_AT)
