@@ -14,7 +14,9 @@ from micro_projects.web import press
 
 GROWN = 2048
 """Pages, newly touched, after which it is worth looking: 8 MiB."""
-_M_ARENA_MAX = -8
+LARGE = 8 * 1024 * 1024
+"""Bytes from which a block goes back as soon as it is free: checking a password takes 19 MiB."""
+_M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD, _M_ARENA_MAX = -1, -3, -8
 _LIBC = ctypes.CDLL(None)
 _touched = 0
 
@@ -24,6 +26,8 @@ def keep_small() -> None:
     press.own_process = True
     if hasattr(_LIBC, "malloc_trim"):
         _LIBC.mallopt(_M_ARENA_MAX, 1)
+        _LIBC.mallopt(_M_MMAP_THRESHOLD, LARGE)
+        _LIBC.mallopt(_M_TRIM_THRESHOLD, LARGE)
 
 
 def post_request(worker: Any, request: Any) -> None:

@@ -1,0 +1,30 @@
+"""What a web worker no longer needs goes back to the system."""
+
+import platform
+import subprocess
+import sys
+
+import pytest
+
+SIGNING_IN = """
+import re
+from argon2 import PasswordHasher
+from micro_projects import memory
+
+def resident():
+    return int(re.search(r"VmRSS:\\s+(\\d+)", open("/proc/self/status").read())[1]) // 1024
+
+memory.keep_small()
+before = resident()
+for _ in range(3):
+    PasswordHasher(time_cost=1, memory_cost=19 * 1024, parallelism=1).hash("a password")
+print(resident() - before)
+"""
+
+
+@pytest.mark.skipif(platform.libc_ver()[0] != "glibc", reason="other C libraries are left to themselves")
+def test_what_checking_a_password_took_is_given_back_at_once():
+    kept = subprocess.run(
+        [sys.executable, "-c", SIGNING_IN], capture_output=True, check=True, text=True
+    ).stdout
+    assert int(kept) < 5
