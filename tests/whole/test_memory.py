@@ -1,10 +1,12 @@
-"""What a web worker no longer needs goes back to the system."""
+"""A web worker holds what it needs, and gives back the rest."""
 
 import platform
 import subprocess
 import sys
 
 import pytest
+
+from support.code import ROOT
 
 SIGNING_IN = """
 import re
@@ -28,3 +30,12 @@ def test_what_checking_a_password_took_is_given_back_at_once():
         [sys.executable, "-c", SIGNING_IN], capture_output=True, check=True, text=True
     ).stdout
     assert int(kept) < 5
+
+
+def test_a_start_loads_no_library_that_few_pages_need(tmp_path):
+    starting = "import sys; from micro_projects.app import create_app; create_app(); print(*sys.modules)"
+    told = {"MICRO_PROJECTS_HOME": str(tmp_path)}
+    said = subprocess.run(
+        [sys.executable, "-c", starting], cwd=ROOT, env=told, capture_output=True, check=True, text=True
+    )
+    assert {"flask", "numpy", "openpyxl", "rjieba", "alembic"} & set(said.stdout.split()) == {"flask"}

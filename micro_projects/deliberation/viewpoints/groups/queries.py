@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
-import numpy as np
 from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.viewpoints.groups.grouping import MISSING, Matrix
 from micro_projects.deliberation.viewpoints.models import (
     Conversation,
     Participant,
@@ -20,6 +18,9 @@ from micro_projects.deliberation.viewpoints.models import (
     Statement,
 )
 from micro_projects.extensions import db
+
+if TYPE_CHECKING:  # numpy is loaded when there are groups, not by every start
+    from micro_projects.deliberation.viewpoints.groups.grouping import Matrix
 
 
 class Answers(NamedTuple):
@@ -52,6 +53,10 @@ def of_closed(conversation_id: int) -> Answers:
 
 def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answers:
     """Hidden statements are left out; whoever answered only those took part all the same."""
+    import numpy as np
+
+    from micro_projects.deliberation.viewpoints.groups.grouping import MISSING
+
     known = db.session.execute(
         select(Statement.id, Statement.number)
         .where(

@@ -9,13 +9,15 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from math import prod, sqrt
+from typing import TYPE_CHECKING, TypeAlias
 
-import numpy as np
-from numpy.typing import NDArray
+if TYPE_CHECKING:  # numpy is loaded when there are groups, not by every start
+    import numpy as np
+    from numpy.typing import NDArray
 
-from micro_projects.deliberation.viewpoints.groups.grouping import AGREE, DISAGREE, PASS, Labels, Matrix
+    from micro_projects.deliberation.viewpoints.groups.grouping import Labels, Matrix
 
-Counts = NDArray[np.int64]
+Counts: TypeAlias = "NDArray[np.int64]"
 AGREED, DISAGREED = 0, 1
 SURE = 1.2816
 """z of a one-sided test at 90 %."""
@@ -46,6 +48,10 @@ class Typical:
 
 def counts(matrix: Matrix, of: Labels, groups: int) -> Counts:
     """How many of each group answered each statement how; who is in no group is not counted."""
+    import numpy as np
+
+    from micro_projects.deliberation.viewpoints.groups.grouping import AGREE, DISAGREE, PASS
+
     answers = (AGREE, DISAGREE, PASS)
     return np.array(
         [[(matrix[of == group] == answer).sum(axis=0) for answer in answers] for group in range(groups)],

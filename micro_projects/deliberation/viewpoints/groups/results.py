@@ -5,14 +5,15 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
-
-import numpy as np
+from typing import TYPE_CHECKING
 
 from micro_projects.deliberation.viewpoints import rules
-from micro_projects.deliberation.viewpoints.groups import grouping, representing
-from micro_projects.deliberation.viewpoints.groups.grouping import Labels, Matrix
+from micro_projects.deliberation.viewpoints.groups import representing
 from micro_projects.deliberation.viewpoints.groups.representing import Counts
 from micro_projects.kernel import canonical
+
+if TYPE_CHECKING:  # numpy is loaded when there are groups, not by every start
+    from micro_projects.deliberation.viewpoints.groups.grouping import Labels, Matrix
 
 SIDE_CODES = ("agree", "disagree")
 ANSWER_CODES = ("agree", "disagree", "pass")
@@ -35,6 +36,10 @@ class Result:
 
 def figure(matrix: Matrix, numbers: Sequence[int]) -> tuple[Result, Labels]:
     """Find the groups; the result, and each participant's group (which goes to that participant only)."""
+    import numpy as np
+
+    from micro_projects.deliberation.viewpoints.groups import grouping
+
     groups = grouping.find(matrix)
     table = representing.counts(matrix, groups.of, len(groups.sizes))
     if not len(groups.sizes):
@@ -57,6 +62,8 @@ def kept(result: Result) -> str:
 
 def read(content: str) -> Result:
     """From a table."""
+    import numpy as np
+
     known = json.loads(content)
     table = np.array(known["table"], dtype=np.int64).reshape(len(known["sizes"]), len(known["numbers"]), 3)
     return Result(tuple(known["numbers"]), tuple(known["sizes"]), known["left_out"], table)
