@@ -94,12 +94,12 @@ def test_ten_thousand_characters_take_no_longer_than_counting(make):
     }[make]
     words(prose)  # the dictionary is read once
     took, counting = [], []
-    for _ in range(5):  # beside plain counting: others may keep the machine busy
+    for _ in range(5):  # beside plain counting: the machine's speed changes from turn to turn
         start = time.process_time()
         shown = changes(old, new)
         between = time.process_time()
         sum(n & 1 for n in range(COUNTED))
         took.append(between - start)
         counting.append(time.process_time() - between)
-    assert min(took) < min(counting)
+    assert min(ours / beside for ours, beside in zip(took, counting, strict=True)) < 1
     assert "".join(text for kind, text in shown if kind != "gone") == new

@@ -37,6 +37,7 @@ def test_each_connection_that_waited_reads_the_next_database(databases, database
     founded = databases.keep(database_url)
     url = databases.fresh("sqlite")
     empty = databases.keep(url)
+    connected(url, 3)  # those that an earlier test left may have read another version of the tables, and end
     first, read = connected(url, 3)
     assert read == [[]] * 3
     databases.bring_back(url, founded)

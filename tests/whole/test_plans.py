@@ -21,6 +21,7 @@ from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.proposals.proposal import page_queries as proposals
 from micro_projects.verification.evidence import queries as evidence
 from micro_projects.voting.codes import queries as codes
+from micro_projects.voting.rounds import households
 from micro_projects.web.acting import now
 
 ALL_OF_IT = re.compile(
@@ -54,3 +55,24 @@ def test_it_is_found_by_an_index(inside, what):
     plan = [row[3] for question, told in questions for row in ask(f"EXPLAIN QUERY PLAN {question}", told)]
     assert plan
     assert [step for step in plan if ALL_OF_IT.search(step)] == []
+
+
+def steps(plan):
+    yield plan
+    for inner in plan.get("Plans", ()):
+        yield from steps(inner)
+
+
+@pytest.mark.postgres
+def test_postgresql_finds_who_shares_a_ballot_by_an_index(inside):
+    """Asked in the act that takes each paper ballot."""
+    asked = []
+    event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append(said[2:4]))
+    households.people_of(1, [1])
+    (question, told), ask = asked[-1], db.session.connection().exec_driver_sql
+    for way in ("seqscan", "hashjoin", "mergejoin"):  # as it plans once the roll is long
+        ask(f"SET LOCAL enable_{way} = off")
+    [whole] = ask(f"EXPLAIN (FORMAT JSON) {question}", told).scalar_one()
+    of_roll = [step for step in steps(whole["Plan"]) if step.get("Relation Name") == "roll_entry"]
+    assert of_roll
+    assert [step["Node Type"] for step in of_roll if not {"Index Cond", "Recheck Cond"} & step.keys()] == []

@@ -29,6 +29,7 @@ from micro_projects.neighbourhood.models import Matter
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once
+from micro_projects.voting.rounds.households import of_its_place
 from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
 from micro_projects.web.show import ZONE
 
@@ -275,7 +276,7 @@ def turnout(round_: Round) -> dict[str, dict[str, Cell]]:
         .outerjoin(
             RollMark, and_(RollMark.round_id == RoundVoter.round_id, RollMark.entry_id == RoundVoter.entry_id)
         )
-        .where(RoundVoter.round_id == round_.id)
+        .where(RoundVoter.round_id == round_.id, of_its_place(round_.id))
         .group_by(Place.code, RollEntry.age_band)
     )
     counted: dict[str, dict[str, Cell]] = {"all": {"": Cell(0, 0)}, "grid": {}, "age": {}}

@@ -20,7 +20,6 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, Person, RollEntry
 from micro_projects.community.places.models import Place
@@ -31,7 +30,7 @@ from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import CodeAccount
-from micro_projects.voting.rounds.households import row_of
+from micro_projects.voting.rounds.households import of_its_place, row_of
 from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
 
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
@@ -98,7 +97,7 @@ class Recipient(NamedTuple):
 
 def to_print(round_id: int, grid_id: int | None, limit: int) -> list[Recipient]:
     """The next who get a letter in a grid (None: those in no grid), by household."""
-    query = _recipients(round_id).where(TO_PRINT, RollEntry.grid_id == grid_id)
+    query = _recipients(round_id).where(TO_PRINT, RollEntry.grid_id == grid_id, of_its_place(round_id))
     query = query.order_by(RollEntry.household, RollEntry.id).limit(limit)
     return [Recipient(*row) for row in db.session.execute(query)]
 
@@ -154,7 +153,7 @@ def areas(round_id: int) -> list[Area]:
         )
         .join(RoundVoter, RoundVoter.entry_id == RollEntry.id)
         .outerjoin(grid, grid.id == RollEntry.grid_id)
-        .where(RoundVoter.round_id == round_id)
+        .where(RoundVoter.round_id == round_id, of_its_place(round_id))
         .group_by(RollEntry.grid_id, grid.name)
         .order_by(grid.name)
     )
@@ -262,6 +261,5 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
     elif code:
         query = query.where(RollEntry.code == code)
     else:
-        here = select(SubjectRow.place_id).where(SubjectRow.id == round_id).scalar_subquery()
-        query = query.where(RollEntry.place_id == here, RollEntry.household == household)
+        query = query.where(of_its_place(round_id), RollEntry.household == household)
     return [Voter(*row) for row in db.session.execute(query.order_by(RollEntry.id).limit(50))]

@@ -11,6 +11,7 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, func, insert, literal, select
 
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.statements import another
@@ -25,6 +26,12 @@ def row_of(round_id: Any, entry_id: Any) -> ColumnElement[int]:
     return func.coalesce(shared.correlate_except(RoundMember).scalar_subquery(), entry_id)
 
 
+def of_its_place(round_id: int) -> ColumnElement[bool]:
+    """That an entry is of a round's community: told so, PostgreSQL joins a frozen roll without reading all others."""
+    here = select(SubjectRow.place_id).where(SubjectRow.id == round_id).correlate(None)
+    return RollEntry.place_id == here.scalar_subquery()
+
+
 def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
     """Everybody who may cast these voters' ballots: they are told what is done in their name."""
     entries = list(entry_ids)
@@ -32,7 +39,10 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
     lives = select(RoundMember.entry_id).where(
         RoundMember.round_id == round_id, RoundMember.voter_id.in_(entries)
     )
-    query = select(RollEntry.person_id).where(RollEntry.id.in_(entries) | RollEntry.id.in_(lives))
+    own = select(RollEntry.id).where(RollEntry.id.in_(entries)).correlate(None)
+    query = select(RollEntry.person_id).where(
+        RollEntry.id.in_(own.union(lives))
+    )  # OR would read the district's roll
     return list(db.session.scalars(query.where(row.in_(entries)).order_by(RollEntry.id)))
 
 

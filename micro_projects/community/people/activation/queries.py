@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from flask import current_app
 from sqlalchemy import ColumnElement, and_, case, func, or_, select
-from sqlalchemy.orm import aliased
+from sqlalchemy.orm import InstrumentedAttribute, aliased
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import rules
@@ -173,13 +173,13 @@ def _residents(now: datetime, *columns):  # type: ignore[no-untyped-def]
     offices = select(RoleHolding.id).where(
         RoleHolding.person_id == RollEntry.person_id, in_force(now.astimezone(ZONE).date())
     )
-    # Not joined: PostgreSQL would expect few without one, and begin with all people of the district.
+    # Account and slip hang on the entry: else PostgreSQL expects few without them, and begins with all people.
     account = select(Account.person_id).where(Account.person_id == RollEntry.person_id, ~without_account())
     return (
         select(*columns)
         .select_from(RollEntry)
         .join(Person, Person.id == RollEntry.person_id)
-        .outerjoin(Activation, _slip(now))
+        .outerjoin(Activation, _slip(now, RollEntry.person_id))
         .where(RollEntry.removed_at.is_(None), ~account.exists(), ~offices.exists())
     )
 
@@ -208,9 +208,9 @@ def without_account() -> ColumnElement[bool]:
     return or_(Account.person_id.is_(None), and_(Account.password_hash == "", Account.closed_at.is_(None)))
 
 
-def _slip(now: datetime) -> ColumnElement[bool]:
+def _slip(now: datetime, of: InstrumentedAttribute[int] = Person.id) -> ColumnElement[bool]:
     return and_(
-        Activation.person_id == Person.id,
+        Activation.person_id == of,
         Activation.used_at.is_(None),
         Activation.ended_at.is_(None),
         Activation.expires_at > now,
