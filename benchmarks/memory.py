@@ -1,4 +1,4 @@
-"""Memory of a web worker: after 10,000 requests, then after every kind of page. Target: flat, < 220 MiB."""
+"""Memory of a web worker: after thousands of requests, then after every kind of page. Target: flat, < 220 MiB."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from support.routes import addresses
 from support.serving import PATIENCE, Served
 
 ROUNDS = 3
-REQUESTS, AT_ONCE = 10_000, 8
+REQUESTS, AT_ONCE = int(sys.argv[1]) if sys.argv[1:] else 10_000, 8
 USUAL = (*PAGES.values(), *ENDED.values(), "/desk", "/search?q=路灯")
 """What residents ask for, by turns and several at once."""
 

@@ -28,6 +28,7 @@ SHORTER = {
     "district": ("5",),
     "explaining": ("3000", "60"),
     "log": ("200000",),
+    "memory": ("3200",),
     "roll": ("--quick",),
     "watchers": ("15",),
 }

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from datetime import datetime
 
 from micro_projects.community.people import actions
@@ -13,16 +13,24 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 
 
-def take_up(by: Actor, lines: Sequence[RoleLine], hashes: Mapping[str, str], now: datetime) -> list[int]:
+def take_up(
+    by: Actor,
+    lines: Sequence[RoleLine],
+    hashes: Mapping[str, str],
+    now: datetime,
+    held: Container[RoleLine] = (),
+) -> list[int]:
     """Every line's role; accounts of new names, without a password where `hashes` has none. The people, each once.
 
-    By whoever operates the machine. Who is known already keeps the account they have.
+    By whoever operates the machine. Who is known already keeps the account they have. `held`: lines whose role is
+    there already.
     """
     persons: dict[tuple[str, ...], int] = {}
     for line in lines:
         if line.same not in persons:
             persons[line.same] = _person(by, line, hashes, now)
-        actions.hold(by, line.place_id, persons[line.same], line.role, line.from_on, line.until_on, now)
+        if line not in held:
+            actions.hold(by, line.place_id, persons[line.same], line.role, line.from_on, line.until_on, now)
     return list(dict.fromkeys(persons.values()))
 
 

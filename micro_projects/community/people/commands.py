@@ -6,7 +6,7 @@ import os
 import secrets
 import sys
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from pathlib import Path
 
 import click
@@ -116,8 +116,9 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     lines, there = _role_lines(file, columns)
     if there:
         click.echo(f"{len(there)} lines are there already", err=True)
-    new = [line for line in lines if line not in there]
-    everybody = [*there.values(), *_take_up(new, with_passwords=not slips)]
+    accounts = queries.taken([line.login for line in there]) | {""}
+    new = [line for line in lines if line not in there or line.login not in accounts]
+    everybody = [*there.values(), *_take_up(new, there, with_passwords=not slips)]
     waiting = codes.without_password(list(dict.fromkeys(everybody)))
     if slips and waiting:
         _print_slips(db.session.get_one(Place, lines[0].place_id), waiting, slips)
@@ -142,7 +143,7 @@ def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dic
     return lines, there
 
 
-def _take_up(lines: Sequence[RoleLine], *, with_passwords: bool) -> list[int]:
+def _take_up(lines: Sequence[RoleLine], there: Container[RoleLine], *, with_passwords: bool) -> list[int]:
     """One short act after the other; the passwords of each are printed as soon as they open an account."""
     everybody: list[int] = []
     heading = ["login,password"]
@@ -150,7 +151,7 @@ def _take_up(lines: Sequence[RoleLine], *, with_passwords: bool) -> list[int]:
         passwords = {line.login: secrets.token_urlsafe(12) for line in turn if line.login and with_passwords}
         hashes = {login: actions.hash_password(password) for login, password in passwords.items()}
         with act() as at:
-            everybody += account_file_actions.take_up(CLOCK_ACTOR, turn, hashes, at)
+            everybody += account_file_actions.take_up(CLOCK_ACTOR, turn, hashes, at, there)
         made = queries.taken(list(passwords))
         for login, password in passwords.items():
             if login in made:

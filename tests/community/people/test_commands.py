@@ -148,6 +148,13 @@ def test_only_the_same_person_and_term_is_passed_over(app, founded, tmp_path):
     assert counts(app) == [before[0] + 2, before[1] + 1, before[2] + 3]
 
 
+def test_an_account_that_is_named_later_is_made_and_the_role_stays_one(app, founded, tmp_path):
+    run(app, commands.import_people, staff(tmp_path, [STAFF[1]]))
+    before = counts(app)
+    answer = run(app, commands.import_people, staff(tmp_path, [STAFF[1].replace(",,,", ",,he2,")]))
+    assert (list(printed(answer)), counts(app)) == (["he2"], [before[0], before[1] + 1, before[2]])
+
+
 def test_no_password_is_printed_for_who_keeps_their_account(app, founded, tmp_path):
     line = "何一,NEW0000001,,{},{},FT-LH,2026-01-01,"
     assert list(

@@ -19,6 +19,9 @@ from micro_projects.execution.project.models import Contract, Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 
+MOST_NAMED = 2000
+"""Lines that one statement names by their keys."""
+
 
 class Foreign(NamedTuple):
     """An undecided line of which the ledger has nothing, in clear."""
@@ -61,6 +64,8 @@ def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
 
 def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[bool]:
     """For an act: the lines found `fitting` among those `read` before it, and all that came since. No line changes."""
+    if len(fitting) > MOST_NAMED:
+        return true()
     newest = max((one.line.id for one in read), default=0)
     return or_(BankLine.id.in_([one.line.id for one in fitting]), BankLine.id > newest)
 
@@ -89,9 +94,11 @@ def _firms(path: str) -> frozenset[bytes]:
 def undone(line_ids: Sequence[int]) -> set[int]:
     """Lines whose explanation somebody took back: no rule gives it to them again."""
     query = select(BankMatch.line_id).where(
-        BankMatch.line_id.in_(line_ids), BankMatch.undone_at.is_not(None), BankMatch.posting_id.is_(None)
+        BankMatch.line_id.between(min(line_ids, default=0), max(line_ids, default=0)),
+        BankMatch.undone_at.is_not(None),
+        BankMatch.posting_id.is_(None),
     )
-    return set(db.session.scalars(query)) if line_ids else set()
+    return set(db.session.scalars(query)) & set(line_ids) if line_ids else set()
 
 
 class Remembered(NamedTuple):
