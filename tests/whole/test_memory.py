@@ -1,5 +1,6 @@
 """A web worker holds what it needs, and gives back the rest."""
 
+import os
 import platform
 import subprocess
 import sys
@@ -34,7 +35,8 @@ def test_what_checking_a_password_took_is_given_back_at_once():
 
 def test_a_start_loads_no_library_that_few_pages_need(tmp_path):
     starting = "import sys; from micro_projects.app import create_app; create_app(); print(*sys.modules)"
-    told = {"MICRO_PROJECTS_HOME": str(tmp_path)}
+    told = {name: value for name, value in os.environ.items() if not name.startswith("MICRO_PROJECTS_")}
+    told["MICRO_PROJECTS_HOME"] = str(tmp_path)
     said = subprocess.run(
         [sys.executable, "-c", starting], cwd=ROOT, env=told, capture_output=True, check=True, text=True
     )
