@@ -40,9 +40,8 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
         RoundMember.round_id == round_id, RoundMember.voter_id.in_(entries)
     )
     own = select(RollEntry.id).where(RollEntry.id.in_(entries)).correlate(None)
-    query = select(RollEntry.person_id).where(
-        RollEntry.id.in_(own.union(lives))
-    )  # OR would read the district's roll
+    either = own.union(lives)  # asked with OR, PostgreSQL reads the whole district's roll
+    query = select(RollEntry.person_id).where(RollEntry.id.in_(either))
     return list(db.session.scalars(query.where(row.in_(entries)).order_by(RollEntry.id)))
 
 
