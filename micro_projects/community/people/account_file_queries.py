@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from sqlalchemy import select
 
@@ -34,3 +34,11 @@ def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
         if holder := holders[line.role, line.place_id, line.from_on, line.until_on].get(who):
             found[line] = holder
     return found
+
+
+def own_logins(there: Mapping[RoleLine, int]) -> set[str]:
+    """The accounts that these lines name, where each is that of the line's own person."""
+    query = select(Account.login, Account.person_id).where(Account.login.in_({line.login for line in there}))
+    whose = {row.login: row.person_id for row in db.session.execute(query)}
+    others = {line.login for line, person_id in there.items() if whose.get(line.login) != person_id}
+    return whose.keys() - others

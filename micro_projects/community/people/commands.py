@@ -135,7 +135,7 @@ def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dic
     known = _known_places()
     good, _ = account_file.read(read.rows, known, frozenset())
     there = account_file_queries.there_already(good)
-    done = {line.login for line in there} - {line.login for line in good if line not in there}
+    done = account_file_queries.own_logins(there) - {line.login for line in good if line not in there}
     taken = queries.taken([row.cells.get("login", "").lower() for row in read.rows]) - done
     lines, faults = account_file.read(read.rows, known, taken)
     _say([note(one) for one in read.notes])

@@ -148,6 +148,13 @@ def test_only_the_same_person_and_term_is_passed_over(app, founded, tmp_path):
     assert counts(app) == [before[0] + 2, before[1] + 1, before[2] + 3]
 
 
+def test_somebody_else_s_account_is_refused_on_a_line_that_is_there(app, founded, tmp_path):
+    run(app, commands.import_people, staff(tmp_path, [STAFF[1]]))
+    answer = run(app, commands.import_people, staff(tmp_path, [STAFF[1].replace(",,,", ",,officer,")]))
+    assert answer.exit_code == 2
+    assert "账号“officer”已有人使用" in answer.output
+
+
 def test_an_account_that_is_named_later_is_made_and_the_role_stays_one(app, founded, tmp_path):
     run(app, commands.import_people, staff(tmp_path, [STAFF[1]]))
     before = counts(app)
