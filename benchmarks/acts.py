@@ -50,6 +50,7 @@ class Watch:
         self._acts.clear()
         self._jobs.clear()
         start = cpu = 0.0
+        gc.disable()  # an act puts it off until it has given the lock back: nobody waits for that
         try:
             with self._inner(session, shared=shared):
                 start, cpu = time.perf_counter(), time.thread_time()
@@ -59,6 +60,7 @@ class Watch:
                 name = next(iter([*self._acts, *self._jobs]), "(nothing journalled)")
                 self.held[name].append(time.perf_counter() - start)
                 self.cpu[name].append(time.thread_time() - cpu)
+            gc.enable()
 
     @contextmanager
     def away(self) -> Iterator[None]:

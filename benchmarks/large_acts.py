@@ -9,7 +9,6 @@ from acts import Watch, tell
 
 WHY = {
     "round.unseal": "all records are written by one transaction, so that nothing tells them apart",
-    "round.void": "no sealed ballot may be left of a void round, and both roots are fixed before they go",
     "paper.enter_file": "a table of paper ballots is entered whole or not at all",
     "round.count": "each of the projects takes its step, and whoever follows it is told",
     "proposal.ballot": "a round is frozen whole: roll, list and money, and each project takes its step",

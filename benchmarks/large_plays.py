@@ -162,6 +162,8 @@ def play_void(watch: Watch) -> None:
         moderator, round_ = story.actor("moderator"), story.round
         with act() as now:
             results.void(moderator, round_, next(iter(GROUNDS)), now)
+        tick(story.app)
+        assert not queries.sealed_count(round_.id)
 
 
 def play_end(watch: Watch) -> None:

@@ -173,6 +173,7 @@ def _begun(connection: Connection) -> None:
     if options.get("alone") and (sqlite_ or connection.connection.direct):
         return
     if sqlite_:
+        sqlite.before_beginning(connection.connection, write=write)
         connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
     else:
         connection.exec_driver_sql(_postgresql().begin(write, direct=connection.connection.direct))

@@ -44,6 +44,15 @@ def prepare(connection: Any) -> None:
         connection.execute(f"PRAGMA {pragma}")
 
 
+def before_beginning(pooled: Any, *, write: bool) -> None:
+    """What a long statement needs to be undone stays in memory: in a file it takes twice the time, and holds what
+    was destroyed. Readers keep their files, for sorting a district.
+    """
+    if pooled.info.get("writes", False) != write:
+        pooled.dbapi_connection.execute(f"PRAGMA temp_store={'MEMORY' if write else 'DEFAULT'}")
+        pooled.info["writes"] = write
+
+
 def dangling(connection: Any) -> Iterator[str]:
     """Rows that name a row which is not there: whoever writes with a program of their own can leave such."""
     query = 'SELECT "table", parent, count(*) FROM pragma_foreign_key_check GROUP BY 1, 2 ORDER BY 1, 2'

@@ -23,6 +23,7 @@ ENTRY_BYTES = 65_535
 """The longest log entry: its length is a uint16 in the tiles (C2SP tlog-tiles)."""
 DEEPEST = 64
 """Levels of lists and dicts: far more than any document of ours, and few enough for any reader's stack."""
+_JSON = json.JSONEncoder(ensure_ascii=False, sort_keys=True, separators=(",", ":"), allow_nan=False)
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
 
@@ -33,8 +34,7 @@ class NotCanonical(ValueError):  # noqa: N818 - reads as what it says
 def dump(value: Value) -> bytes:
     """The canonical form of `value` as UTF-8. Raises NotCanonical; never changes a string to make it fit."""
     _check(value, "$", 0)
-    text = json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"), allow_nan=False)
-    return text.encode()
+    return _JSON.encode(value).encode()
 
 
 def load(data: bytes) -> Value:

@@ -27,6 +27,7 @@ from micro_projects.voting.paper import checks as paper_checks
 from micro_projects.voting.reconciliation.checks import beside_paper, reconciled
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries, record_content, rules
+from micro_projects.voting.rounds.actions import few_voted
 from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProject, RoundVoter, SealedBallot
 
 TEXT, ONE_BALLOT, RECOUNT, SECRECY = "3 text", "4 one ballot", "5 recount", "6 secrecy"
@@ -186,10 +187,17 @@ def keys() -> Iterator[Finding]:
     """After opening there is no sealed ballot; after the key was destroyed there is no key."""
     sealed = _counted(SealedBallot)
     for round_, code in _rounds():
-        if sealed[round_.id] and (round_.opened_at is not None or round_.state in ("adopted", "void")):
+        if sealed[round_.id] and _done_with_ballots(round_):
             yield Finding(SECRECY, f"round {code}: {sealed[round_.id]} sealed ballots are kept after opening")
         if round_.key_destroyed_at is not None and round_keys.is_kept(code):
             yield Finding(SECRECY, f"round {code}: its private key was destroyed, yet it is there")
+
+
+def _done_with_ballots(round_: Round) -> bool:
+    """Where many voted in a round that ended unopened, the clock takes their ballots away before the key."""
+    if round_.opened_at is not None or round_.key_destroyed_at is not None:
+        return True
+    return round_.state in ("adopted", "void") and few_voted(round_)
 
 
 def said() -> Iterator[Finding]:

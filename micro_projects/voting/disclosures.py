@@ -134,6 +134,12 @@ KINDS = (
         "round.void",
     ),
     DisclosureKind(
+        "round.void_roots",
+        N_("作废投票的指纹"),
+        N_("很多人已经投票的一轮中途作废时，紧接着公开选票和名册登记的根值。"),
+        "round.fix_void",
+    ),
+    DisclosureKind(
         "round.keepers",
         N_("开票钥匙分开保管"),
         N_("开票钥匙分成三份、都由保管人核对并从服务器上销毁时公开。"),

@@ -100,9 +100,13 @@ def _to_count(round_: Round) -> datetime | None:
     return round_.opened_at if round_.resolve_by == "residents" else None
 
 
+def _to_fix_void(round_: Round) -> datetime | None:
+    return round_.state_since if result_actions.lacks_roots(round_) else None
+
+
 def _to_destroy(round_: Round) -> datetime | None:
     still_needed = round_.state == "reconciled" and round_.resolve_by == "residents"
-    return None if still_needed or round_.key_destroyed_at else round_.state_since
+    return None if still_needed or round_.key_destroyed_at or _to_fix_void(round_) else round_.state_since
 
 
 JOBS = (
@@ -136,6 +140,15 @@ JOBS = (
     ),
     _job("round.count", ("reconciled",), _to_count, count_actions.count_round, ahead=count_actions.found),
     _job(
+        "round.fix_void",
+        ("void",),
+        _to_fix_void,
+        result_actions.fix_void,
+        queries.with_key,
+        ahead=roots.figure,
+        only=[queries.HAS_KEY],
+    ),
+    _job(
         "round.destroy_key",
         ("reconciled", "void", *COUNTED),
         _to_destroy,
@@ -143,6 +156,7 @@ JOBS = (
         queries.with_key,
         ahead=count_actions.recounted,
         only=[queries.HAS_KEY],
+        piece=count_actions.drop_some,
     ),
     _job(
         "round.result",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from datetime import timedelta
 
 import pytest
@@ -23,7 +24,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.voting import answers, round_course
+from micro_projects.voting import answers, checks, round_course
+from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.opening import progress
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import actions as round_actions
@@ -87,7 +89,10 @@ def test_a_condition_unmet_waits_then_is_deferred(story: Story) -> None:
     assert waited < timedelta(days=1)
 
 
-def test_too_few_extends_once_then_the_council_resolves(voting: Story) -> None:
+@pytest.mark.parametrize("few", [500, 1], ids=["in one act", "by the clock"])
+def test_too_few_extends_once_then_the_council_resolves(voting: Story, monkeypatch, few: int) -> None:
+    monkeypatch.setattr(round_actions, "FEW", few)
+    monkeypatch.setattr(opening, "AT_ONCE", few)
     first = voting.round.closes_at
     voting.cast_many([[voting.codes[0]]] * 3)
     round_ = voting.close()
@@ -244,6 +249,38 @@ def test_voiding_an_open_round_opens_nothing(voting: Story) -> None:
     assert first.key_destroyed_at is not None
     assert not queries.sealed(first.id)
     assert not queries.records(first.id)
+
+
+def test_where_many_voted_the_clock_finishes_a_voiding(voting: Story, monkeypatch) -> None:
+    """After each act the process may be lost: doctor finds nothing, and no ballot goes before its root is logged."""
+    voting.cast_many([[voting.codes[0]]] * 12)
+    monkeypatch.setattr(round_actions, "FEW", 5)
+    monkeypatch.setattr(opening, "AT_ONCE", 5)
+    round_id, cast, seen = voting.round.id, roots.figure(voting.round), []
+    ask_void(voting)
+
+    def look(session) -> None:
+        round_ = session.get_one(Round, round_id)
+        seen.append((queries.sealed_count(round_id), bool(round_.sealed_root), bool(round_.key_destroyed_at)))
+        assert not [*checks.keys(), *checks.one_ballot(), *checks.roots()]
+
+    event.listen(Session, "before_commit", look)
+    try:
+        decide_void(voting)
+        voting.pass_days(1)
+    finally:
+        event.remove(Session, "before_commit", look)
+    under_way = [(left, True, False) for left in (12, 7, 2)]
+    assert list(dict.fromkeys(seen)) == [(12, False, False), *under_way, (0, True, True)]
+    entry = db.session.scalars(select(LogEntry).where(LogEntry.kind == "round.void_roots")).one()
+    facts = json.loads(next(part.body for part in notices.parts(entry) if part.name == "facts"))
+    assert facts == {
+        "round": "FT-LH-2026-R1",
+        "mark_root": cast.marks.hex(),
+        "sealed_root": cast.ballots.hex(),
+    }
+    assert not queries.records(round_id)
+    assert voting.round.code == "FT-LH-2026-R2"
 
 
 def test_a_lost_motion_to_void_leaves_the_result(voting: Story) -> None:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from datetime import datetime
-from typing import cast
+from typing import Any, cast
 
 from flask import current_app
 from sqlalchemy import Table, insert, select, update
@@ -67,11 +69,30 @@ def put(
     rows = [
         {**said, "tell_at": tell_at, "person_id": one} for one in sorted({p for p in people if p is not None})
     ]
-    if rows:
+    if (gathered := _gathered.get()) is not None:
+        gathered += rows
+    elif rows:
         db.session.connection().execute(_PUT, rows)
 
 
 _PUT = insert(cast(Table, Letter.__table__)).inline()
+_gathered: ContextVar[list[dict[str, Any]] | None] = ContextVar("letters_together", default=None)
+
+
+@contextmanager
+def together() -> Iterator[None]:
+    """Around a part of an act that writes to many, to each something else: one statement, at its end."""
+    if _gathered.get() is not None:
+        yield
+        return
+    rows: list[dict[str, Any]] = []
+    token = _gathered.set(rows)
+    try:
+        yield
+    finally:
+        _gathered.reset(token)
+    if rows:
+        db.session.connection().execute(_PUT, rows)
 
 
 def mark_read(by: Actor, letter: Letter, now: datetime) -> None:

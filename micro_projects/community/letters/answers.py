@@ -36,7 +36,7 @@ def mended(person_id: int, now: datetime) -> None:
 
 def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
     """A notice about one or many subjects; whoever has a part in one has a message of the notice's own."""
-    with queries.followers_of([ref.id for ref in subjects]):
+    with queries.followers_of([ref.id for ref in subjects]), actions.together():
         concerned = [ref for ref in subjects if queries.followers(ref.id)]
         titles, parts = queries.titles(concerned), interested.of(concerned)
         for ref in concerned:

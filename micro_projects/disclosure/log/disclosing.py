@@ -141,8 +141,7 @@ def _write(row: LogEntry, salted: Salted) -> None:
         run.put(row, parts)
         return
     append(current_log(), row)
-    db.session.add_all(ContentPart(log_id=row.log_id, index=row.index, **part) for part in parts)
-    db.session.flush()
+    db.session.execute(_PARTS, [{"log_id": row.log_id, "index": row.index, **part} for part in parts])
 
 
 def _entry(one: preview.WouldPublish, content: bytes) -> bytes:
@@ -229,6 +228,7 @@ def _grown(log_id: int) -> ReturningUpdate[int]:
 
 
 _NODES = insert(cast(Table, LogNode.__table__))
+_PARTS = insert(cast(Table, ContentPart.__table__))
 
 
 def reader(log_id: int) -> merkle.Read:

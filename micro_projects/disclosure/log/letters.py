@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import interested as parts
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send, together
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.kinds import KINDS
@@ -50,8 +50,10 @@ def about(people: Iterable[int | None], msgid: str, code: str, now: datetime, **
 
 def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -> None:
     """A notice speaks of what these people made or have an interest in, by its title."""
-    for title, persons in people.items():
-        send(persons, say(POSTED, what=say(KINDS[notice.kind].name), subject=title), _of(notice), now)
+    what, url = say(KINDS[notice.kind].name), _of(notice)
+    with together():
+        for title, persons in people.items():
+            send(persons, say(POSTED, what=what, subject=title), url, now)
 
 
 def interested(notice: Notice) -> set[int]:

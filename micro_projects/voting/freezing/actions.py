@@ -11,6 +11,7 @@ from sqlalchemy import insert, literal, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -88,7 +89,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     db.session.add_all(lines)
     _enrol(round_, place.id)
     db.session.flush()
-    with followers_of([p.id for p in ready]):
+    with followers_of([p.id for p in ready]), together():
         for proposal in ready:
             if proposal.state == "advanced":
                 take(proposal, "ballot", by=by, at=now, round=subject.code)
@@ -102,7 +103,8 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
         hash=round_.frozen_hash.hex(),
     )
     calls.emit("round_frozen", "round", round_, by, now)
-    letters.on_ballot(ready, round_, now)
+    with together():
+        letters.on_ballot(ready, round_, now)
     disclose(
         "round.frozen",
         _sentence(round_, place, cycle.year, len(lines)),
@@ -199,7 +201,7 @@ def _enrol(round_: Round, place_id: int) -> None:
     listed = voters(round_.unit, place_id).subquery()
     db.session.execute(
         insert(RoundVoter).from_select(
-            ["round_id", "entry_id"], select(literal(round_.id), listed.c.id).select_from(listed)
+            ["round_id", "entry_id"], select(literal(round_.id), listed.c.id).order_by(listed.c.id)
         )
     )
     if round_.unit == "household":

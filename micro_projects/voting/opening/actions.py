@@ -13,6 +13,7 @@ from typing import Any
 from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.people.roll import writing
 from micro_projects.community.places import queries as places
@@ -102,10 +103,11 @@ def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Cont
 
 
 def drop_some(round_: Round) -> bool:
-    """Some sealed ballots of a round whose records are all kept; whether there were more than one act takes."""
+    """Some sealed ballots that nobody needs any more; whether there were more than one act takes."""
+    unneeded = round_.ballots is not None or round_.state == "void" or round_.resolve_by == "council"
     here = SealedBallot.round_id == round_.id
     query = select(SealedBallot.entry_id).where(here).order_by(SealedBallot.entry_id)
-    stays = db.session.scalar(query.offset(AT_ONCE).limit(1)) if round_.ballots is not None else None
+    stays = db.session.scalar(query.offset(AT_ONCE).limit(1)) if unneeded else None
     if stays is not None:
         db.session.execute(delete(SealedBallot).where(here, SealedBallot.entry_id < stays))
     return stays is not None
@@ -192,9 +194,9 @@ def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) 
     funded = {
         line.proposal_id: line.code in counted.winners for line in lines if line.proposal_id is not None
     }
-    with followers_of(funded):
-        for proposal_id, wins in funded.items():
-            resolve(by, proposal_id, wins, round_, now)
+    with followers_of(funded), together():
+        for proposal in queries.proposals_of(round_.id):
+            resolve(by, proposal.id, funded[proposal.id], round_, now)
     disclose_step(
         round_,
         "round.counted",
@@ -283,11 +285,13 @@ def _prepare_lot(by: Actor, round_: Round, now: datetime) -> Lot:
 def destroy_key(by: Actor, round_: Round, now: datetime, ahead: Mapping[str, int] | None = None) -> None:
     """After the count was verified again from what is stored, or when nothing will be opened: the key goes.
 
-    `ahead`: as `recounted` found before the act.
+    With it go the last sealed ballots of a round that ended unopened. `ahead`: as `recounted` found before the act.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     if round_.state in rules.COUNTED and round_.opened_at is not None:
         check(round_, ahead)
+    if round_.state == "void" or round_.resolve_by == "council":
+        drop_sealed(round_)
     round_keys.destroy(round_.code)
     round_.key_destroyed_at = now
     journal.write(by, "round.destroy_key", round_.ref, now)

@@ -25,7 +25,7 @@ from micro_projects.voting.reconciliation import rules as reconcile_rules
 from micro_projects.voting.reconciliation.models import RoundAccount, RoundDifference, RoundProof
 from micro_projects.voting.reconciliation.rules import STEPS, Line, differing, in_question
 from micro_projects.voting.rounds import queries, rules
-from micro_projects.voting.rounds.actions import disclose_step, drop_sealed
+from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted
 from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
@@ -84,7 +84,8 @@ def _leave_to_council(by: Actor, round_: Round, now: datetime) -> None:
     journal.move(round_, MACHINE, "reconcile", by=by, at=now, marks=voted)
     round_.resolve_by = "council"
     journal.write(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
-    drop_sealed(round_)
+    if few_voted(round_):
+        drop_sealed(round_)
     disclose_step(round_, "round.too_few", TOO_FEW, now, voted=voted, roll=round_.roll_size)
 
 

@@ -8,6 +8,8 @@ from typing import Any
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters.actions import together
+from micro_projects.community.letters.queries import followers_of
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.extensions import db
@@ -17,16 +19,16 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
-from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation import rules as reconcile_rules
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import letters, queries, rules, telling
-from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, fix_roots, roots
+from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted, fix_roots, roots
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
+from micro_projects.voting.rounds.roots import Roots
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
@@ -34,6 +36,7 @@ from micro_projects.web.sentence import Sentence, say
 ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。")
 RESOLVED = N_("议事会对%(round)s的项目逐项表决完毕：%(winners)d个项目入选，共%(spent)s。")
 VOIDED = N_("%(round)s作废：%(ground)s。有关提案回到待投票状态，30天内重新投票。")
+VOID_ROOTS = N_("%(round)s作废前收到的选票和名册登记的指纹已公布；选票不开启，随即销毁。")
 RESULT = N_(
     "居民投票选出%(winners)d个项目，共%(spent)s，预算%(budget)s；收到选票%(ballots)d张，名册%(roll)d人，投票编号%(round)s。"
     "对结果有异议的，可以在公示期内提出。"
@@ -127,19 +130,23 @@ def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None
 
 
 def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
-    """Void a round: its proposals go back on the ballot, nothing sealed is ever opened (P12, or D3 upheld)."""
-    if round_.public_key is not None and round_.sealed_root is None:
+    """Void a round: its proposals go back on the ballot, nothing sealed is ever opened (P12, or D3 upheld).
+
+    Where many voted, the clock goes on: `fix_void`, then the sealed ballots and the key go.
+    """
+    few = few_voted(round_)
+    if few and lacks_roots(round_):
         fix_roots(round_)
     journal.move(round_, MACHINE, "void", by=by, at=now, ground=ground)
     round_.void_ground = ground
-    drop_sealed(round_)
-    for line in queries.projects(round_.id):
-        if line.proposal_id is None:
-            continue
-        proposal = db.session.get_one(Proposal, line.proposal_id)
-        if PROPOSAL.can(proposal.state, "void"):
-            take(proposal, "void", by=by, at=now, round=round_.code)
-        letters.again(proposal, round_, now)
+    if few:
+        drop_sealed(round_)
+    proposals = queries.proposals_of(round_.id)
+    with followers_of([one.id for one in proposals]), together():
+        for proposal in proposals:
+            if PROPOSAL.can(proposal.state, "void"):
+                take(proposal, "void", by=by, at=now, round=round_.code)
+            letters.again(proposal, round_, now)
     disclose_step(
         round_,
         "round.voided",
@@ -149,6 +156,20 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
         ground=rules.GROUNDS.get(ground, ground),
     )
     calls.emit("round_voided", "round", round_, by, now)
+
+
+def lacks_roots(round_: Round) -> bool:
+    """Whether residents could cast in it, and the roots of what they cast are not fixed."""
+    return round_.public_key is not None and round_.sealed_root is None
+
+
+def fix_void(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
+    """Both roots of a round that was voided while many voted, into the log. Nothing was cast since."""
+    permit(by, "round.run", round_.place_id, round_.path)
+    require(round_.state == "void" and lacks_roots(round_), rules.NOT_ROUND_YET)
+    fix_roots(round_, ahead)
+    journal.write(by, "round.fix_void", round_.ref, now)
+    disclose_step(round_, "round.void_roots", VOID_ROOTS, now, roots(round_))
 
 
 # -- D3 ----------------------------------------------------------------------------------------------------

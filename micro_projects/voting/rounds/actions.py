@@ -33,6 +33,8 @@ EXTENDED = N_(
     "%(round)s到截止时有%(voted)d人投票，不到名册%(roll)d人的规定比例，延长一次，到%(closes)s截止。"
 )
 CLOSED = N_("%(round)s投票截止：名册%(roll)d人，%(voted)d人投票。选票和名册登记的指纹已在开启之前公布。")
+FEW = 500
+"""Ballots that an act hashes and deletes beside all else that it does."""
 
 
 def cast(
@@ -142,6 +144,11 @@ def enter(by: Actor, round_: Round, now: datetime) -> None:
     """After closing: the time for entering paper handed in before (none in a web-only round)."""
     permit(by, "round.run", round_.place_id, round_.path)
     journal.move(round_, MACHINE, "enter", by=by, at=now)
+
+
+def few_voted(round_: Round) -> bool:
+    """Whether the act that ends a round unopened also does away with its ballots; else the clock does."""
+    return sum(queries.turnout(round_.id).values()) <= FEW
 
 
 def drop_sealed(round_: Round) -> None:

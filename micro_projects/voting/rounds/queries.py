@@ -26,6 +26,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once, in_or_below
 from micro_projects.voting.rounds.casting_queries import (
     HALF_IMPORTED,
@@ -151,6 +152,14 @@ def turnout(round_id: int) -> dict[str, int]:
 def _turnout(round_id: int) -> Executable:
     query = select(RollMark.channel, func.count()).where(RollMark.round_id == round_id)
     return query.group_by(RollMark.channel)
+
+
+def proposals_of(round_id: int) -> Sequence[Proposal]:
+    """The proposals on a round's ballot, in its order."""
+    query = select(Proposal).join(RoundProject, RoundProject.proposal_id == Proposal.id)
+    return db.session.scalars(
+        query.where(RoundProject.round_id == round_id).order_by(RoundProject.place)
+    ).all()
 
 
 def marks_for_root(round_id: int) -> Sequence[tuple[str, str, bytes]]:

@@ -45,7 +45,9 @@ def still(round_: Round, ahead: Roots | None) -> Roots:
 def _salts(round_id: int) -> Salts:
     marks = select(RollMark.salt).where(RollMark.round_id == round_id).order_by(RollMark.entry_id)
     ballots = select(SealedBallot.salt).where(SealedBallot.round_id == round_id)
-    return db.session.scalars(marks).all(), db.session.scalars(ballots.order_by(SealedBallot.entry_id)).all()
+    db.session.flush()
+    plainly = db.session.connection().scalars  # a session takes twice as long over each row
+    return plainly(marks).all(), plainly(ballots.order_by(SealedBallot.entry_id)).all()
 
 
 def _root(salted: Iterable[bytes]) -> bytes:

@@ -61,11 +61,12 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
     db.session.execute(insert(BankMatch), rows)
     parts = [part for _line, one in lines for part in one.parts or (one,)]
     asked_by = statement_queries.requested_by({part.payment_id for part in parts if part.payment_id})
-    for part in parts:
-        if part.refund_id is not None:
-            _tell_back(part, now)
-        elif part.payment_id is not None and part.amount < ZERO:
-            _tell(part, asked_by[part.payment_id], now)
+    with inbox.together():
+        for part in parts:
+            if part.refund_id is not None:
+                _tell_back(part, now)
+            elif part.payment_id is not None and part.amount < ZERO:
+                _tell(part, asked_by[part.payment_id], now)
 
 
 def _tell(movement: Movement, asked_by: int, now: datetime) -> None:

@@ -269,6 +269,7 @@ WORDS = talking_acts.WORDS | {
     "round.consent_void": N_("区里同意作废"),
     "round.count": N_("计票"),
     "round.destroy_key": N_("销毁开票钥匙"),
+    "round.fix_void": N_("固定作废投票的指纹"),
     "round.enter": N_("开始录入纸质选票"),
     "round.extend": N_("延长投票"),
     "round.differ": N_("票数有差异"),
