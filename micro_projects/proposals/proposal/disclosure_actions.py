@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.people.roll import writing
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log import queries as notices
@@ -124,17 +125,9 @@ def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> No
     if notice.kind not in ("D1", "D2", "D3"):
         return
     ids = [s.id for s in subjects if s.kind == "proposal"]
-    for row in queries.versions(ids).values():
-        db.session.add(
-            DisclosedText(
-                notice_id=notice.id,
-                proposal_id=row.proposal_id,
-                kind=notice.kind,
-                version=row.number,
-                text_hash=row.text_hash,
-            )
-        )
-    db.session.flush()
+    shown = queries.versions(ids).values()
+    rows = [(notice.id, one.proposal_id, notice.kind, one.number, one.text_hash) for one in shown]
+    writing.put(DisclosedText, "notice_id proposal_id kind version text_hash", rows)
 
 
 def may_begin(proposal: Proposal, now: datetime) -> bool:

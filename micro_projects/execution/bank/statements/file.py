@@ -50,6 +50,7 @@ def read(
 def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> list[Ready]:
     """Seal what was read; refused when it is of another account."""
     is_own(account, found)
+    queries.whole_orders(account.id, queries.movements(account.path))  # put together now, not under the lock
     made = []
     for n, one in enumerate(found):
         wrapped = people.vault().new_key()
