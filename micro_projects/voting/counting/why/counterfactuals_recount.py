@@ -119,7 +119,11 @@ class SharesCount:
         rows, times = run.money.richest(moment, falling[free[falling]], voters)
         data = _also_chosen(self.standing.data, project.id, rows, times)
         old = self.standing
-        standing = Standing(data, old.rule, old.ties, votes(data), scores(data), old.places)
+        named = {**old.votes, project.id: old.votes[project.id] + voters}
+        counted = (
+            (named, dict[str, Number](named)) if data.form == "approval" else (votes(data), scores(data))
+        )
+        standing = Standing(data, old.rule, old.ties, *counted, old.places)
         return self._again(standing, project, voters)
 
     def _again(self, standing: Standing, project: Project, more: int = 0) -> Recount:
@@ -204,14 +208,19 @@ def _confirmed_more(asked: SharesCount, project: Project, run: Run) -> int | Non
     moment = bought.moment if bought and bought.voters == least else len(run.money.has) - 1
     everybody = int(asked.who.weights[asked.who.free(project.id)].sum())
 
-    def fails(voters: int) -> tuple[bool, Recount]:
-        again = asked.with_voters(project, run, moment, voters)
-        return not again.funded, again
+    def fails(voters: int) -> bool:
+        return not asked.with_voters(project, run, moment, voters).funded
 
-    def suggest(_: int, again: Recount) -> int:
-        return (_fewest(asked.without(project, again.start), project) or everybody + 1) - 1
-
-    found = _edge(fails, suggest, (least or 1) - 1, 0, everybody + 1) + 1
+    low, high, near = 0, everybody + 1, least or everybody
+    stride = (
+        near // 3 + 1
+    )  # who is bought ends the count sooner: it mostly takes a third more than at one start
+    while low < near < high:
+        if fails(near):
+            low, near, stride = near, near + stride, stride * 2
+        else:
+            high, near = near, near - 1 if near == least else low
+    found = _halved(fails, low, high) + 1
     return found if found <= everybody else None
 
 
@@ -241,9 +250,14 @@ def _edge(
         if not same:
             return low
         low, near = low + 1, suggest(low + 1, again)
+    return _halved(lambda middle: holds(middle)[0], low, high)
+
+
+def _halved(holds: Callable[[int], bool], low: int, high: int) -> int:
+    """The same by halves alone."""
     while high - low > 1:
         middle = (low + high) // 2
-        low, high = (middle, high) if holds(middle)[0] else (low, middle)
+        low, high = (middle, high) if holds(middle) else (low, middle)
     return low
 
 
