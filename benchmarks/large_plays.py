@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import random
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from datetime import date, timedelta
 
 from acts import Watch
@@ -26,6 +26,7 @@ from micro_projects.deliberation.forums import actions as forums
 from micro_projects.deliberation.forums import draw_actions
 from micro_projects.deliberation.viewpoints import actions as viewpoints
 from micro_projects.deliberation.viewpoints.models import Participant, Stance, Statement
+from micro_projects.demo import year as demo_year
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
@@ -51,8 +52,10 @@ from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter, Sea
 from micro_projects.voting.rounds.rules import GROUNDS
 from micro_projects.voting.samples import actions as samples
 from micro_projects.web.acting import act
-from support import papers
+from support import papers, rundir
 from support.boards import HEARD, hang
+from support.databases import Databases
+from support.staging import staged
 from support.voting import Story
 from support.year import BEGAN
 
@@ -73,14 +76,16 @@ def community(watch: Watch, people_: int = PEOPLE) -> Iterator[Story]:
         with there.app.app_context():
             story = Story(there.app, clock, again())
             if people_:
-                place = story.founded.place()
-                lines = people(people_, 1_000)
-                renewing.renew(
-                    CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False
-                )
+                put_on_roll(people_)
             yield story
     finally:
         founded.__exit__(None, None, None)
+
+
+def put_on_roll(more: int) -> None:
+    """So many people, in the first community."""
+    place, lines = again().place(), people(more, 1_000)
+    renewing.renew(CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False)
 
 
 def cast(round_: Round) -> None:
@@ -355,3 +360,19 @@ def play_founding(watch: Watch) -> None:
         with act() as now:
             made = founding.found(first, now)
         founding.add_rest(rest, made.administrator)
+
+
+def play_year(watch: Watch) -> None:
+    """Every act of the demo's year, through the pages, with everybody on the roll; its sixty voters are enough."""
+    demo_year.MONEY["min_turnout"] = "0"
+    folder = rundir.make()
+    try:
+        with ExitStack() as stack:
+            with watch.away():
+                url = Databases(folder).fresh("sqlite")
+                stage = stack.enter_context(staged(folder / "home", url, BEGAN))
+            with stage.app.app_context():
+                put_on_roll(PEOPLE)
+            demo_year.Year(stage, BEGAN.year).play()
+    finally:
+        rundir.remove(folder)

@@ -8,10 +8,11 @@ from datetime import UTC, datetime
 from functools import cache, lru_cache, partial
 from typing import NamedTuple
 
-from flask import current_app
+from flask import current_app, request
 
+from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.open_data import producing, queries
+from micro_projects.disclosure.open_data import catalogs, producing, queries
 from micro_projects.disclosure.open_data.feeds import atom, calendars
 from micro_projects.disclosure.open_data.queries import State
 from micro_projects.disclosure.open_data.refusals import NO_FILE
@@ -143,6 +144,21 @@ def _firms(key: tuple[object, ...], where: _Where, ending: str) -> File | None:
         data = producing.of_district(where.place)
         body = FIRMS[ending](data) if data else None
     return File(body, hashlib.sha256(body).hexdigest(), data.newest) if data and body else None
+
+
+def catalog() -> File:
+    """The district's catalogue; made again when anything was disclosed, or a place has another name."""
+    base: str = current_app.extensions["settings"].base_url
+    named = (found(places.district(), NO_FILE), *places.communities())
+    names = tuple((place.code, place.name, place.name_en) for place in named)
+    return _catalog((str(db.engine.url), base, request.host_url, names, queries.district_state()))
+
+
+@lru_cache(maxsize=1)
+def _catalog(key: tuple[object, ...]) -> File:
+    with seat():
+        body, at = catalogs.catalog()
+    return File(body, hashlib.sha256(body).hexdigest(), at)
 
 
 @cache

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import hashlib
 from typing import Any
 
 from flask import Response, render_template, request
 
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.open_data import answering, catalogs, kept, pages, wholes
+from micro_projects.disclosure.open_data import answering, kept, pages, wholes
 from micro_projects.disclosure.open_data.blueprint import bp
 from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.refusals import NO_FILE
@@ -85,8 +84,8 @@ def district(words: bool) -> Any:
 @allow("open_data.read")
 def catalog() -> Any:
     """Every data set of the district as a catalogue (DCAT), for portals that collect them."""
-    body, at = catalogs.catalog()
-    return answering.answer(body, hashlib.sha256(body).hexdigest(), at, "catalog.jsonld")
+    one = kept.catalog()
+    return answering.answer(one.body, one.sha256, one.at, "catalog.jsonld")
 
 
 @bp.get("/open-data/dictionary")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from datetime import timedelta
 from hashlib import sha256
 from typing import TYPE_CHECKING
 from xml.etree import ElementTree as Xml
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.xdist_group("played")]
 
 HERE = "/open-data/FT-LH/2026"
+CATALOGUE = "/open-data/catalog.jsonld"
 FILES = (
     f"{HERE}/payments.csv",
     f"{HERE}/payments.json",
@@ -120,7 +122,11 @@ def test_a_new_disclosure_makes_new_files_at_once(client: Client, inside: Flask)
     from micro_projects.web.sentence import say
 
     address = f"{HERE}/disclosures.json"
-    before = client.get(address)
+    before, listed = client.get(address), client.get(CATALOGUE)
+    with counted() as again:
+        assert client.get(CATALOGUE).data == listed.data
+    assert not [one for one in again if "log_entry" in str(one)]
+    inside.extensions["clock"].forward(timedelta(days=1))
     cycle = cycles.cycle("FT-LH", 2026)
     with act() as now:
         disclose(
@@ -137,6 +143,20 @@ def test_a_new_disclosure_makes_new_files_at_once(client: Client, inside: Flask)
     assert after.status_code == 200
     assert len(after.json["rows"]) == len(before.json["rows"]) + 1
     assert after.json["rows"][-1]["text"] == "再说一次。"
+    assert client.get(CATALOGUE).json["dct:modified"]["@value"] > listed.json["dct:modified"]["@value"]
+
+
+def test_the_sitemap_names_no_part_for_a_gap_in_the_keys(client: Client, inside: Flask) -> None:
+    from micro_projects.community.journal.models import SubjectRow
+    from micro_projects.community.places import queries as places
+    from micro_projects.extensions import db
+    from micro_projects.web.acting import act
+
+    before, place = locations(client.get("/sitemap.xml").data), places.place("FT-LH")
+    with act():
+        db.session.add(SubjectRow(id=10**9, kind="far", code="FAR", place_id=place.id, path=place.path))
+    added = set(locations(client.get("/sitemap.xml").data)) - set(before)
+    assert [address.rpartition("/")[2] for address in added] == ["subjects-200000.xml"]
 
 
 def test_search_engines_find_public_pages_only(client: Client, inside: Flask) -> None:

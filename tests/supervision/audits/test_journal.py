@@ -30,6 +30,13 @@ def test_a_projects_journal_has_its_payments(inside) -> None:
         assert (len(shown), {line.code for line in shown}) == (number, {code})
 
 
+def test_a_code_finds_the_same_whether_it_begins_few_or_many(inside, monkeypatch) -> None:
+    looked_up = desk_reading.journal(["QH/"], 0, ALL, code="FT-LH-2026-00")
+    monkeypatch.setattr(desk_reading, "FEW", 1)
+    assert len({line.code for line in looked_up}) > 5
+    assert desk_reading.journal(["QH/"], 0, ALL, code="FT-LH-2026-00") == looked_up
+
+
 def test_whoever_audits_a_community_reads_each_act_of_it(inside) -> None:
     community = places.place("FT-LH")
     district = [line for line in desk_reading.journal(["QH/"], 0, ALL) if line.act not in ALONE]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import func, select
+from sqlalchemy import Integer, func, literal_column, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -26,6 +26,16 @@ def parts() -> dict[str, int]:
     for code, size in db.session.execute(select(Log.code, Log.size)):
         found[f"disclosures-{code}"] = max(size - 1, 0) // PART + 1
     return found
+
+
+def filled() -> list[str]:
+    """The names of the parts in which there is anything: keys may have wide gaps."""
+    names = []
+    for kind, key in (("subjects", SubjectRow.id), ("notices", Notice.id)):
+        part = key.op("/", return_type=Integer)(literal_column(str(PART)))
+        names += [f"{kind}-{n}" for n in db.session.scalars(select(part).distinct().order_by(part))]
+    logs = ((kind, count) for kind, count in parts().items() if kind.startswith("disclosures-"))
+    return names + [f"{kind}-{n}" for kind, count in logs for n in range(count)]
 
 
 def subjects(part: int) -> list[tuple[str, str, datetime]]:

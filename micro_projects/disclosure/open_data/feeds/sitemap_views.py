@@ -31,10 +31,7 @@ SUBJECTS = {
 @allow("open_data.read")
 def sitemap() -> Any:
     """The parts of the map."""
-    names = [
-        "pages",
-        *(f"{kind}-{n}" for kind, count in sitemap_queries.parts().items() for n in range(count)),
-    ]
+    names = ["pages", *sitemap_queries.filled()]
     return _xml(
         "sitemapindex", "sitemap", [(url_for("open_data.sitemap_part", name=name), None) for name in names]
     )

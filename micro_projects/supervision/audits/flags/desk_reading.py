@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import ColumnElement, func, or_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
@@ -19,6 +19,9 @@ from micro_projects.kernel.refusal import found
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.scope import within
 from micro_projects.supervision.audits.models import Unmasking
+
+FEW = 1000
+"""Subjects: a community has fewer in a year."""
 
 
 def audited(by: Actor) -> list[str]:
@@ -64,7 +67,7 @@ def journal(
     since: datetime | None = None,
     until: datetime | None = None,
 ) -> list[Line]:
-    """Acts in the places audited, newest first, before an id (0: from the newest): one statement.
+    """Acts in the places audited, newest first, before an id (0: from the newest).
 
     A payment is found by its project's code. Whoever audits the whole district also reads what belongs to no place.
     """
@@ -74,13 +77,20 @@ def journal(
     if act:
         query = query.where(JournalEntry.act.startswith(act, autoescape=True))
     if code:
-        query = query.where(SubjectRow.code.startswith(code, autoescape=True))
+        query = query.where(_about(code))
     if since is not None:
         query = query.where(JournalEntry.at >= since)
     if until is not None:
         query = query.where(JournalEntry.at < until)
     rows = db.session.execute(query.order_by(JournalEntry.id.desc()).limit(limit))
     return [_line(row) for row in rows]
+
+
+def _about(code: str) -> ColumnElement[bool]:
+    """The acts of few subjects are looked up; those of many are soon met with from the newest back."""
+    begins = SubjectRow.code.startswith(code, autoescape=True)
+    ids = db.session.scalars(select(SubjectRow.id).where(begins).limit(FEW + 1)).all()
+    return JournalEntry.about_id.in_(ids) if len(ids) <= FEW else begins
 
 
 def line(paths: Sequence[str], number: int) -> Line:

@@ -51,6 +51,8 @@ from micro_projects.voting.rounds.models import RollMark, Round
 
 LOOKED_AT = 500
 """Newest cycles and notices looked at."""
+ROUNDS = 200
+"""Newest rounds looked at: every mark of each is counted."""
 IN_WINDOW = ("proposal.submit", "proposal.support")
 BY_THE_ROLL = ("people.register", "people.renew_password")
 
@@ -147,16 +149,16 @@ def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
 
 
 def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
-    """Votes by channel of each closed round."""
+    """Votes by channel of the newest closed rounds."""
     closed = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).correlate(None)
     closed = closed.where(within(SubjectRow.path, paths), Round.mark_root.is_not(None))
+    closed = closed.order_by(Round.id.desc()).limit(ROUNDS)
     return (
         select(SubjectRow.code.label("code"), RollMark.channel.label("channel"), func.count().label("number"))
         .join(SubjectRow, SubjectRow.id == RollMark.round_id)
         .where(RollMark.round_id.in_(closed))
         .group_by(SubjectRow.code, RollMark.channel)
         .order_by(SubjectRow.code.desc())
-        .limit(LOOKED_AT)
     )
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date, timedelta
+from functools import cache
 from statistics import median
 
 from micro_projects.kernel.money import Money
@@ -170,15 +171,16 @@ def _much_varied(sum_: int, limit: int) -> bool:
 def dear(projects: Sequence[Project]) -> list[Dear]:
     """Projects much dearer than the median of at least `SIMILAR` others alike, by one of the thing, else whole."""
     words = _words(projects)
+
+    @cache
+    def alike(kind: str, title: frozenset[str]) -> list[Project]:
+        return [q for q in projects if q.kind == kind and _alike(title, words[q.code])]
+
     found = []
     for p in projects:
         if p.contract is None:
             continue
-        like = [
-            q
-            for q in projects
-            if q.code != p.code and q.kind == p.kind and _alike(words[p.code], words[q.code])
-        ]
+        like = [q for q in alike(p.kind, words[p.code]) if q.code != p.code]
         for prices, much in ((_for_as_many(p, like), DEARER), (_whole(like), DEARER_WHOLE)):
             if len(prices) >= SIMILAR:
                 middle = Money(int(median(prices)))
