@@ -1,7 +1,7 @@
 """Disclosed facts as people read them: lines, tables and cards from canonical JSON, by table and not by kind.
 
-Nothing disclosed is left out, and raw JSON is never shown. Every key and code of the schemas has its word; a key
-without one is a code or a date of its own.
+Nothing disclosed is left out, but on request the end of a list as long as a roll. Raw JSON is never shown. Every key
+and code of the schemas has its word; a key without one is a code or a date of its own.
 """
 
 from __future__ import annotations
@@ -27,6 +27,8 @@ __all__ = ["PERIOD", "Block", "Shown", "Table", "block", "overview", "shown", "w
 
 PERIOD = frozenset({"notice", "period"})
 """Facts of a notice's period, which its page shows by themselves."""
+LONG, BEGINNING = 500, 20
+"""Of a list of more plain values than the first, a page or a sheet has as many as the second."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,9 +60,14 @@ class Block:
 
 
 def block(
-    facts: Mapping[str, Any], title: str = "", without: frozenset[str] = frozenset(), at: Where = NOWHERE
+    facts: Mapping[str, Any],
+    title: str = "",
+    without: frozenset[str] = frozenset(),
+    at: Where = NOWHERE,
+    *,
+    short: bool = False,
 ) -> Block:
-    """All of `facts` as people ask for them, plain ones first; `at` is where they stand."""
+    """All of `facts` as people ask for them, plain ones first; `at` is where they stand. `short`: see `LONG`."""
     lines: list[tuple[str, Shown]] = []
     prose: list[tuple[str, Shown]] = []
     tables: list[Table] = []
@@ -81,7 +88,7 @@ def block(
         elif isinstance(value, list) and all(isinstance(row, dict) for row in value):
             _listed(key, value, at, tables, inner)
         elif isinstance(value, list):
-            lines.append((label(key, at), Shown(_flat(key, value, at))))
+            lines.append((label(key, at), Shown((_begun if short else _flat)(key, value, at))))
         else:
             one = shown(key, value, at)
             (prose if one.kind == "prose" else lines).append((label(key, at), one))
@@ -159,6 +166,15 @@ def _flat(key: str, value: Any, at: Where) -> str:
     if isinstance(value, dict):
         return str(_("、").join(f"{label(k)} {_flat(k, v, at)}" for k, v in value.items()))
     return shown(key, value, at).text
+
+
+def _begun(key: str, values: list[Any], at: Where) -> str:
+    if len(values) <= LONG:
+        return _flat(key, values, at)
+    first = _flat(key, values[:BEGINNING], at)
+    return str(
+        _("%(first)s……共%(n)d个，全部在这条公开记录的数据格式（JSON）里。", first=first, n=len(values))
+    )
 
 
 def _named(key: str, value: Mapping[str, Any], at: Where) -> Block:

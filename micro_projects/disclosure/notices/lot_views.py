@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
+from unicodedata import normalize
 
 from flask import render_template, url_for
 
@@ -12,12 +14,15 @@ from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.kernel.lot import Draw, redraw
 from micro_projects.kernel.refusal import Refused
+from micro_projects.web import paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
 PURPOSES = lots.PURPOSES
+SHOWN = 100
+"""Codes on one page: a lot may be among the whole roll."""
 
 
 @bp.get("/lots/<code>")
@@ -41,12 +46,23 @@ def enter_number(code: str) -> Any:
     )
 
 
+def _asked() -> str:
+    """A code, or its beginning, however it is typed."""
+    return "".join(normalize("NFKC", paging.after("q")).lower().split())
+
+
+def _shown(codes: Sequence[tuple[str, int | None]], asked: str) -> paging.Page[tuple[str, int | None]]:
+    """A lot's population never changes: a place in it is a key."""
+    begin, fitting = paging.after_id(), [one for one in codes if one[0].lower().startswith(asked)]
+    return paging.page(fitting[begin : begin + SHOWN + 1], lambda _: begin + SHOWN, SHOWN)
+
+
 def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
     page, at = page_queries.lot_page(code), now()
     one, codes, by = page.lot, page_queries.lot_codes(page.lot.id), me_or_none()
     drawn = [c for c, rank in codes if rank is not None]
     disclosed = page_queries.lot_entries(one)
-    again = None
+    asked, again = _asked(), None
     if one.number is not None and one.seed is not None:
         draw = Draw(one.population_hash, one.log_root, one.number, one.seed, tuple(drawn))
         again = redraw(draw, [c for c, _ in codes])
@@ -54,7 +70,11 @@ def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
         "disclosure/lot.html",
         **page._asdict(),
         purpose=PURPOSES.get(one.purpose, one.purpose),
-        codes=codes,
+        every=len(codes),
+        codes=_shown(codes, asked),
+        asked=asked,
+        after=paging.after_id(),
+        many=len(codes) > SHOWN,
         again=again,
         disclosed=disclosed,
         log=page_queries.log_of(one),

@@ -324,7 +324,7 @@ def lot_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:
     if db.session.get_one(Lot, lot_id).drawn_at is None:
         return [(code, None) for code in population.of_lot(lot_id)]
     query = select(LotPlace.code, LotPlace.rank).where(LotPlace.lot_id == lot_id)
-    return [(r[0], r[1]) for r in db.session.execute(query.order_by(LotPlace.rank))]
+    return [(r[0], r[1]) for r in db.session.connection().execute(query.order_by(LotPlace.rank))]
 
 
 def lot_entries(lot: Lot) -> Sequence[LogEntry]:

@@ -82,7 +82,9 @@ def state(notice: Notice, subjects: Sequence[InNotice], reported: bool, now: dat
 def content(kind: str, facts: Mapping[str, Any]) -> Block:
     """A disclosure's facts for reading; of a rule pack the table is shown instead (`pack_shown`)."""
     without = facts_view.PERIOD if kind.startswith("notice.") else frozenset[str]()
-    return facts_view.block(facts_view.with_titles(facts), without=without | {"pack"}, at=Where(kind))
+    return facts_view.block(
+        facts_view.with_titles(facts), without=without | {"pack"}, at=Where(kind), short=True
+    )
 
 
 class PackShown(NamedTuple):

@@ -64,7 +64,7 @@ def lacking(posted: Posted) -> list[str]:
 
 
 def disclosure(leaf: page_queries.Leaf, head: Signed, base_url: str) -> Data:
-    """Any entry of the log on paper: all that was disclosed, and where it stands."""
+    """Any entry of the log on paper: what its page shows, and where it stands."""
     parts = page_queries.parts(leaf.entry)
     facts = page_queries.facts_of(parts)
     proof = _proof(leaf.log.code, leaf.entry, head, base_url)
@@ -84,7 +84,7 @@ def disclosure(leaf: page_queries.Leaf, head: Signed, base_url: str) -> Data:
 
 
 def _shown(entry: LogEntry, facts: dict[str, Any] | None, *, whole: bool = False) -> Data:
-    """A table at a glance where there is one, the rule pack, else all facts. `whole` leaves out nothing."""
+    """A table at a glance where there is one, the rule pack, else all facts. `whole`: the facts in any case."""
     if facts is None:
         return {"tables": [], "block": None, "more": str(_("这部分内容已依法遮盖。"))}
     pack = showing.pack_shown(facts)

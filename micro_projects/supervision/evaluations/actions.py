@@ -94,7 +94,7 @@ def drawn(lot: Lot, now: datetime) -> None:
 def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> Evaluation:
     """Ask the first of the lot's order; who has left the roll since is passed over, which is disclosed."""
     permit(by, "evaluation.begin", project.place_id, project.path)
-    chosen, gone = _first(queries.order(draw, project.place_id), pack_of(project).evaluation_asked)
+    chosen, gone = _first(draw, project.place_id, pack_of(project).evaluation_asked)
     closing.begin_evaluation(project, draw.number, by, now)
     midnight = now.astimezone(ZONE).replace(hour=0, minute=0, second=0, microsecond=0)
     made = Evaluation(
@@ -127,8 +127,11 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     return made
 
 
-def _first(order: list[queries.Drawn], most: int) -> tuple[list[queries.Drawn], list[queries.Drawn]]:
+def _first(draw: EvaluationDraw, place_id: int, most: int) -> tuple[list[queries.Drawn], list[queries.Drawn]]:
     """The first `most` who are still on the roll, and who was passed over for them."""
+    order = queries.order(draw, place_id, 2 * most)
+    if sum(one.entry_id is not None for one in order) < most:
+        order = queries.order(draw, place_id)
     chosen: list[queries.Drawn] = []
     gone: list[queries.Drawn] = []
     for one in order:

@@ -97,8 +97,8 @@ class Drawn(NamedTuple):
     person_id: int
 
 
-def order(draw: EvaluationDraw, place_id: int) -> list[Drawn]:
-    """A lot's order with each one's roll entry in force: one statement."""
+def order(draw: EvaluationDraw, place_id: int, first: int | None = None) -> list[Drawn]:
+    """A lot's order, or its `first` so many, with each one's roll entry in force: one statement."""
     here = (
         (RollEntry.person_id == LotPlace.member_id)
         & (RollEntry.place_id == place_id)
@@ -106,6 +106,8 @@ def order(draw: EvaluationDraw, place_id: int) -> list[Drawn]:
     )
     query = select(LotPlace.code, RollEntry.id, LotPlace.member_id).outerjoin(RollEntry, here)
     query = query.where(LotPlace.lot_id == draw.lot_id).order_by(LotPlace.rank)
+    if first is not None:
+        query = query.where(LotPlace.rank <= first)
     return [Drawn(*row) for row in db.session.execute(query)]
 
 

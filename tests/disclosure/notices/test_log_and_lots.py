@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 from datetime import timedelta
 
 import pytest
@@ -15,7 +16,7 @@ from micro_projects.clockwork import tick
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.log import disclosing, drawing, lots, population, queries
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
-from micro_projects.disclosure.notices import page_queries
+from micro_projects.disclosure.notices import lot_views, page_queries
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
@@ -265,7 +266,8 @@ def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
         drawing.JOB.run(due, now, ahead)  # and then the process died
     page = client.get(f"/lots/{made.code}").text
     assert "正在排顺序" in page
-    assert page.count("未抽") == len(members)
+    assert "共3000个签号" in page
+    assert page.count("未抽") == lot_views.SHOWN
     tick(story.app)
     db.session.refresh(made)
     assert made.drawn_at == story.clock.now()
@@ -275,6 +277,32 @@ def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
     assert population.of_lot(made.id) == before
     assert population.waiting(made.id) == {}
     assert "本页刚才重算过，结果一致" in client.get(f"/lots/{made.code}").text
+    entry = f"/disclosures/QH/{page_queries.lot_entries(made)[-1].index}"
+    page, last = client.get(entry).text, max(places, key=places.get)
+    assert "……共3000个" in page
+    assert (min(places, key=places.get) in page, last in page) == (True, False)
+    assert last in client.get(f"{entry}/parts/facts").text
+
+
+def test_a_long_order_is_read_page_by_page_and_ones_own_code_is_found(story, client):
+    with act() as now:
+        made = lots.prepare(
+            story.actor("worker1"), "tie2", story.cycle.subject, range(1, 251), "骰子", now, now
+        )
+    for login in ("worker1", "moderator"):
+        story.do(lots.enter_number, login, made, "06")
+    tick(story.app)
+    order = [(place.code, str(place.rank)) for place in queries.lot_places(made.id)]
+    row, url = re.compile(r'rowheader">(\w+)</th><td[^>]*><span>(\d+)<'), f"/lots/{made.code}"
+    pages = [client.get(url).text]
+    while on := re.search(r'href="([^"#]+)#codes" rel="next"', pages[-1]):
+        pages.append(client.get(on[1]).text)
+    assert len(pages) == 3
+    assert [one for page in pages for one in row.findall(page)] == order
+    wide = "".join(chr(ord(c) + 0xFEE0) for c in order[-1][0][:10].upper())
+    assert row.findall(client.get(url, query_string={"q": f" {wide[:4]} {wide[4:]}"}).text) == order[-1:]
+    assert "没有以“&lt;x”开头的签号" in client.get(url, query_string={"q": "<x"}).text
+    assert not row.findall(client.get(url, query_string={"after": "9999"}).text)
 
 
 @pytest.mark.parametrize(
