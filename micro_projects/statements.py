@@ -44,26 +44,37 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, Any]]]:
 
     `build` itself is called once, with a parameter to bind where each value goes: it may compare them, not look.
     Of an argument named ``actor`` it may look at the roles and count the rolls: it is called once for each such kind
-    of person, with parameters in the place of their id, places and entries.
+    of person, with parameters in the place of their id, places and entries. Of ``below``, the paths of places, it may
+    see how many they are. What it takes by keyword only it may look at: it is called once for each such value.
     """
     expects = signature(build)
     names = tuple(expects.parameters)
+    seen = tuple(name for name, one in expects.parameters.items() if one.kind is one.KEYWORD_ONLY)
 
     @lru_cache(maxsize=KINDS_OF_PEOPLE)
-    def statement(kind: _Kind | None) -> S:
-        places: dict[str, Any] = {name: bindparam(name) for name in names}
-        return cast(Callable[..., S], build)(**(places | {"actor": _anybody(*kind)} if kind else places))
+    def statement(kind: _Kind | None, paths: int | None, *shown: Any) -> S:
+        places: dict[str, Any] = {name: bindparam(name) for name in names} | dict(
+            zip(seen, shown, strict=True)
+        )
+        if kind:
+            places["actor"] = _anybody(*kind)
+        if paths is not None:
+            places["below"] = [bindparam(f"below_{n}") for n in range(paths)]
+        return cast(Callable[..., S], build)(**places)
 
     @wraps(build)
     def given(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, Any]]:
         values: dict[str, Any] = dict(zip(names, args, strict=False), **kwargs)
         if len(args) + len(kwargs) != len(names):
             expects.bind(*args, **kwargs)  # it says what is wrong, if anything
-        actor = values.pop("actor", None)
-        if actor is None:
-            return statement(None), values
-        kind = tuple(holding.role for holding in actor.holdings), len(actor.rolls)
-        return statement(kind), values | _of(actor)
+        kind = paths = None
+        if (actor := values.pop("actor", None)) is not None:
+            kind = tuple(holding.role for holding in actor.holdings), len(actor.rolls)
+            values |= _of(actor)
+        if (below := values.pop("below", None)) is not None:
+            paths = len(below)
+            values |= {f"below_{n}": path for n, path in enumerate(below)}
+        return statement(kind, paths, *map(values.pop, seen)), values
 
     return given
 

@@ -323,13 +323,13 @@ def unseen() -> ColumnElement[bool]:
 
 def to_look(offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
     """Matters with words from somebody without an account that nobody looked at: `offices` are (role, path)."""
+    held = tuple(Holding(role, 0, path) for role, path in offices if role in ("worker", "moderator"))
+    return db.session.scalars(*_to_look(Actor(0, "", held), limit)).all() if held else []
+
+
+@built_once
+def _to_look(actor: Actor, limit: int) -> Select[Matter]:
     seen_by = {"worker": Matter.topic != "honesty", "moderator": true()}
-    theirs = [
-        and_(seen_by[role], SubjectRow.path.startswith(path, autoescape=True))
-        for role, path in offices
-        if role in seen_by
-    ]
-    if not theirs:
-        return []
+    theirs = [and_(seen_by[h.role], starts_with(SubjectRow.path, h.path)) for h in actor.holdings]
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id).where(unseen(), or_(*theirs))
-    return db.session.scalars(query.order_by(Matter.id).limit(limit)).all()
+    return query.order_by(Matter.id).limit(limit)

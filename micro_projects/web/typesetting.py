@@ -145,7 +145,15 @@ def _lacking(char: str) -> bool:
 @lru_cache(maxsize=16)  # a notice's sheets all have the same one
 def drawn_code(address: str, error: str = "m") -> str:
     """The square code of an address, as an SVG of lines. Its address is long: level M still survives a smudge."""
-    code = segno.make(address, error=error, micro=False)
+    return _drawn(segno.make(address, error=error, micro=False))
+
+
+def drawn_secret(address: str) -> str:
+    """The same for a screen, of what is random already: it is not kept, and no mask is better than another."""
+    return _drawn(segno.make(address, error="m", micro=False, mask=0))
+
+
+def _drawn(code: segno.QRCode) -> str:
     drawn: str = code.svg_inline(scale=1, border=4, omitsize=True)
     return drawn
 

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from io import BytesIO
 
 import pypdfium2
 import zxingcpp
-from PIL import Image
+from PIL import Image, ImageDraw
 
 
 def rendered(pdf: bytes, page: int = -1, dpi: int = 150) -> Image.Image:
@@ -14,6 +15,24 @@ def rendered(pdf: bytes, page: int = -1, dpi: int = 150) -> Image.Image:
     document = pypdfium2.PdfDocument(pdf)
     number = page if page >= 0 else len(document) + page
     return document[number].render(scale=dpi / 72).to_pil().convert("L")
+
+
+def drawn(svg: str) -> Image.Image:
+    """A square code as a screen shows it."""
+    size = int(re.findall(r'viewBox="0 0 (\d+)', svg)[0])
+    picture = Image.new("L", (size * 8, size * 8), 255)
+    pen, x, y = ImageDraw.Draw(picture), 0.0, 0.0
+    (path,) = re.findall(r'<path[^>]* d="([^"]+)"', svg)
+    for command, numbers in re.findall(r"([Mmh])([-\d. ]+)", path):
+        values = [float(v) for v in re.findall(r"-?\d*\.?\d+", numbers)]
+        if command == "M":
+            x, y = values
+        elif command == "m":
+            x, y = x + values[0], y + values[1]
+        else:
+            pen.rectangle([x * 8, (y - 0.5) * 8, (x + values[0]) * 8 - 1, (y + 0.5) * 8 - 1], fill=0)
+            x += values[0]
+    return picture
 
 
 def photographed(page: Image.Image) -> Image.Image:

@@ -53,6 +53,22 @@ def test_people_of_one_kind_share_a_statement_and_nothing_of_their_own(inside):
     assert len(built) == 2
 
 
+@pytest.mark.each_database
+def test_paths_are_bound_and_keywords_are_looked_at(inside):
+    built = []
+
+    @built_once
+    def there(below, *, turned):
+        built.append((len(below), turned))
+        inside = in_or_below(literal("A/B/"), below)
+        return select(~inside if turned else inside)
+
+    asked = [(["A/"], False), (["C/"], False), (["C/", "A/"], False), (["A/"], True), (["B/", "C/"], False)]
+    found = [bool(db.session.scalar(*there(paths, turned=turned))) for paths, turned in asked]
+    assert found == [True, False, True, False, False]
+    assert built == [(1, False), (2, False), (1, True)]
+
+
 def test_statements_that_are_known_again_are_never_taken_for_each_other(inside):
     cache = Compiled(4)
     with db.engine.connect().execution_options(compiled_cache=cache) as connection:

@@ -16,7 +16,7 @@ from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.statements import another, in_or_below
+from micro_projects.statements import another, built_once, in_or_below
 
 
 class OnPaper(NamedTuple):
@@ -32,7 +32,7 @@ class OnPaper(NamedTuple):
         return self.grid, self.household, 0 if self.household else self.person_id
 
 
-def _not_told() -> list[ColumnElement[bool]]:
+def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
     """On the roll since then, without an account that reads letters, and reached by no message nor slip.
 
     Whether somebody has voted is not asked: whoever hands slips out would learn it.
@@ -40,7 +40,7 @@ def _not_told() -> list[ColumnElement[bool]]:
     account = select(Account.person_id).where(
         Account.person_id == RollEntry.person_id, Account.closed_at.is_(None), Account.password_hash != ""
     )
-    kinds = [ADDRESSES[channel] for channel in open_channels()]
+    kinds = [ADDRESSES[channel] for channel in channels]
     address = select(PersonSecret.id).where(PersonSecret.person_id == RollEntry.person_id, an_address(kinds))
     key = Announcement.key + "-" + cast(RollEntry.person_id, String)
     failed = select(Dispatch.id).where(Dispatch.key == key, Dispatch.state == "given_up")
@@ -75,7 +75,9 @@ def announcement(place_id: int, key: str, now: datetime) -> Announcement | None:
 def waiting(announcement: Announcement) -> list[OnPaper]:
     """Who was not told of it yet."""
     return _at_their_doors(
-        select(RollEntry).join(Announcement, and_(Announcement.id == announcement.id, *_not_told()))
+        select(RollEntry).join(
+            Announcement, and_(Announcement.id == announcement.id, *_not_told(open_channels()))
+        )
     )
 
 
@@ -104,16 +106,24 @@ def open_below(paths: Sequence[str], now: datetime) -> list[Open]:
     """All of it below these paths, what ends first first."""
     if not paths:
         return []
-    query = (
+    return [
+        Open(*row) for row in db.session.execute(*_open_below(paths, now, channels=tuple(open_channels())))
+    ]
+
+
+@built_once
+def _open_below(
+    below: Sequence[str], now: datetime, *, channels: tuple[str, ...]
+) -> Select[Announcement, Place, int]:
+    return (
         select(Announcement, Place, func.count(RollEntry.id))
         .join(Place, Place.id == Announcement.place_id)
-        .join(RollEntry, and_(*_not_told()))
+        .join(RollEntry, and_(*_not_told(channels)))
         .where(Announcement.until > now, Announcement.done)
-        .where(in_or_below(Place.path, paths))
+        .where(in_or_below(Place.path, below))
         .group_by(Announcement.id, Place.id)
         .order_by(Announcement.until, Announcement.id)
     )
-    return [Open(*row) for row in db.session.execute(query)]
 
 
 class Batch(NamedTuple):

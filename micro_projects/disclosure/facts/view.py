@@ -27,7 +27,7 @@ __all__ = ["PERIOD", "Block", "Shown", "Table", "block", "overview", "shown", "w
 
 PERIOD = frozenset({"notice", "period"})
 """Facts of a notice's period, which its page shows by themselves."""
-LONG, BEGINNING = 500, 20
+LONG, BEGINNING = 300, 20
 """Of a list of more plain values than the first, a page or a sheet has as many as the second."""
 
 
@@ -86,7 +86,7 @@ def block(
         elif isinstance(value, dict):
             inner.append(_named(key, value, at))
         elif isinstance(value, list) and all(isinstance(row, dict) for row in value):
-            _listed(key, value, at, tables, inner)
+            _listed(key, value, at, tables, inner, short)
         elif isinstance(value, list):
             lines.append((label(key, at), Shown((_begun if short else _flat)(key, value, at))))
         else:
@@ -200,14 +200,22 @@ def _of_map(key: str, value: Any, at: Where) -> Shown:
 
 
 def _listed(
-    key: str, rows: Sequence[Mapping[str, Any]], at: Where, tables: list[Table], inner: list[Block]
+    key: str,
+    rows: Sequence[Mapping[str, Any]],
+    at: Where,
+    tables: list[Table],
+    inner: list[Block],
+    short: bool,
 ) -> None:
     if all(not isinstance(v, dict | list) for row in rows for v in row.values()):
         tables.append(table(key, rows, at))
         return
     named = frozenset({"title", "proposal"}) if all(heading(row) for row in rows) else frozenset[str]()
     there = at.under(key)
-    inner += [block(row, heading(row) or f"{label(key)} {n}", named, there) for n, row in enumerate(rows, 1)]
+    inner += [
+        block(row, heading(row) or f"{label(key)} {n}", named, there, short=short)
+        for n, row in enumerate(rows, 1)
+    ]
 
 
 def table(key: str, rows: Sequence[Mapping[str, Any]], at: Where = NOWHERE) -> Table:

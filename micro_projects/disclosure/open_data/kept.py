@@ -45,9 +45,9 @@ def file(place: Place, year: int, name: str) -> File:
     return found(_file(_key(place, queries.state(place, year)), _Where(place), name), NO_FILE)
 
 
-def sizes(place: Place, year: int) -> dict[str, int]:
-    """The size in bytes of every file of a cycle, by name."""
-    key, where = _key(place, queries.state(place, year)), _Where(place)
+def sizes(place: Place, year: int, state: State | None = None) -> dict[str, int]:
+    """The size in bytes of every file of a cycle, by name; `state`: where it is known already."""
+    key, where = _key(place, state or queries.state(place, year)), _Where(place)
     made = {name: _file(key, where, name) for name in producing.names(_dataset(key, where))}
     return {name: len(one.body) for name, one in made.items() if one is not None}
 

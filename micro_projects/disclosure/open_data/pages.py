@@ -61,7 +61,8 @@ def index(only: Place | None = None) -> dict[str, Any]:
 
 def cycle(place: Place, year: int) -> dict[str, Any]:
     """One cycle's files with their sizes."""
-    state, sizes = queries.state(place, year), kept.sizes(place, year)
+    state = queries.state(place, year)
+    sizes = kept.sizes(place, year, state)
 
     def one(name: str) -> tuple[str, str, str]:
         return name, _size(sizes[name]), _address(place, year, name)

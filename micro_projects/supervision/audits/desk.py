@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import datetime
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.statements import in_or_below
+from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.audits.models import Audit
 
 LOOK = N_("审计工作台：先看疑点")
@@ -28,15 +29,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     heard_in = {h.path for h in actor.holdings if h.role in ("officer", "worker", "district")}
     if not audits_in | heard_in:
         return items
-    inside = in_or_below(SubjectRow.path, audits_in | heard_in)
-    query = (
-        select(Audit)
-        .join(SubjectRow, SubjectRow.id == Audit.id)
-        .where(Audit.state.in_(("open", "hearing")), inside)
-        .order_by(Audit.id.desc())
-        .limit(MOST)
-    )
-    for audit in db.session.scalars(query):
+    for audit in db.session.scalars(*_running(audits_in | heard_in)):
         facts, where = {"code": audit.code, "title": audit.title}, {"code": audit.code}
         if any(audit.path.startswith(path) for path in audits_in):
             running = audit.state == "open"
@@ -46,3 +39,14 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         elif audit.state == "hearing":
             items.append(DeskItem(HEARD, "audits.audit", where, audit.hear_until, facts))
     return items
+
+
+@built_once
+def _running(below: Collection[str]) -> Select[Audit]:
+    return (
+        select(Audit)
+        .join(SubjectRow, SubjectRow.id == Audit.id)
+        .where(Audit.state.in_(("open", "hearing")), in_or_below(SubjectRow.path, below))
+        .order_by(Audit.id.desc())
+        .limit(MOST)
+    )

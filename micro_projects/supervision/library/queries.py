@@ -201,9 +201,13 @@ def evaluated(project_id: int) -> Evaluation | None:
 
 def without_lesson(paths: Sequence[str]) -> list[tuple[str, str]]:
     """Evaluated projects below some places of which nobody wrote what was learned, as (code, title)."""
-    below = in_or_below(PastProject.path, paths)
+    return [(row[0], row[1]) for row in db.session.execute(*_without_lesson(paths))]
+
+
+@built_once
+def _without_lesson(below: Sequence[str]) -> Select[str, str]:
     query = select(SubjectRow.code, PastProject.title).join(
         SubjectRow, SubjectRow.id == PastProject.project_id
     )
-    query = query.where(below, PastProject.asked, PastProject.lesson == "")
-    return [(row[0], row[1]) for row in db.session.execute(query.order_by(PastProject.project_id).limit(20))]
+    query = query.where(in_or_below(PastProject.path, below), PastProject.asked, PastProject.lesson == "")
+    return query.order_by(PastProject.project_id).limit(20)

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cache
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, case, func, select
 from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 from micro_projects.voting.paper.models import PaperEntry, PaperFinish, PaperSettlement, PaperStub
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import Round
@@ -43,10 +45,15 @@ class Entered(NamedTuple):
 
 def account(round_id: int) -> PaperAccount:
     """The sums of all sheets of a round: one statement."""
-    row = db.session.execute(select(*sums()).where(PaperStub.round_id == round_id)).one()
-    return PaperAccount(*map(int, row))
+    return PaperAccount(*map(int, db.session.execute(*_account(round_id)).one()))
 
 
+@built_once
+def _account(round_id: int) -> Select[*tuple[int, ...]]:
+    return select(*sums()).where(PaperStub.round_id == round_id)
+
+
+@cache
 def sums() -> tuple[ColumnElement[int], ...]:
     """The columns of a `PaperAccount`, over whatever stubs are asked for."""
     out = PaperStub.issue_id.is_not(None)
@@ -60,10 +67,14 @@ def _number_of(condition: ColumnElement[bool]) -> ColumnElement[int]:
 
 def entered(round_id: int) -> Entered:
     """How far entry is."""
-    read = _readings(round_id).subquery()
-    query = select(func.count(), _number_of(read.c.content != ""), _number_of(read.c.reason != ""))
-    twice, valid, invalid = map(int, db.session.execute(query).one())
+    twice, valid, invalid = map(int, db.session.execute(*_entered(round_id)).one())
     return Entered(valid, invalid, twice - valid - invalid, account(round_id).used - twice)
+
+
+@built_once
+def _entered(round_id: int) -> Select[int, int, int]:
+    read = _readings(round_id).subquery()
+    return select(func.count(), _number_of(read.c.content != ""), _number_of(read.c.reason != ""))
 
 
 def contents(round_id: int) -> list[Content]:

@@ -6,11 +6,12 @@ from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from sqlalchemy import Exists, and_, case, exists, func, or_, select
+from sqlalchemy import Exists, Select, and_, case, exists, func, or_, select
 
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar, take_working_days
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperFinish
@@ -194,12 +195,17 @@ def unexplained() -> Sequence[RoundDifference]:
 
 def to_explain() -> dict[Round, datetime]:
     """Rounds whose differences wait for an explanation, and until when: one statement."""
-    query = (
+    return {row[0]: row[1] for row in db.session.execute(*_to_explain())}
+
+
+@built_once
+def _to_explain() -> Select[Round, datetime]:
+    return (
         select(Round, RoundDifference.due_at)
         .join(RoundDifference, RoundDifference.round_id == Round.id)
         .where(Round.state == "entering", *_UNEXPLAINED)
+        .order_by(Round.id)
     )
-    return {row[0]: row[1] for row in db.session.execute(query.order_by(Round.id))}
 
 
 def _differs() -> Exists:

@@ -9,6 +9,7 @@ from datetime import timedelta
 import pytest
 
 from micro_projects.community.people.sign_in import two_step_rules as rules
+from support import photo
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -46,6 +47,15 @@ def test_codes_are_those_of_rfc_6238():
         "081804",
         "353130",
     ]
+
+
+def test_a_phone_reads_the_secret_off_the_screen(client, founded):
+    sign_in(client, "finance")
+    page = client.get("/account/two-step").text
+    secret = re.search(r'name="secret"[^>]*value="(\w+)"', page)[1]
+    said = photo.read_code(photo.drawn(page.partition('<p class="square">')[2].partition("</p>")[0]))
+    assert said.startswith("otpauth://totp/")
+    assert f"secret={secret}" in said
 
 
 def test_the_password_alone_is_not_enough_and_a_code_opens_once(app, client, founded, clock):

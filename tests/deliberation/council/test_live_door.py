@@ -12,6 +12,7 @@ from makers.council import Council, Waiting
 from micro_projects.deliberation.council.live import door_actions, door_rules
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from support import photo
 from support.live import seen_is_kept
 from support.statements import counted
 
@@ -86,28 +87,11 @@ def test_a_member_checks_in_at_the_door(council: Council, waiting: Waiting) -> N
 
 @pytest.mark.founded
 def test_the_code_itself_is_in_the_picture(council: Council, waiting: Waiting) -> None:
-    zxingcpp = pytest.importorskip("zxingcpp")
-    from PIL import Image, ImageDraw
-
     council.convene()
     council.begin()
     svg = signed_in(council, "moderator").get(f"{AT}/door.svg").text
-    size = int(re.findall(r'viewBox="0 0 (\d+)', svg)[0])
-    picture = Image.new("L", (size * 8, size * 8), 255)
-    pen, x, y = ImageDraw.Draw(picture), 0.0, 0.0
-    (path,) = re.findall(r'<path[^>]* d="([^"]+)"', svg)
-    for command, numbers in re.findall(r"([Mmh])([-\d. ]+)", path):
-        values = [float(v) for v in re.findall(r"-?\d*\.?\d+", numbers)]
-        if command == "M":
-            x, y = values
-        elif command == "m":
-            x, y = x + values[0], y + values[1]
-        else:
-            pen.rectangle([x * 8, (y - 0.5) * 8, (x + values[0]) * 8 - 1, (y + 0.5) * 8 - 1], fill=0)
-            x += values[0]
-    (found,) = zxingcpp.read_barcodes(picture)
     code = door_rules.code(door_actions.secret(), council.code, door_rules.slot(council.now))
-    assert found.text.endswith(f"{AT}/door/{code}")
+    assert photo.read_code(photo.drawn(svg)).endswith(f"{AT}/door/{code}")
 
 
 @pytest.mark.founded

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as codes
@@ -19,7 +19,7 @@ from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import in_or_below
+from micro_projects.statements import built_once, in_or_below
 
 
 def confirmed_by_roll(said: Said, now: datetime) -> int | None:
@@ -77,17 +77,19 @@ class Counter(NamedTuple):
 
 def counters(paths: Sequence[str]) -> list[Counter]:
     """Where requests wait in or below these places: one statement."""
-    if not paths:
-        return []
-    query = (
+    return [Counter(*row) for row in db.session.execute(*_counters(paths))] if paths else []
+
+
+@built_once
+def _counters(below: Sequence[str]) -> Select[str, str, int, datetime]:
+    return (
         select(Place.code, Place.name, func.count(), func.min(PersonRequest.asked_at))
         .join(Place, Place.id == PersonRequest.place_id)
         .where(PersonRequest.decided_at.is_(None))
-        .where(in_or_below(Place.path, paths))
+        .where(in_or_below(Place.path, below))
         .group_by(Place.code, Place.name)
         .order_by(Place.code)
     )
-    return [Counter(*row) for row in db.session.execute(query)]
 
 
 def request_(token: str, place_id: int) -> PersonRequest:

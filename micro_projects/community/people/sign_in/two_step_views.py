@@ -26,7 +26,7 @@ from micro_projects.web.acting import act, me, now
 from micro_projects.web.handed import hand, handed
 from micro_projects.web.refusals import words
 from micro_projects.web.security import same_site
-from micro_projects.web.typesetting import drawn_code
+from micro_projects.web.typesetting import drawn_secret
 
 HALF = "half_signed_in"
 
@@ -122,7 +122,7 @@ def two_step() -> Any:
     page = render_template(
         "community/people/two_step.html",
         form=form,
-        square=drawn_code(rules.address(form.secret.data, account.login, issuer)),
+        square=drawn_secret(rules.address(form.secret.data, account.login, issuer)),
         stop=StopTwoStep(formdata=None) if queries.has_two_step(me().id) else None,
     )
     return page, 422 if form.errors else 200

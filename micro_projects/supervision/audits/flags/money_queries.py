@@ -6,7 +6,21 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, String, and_, case, cast, exists, func, literal, null, or_, select, union_all
+from sqlalchemy import (
+    Executable,
+    Select,
+    String,
+    and_,
+    case,
+    cast,
+    exists,
+    func,
+    literal,
+    null,
+    or_,
+    select,
+    union_all,
+)
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -14,7 +28,7 @@ from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatem
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.models import Contractor, PaymentRequest
 from micro_projects.extensions import db
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, Line, Paid
 from micro_projects.supervision.audits.flags.scope import within
 
@@ -32,14 +46,8 @@ class Money(NamedTuple):
 
 def money(paths: Sequence[str], now: datetime) -> Money:
     """All three, over the places audited: one statement."""
-    asked = (_bids(paths), _payments(paths), _lines(paths, now))
-    newest = [
-        select(one.order_by(one.selected_columns[3].desc()).limit(LOOKED_AT).subquery()) for one in asked
-    ]
-    found = Money([], [], [])
-    for kind, code, place, number, other, name, amount, flag, *times in db.session.execute(
-        union_all(*newest)
-    ):
+    found, rows = Money([], [], []), db.session.execute(*_newest(paths, now - UNEXPLAINED))
+    for kind, code, place, number, other, name, amount, flag, *times in rows:
         if kind == "bid":
             found.bids.append(Bid(code, place, number, other, name, amount, bool(flag)))
         elif kind == "payment":
@@ -47,6 +55,14 @@ def money(paths: Sequence[str], now: datetime) -> Money:
         else:
             found.lines.append(_line(code, place, other, name, amount, flag))
     return found
+
+
+@built_once
+def _newest(below: Sequence[str], late: datetime) -> Executable:
+    asked = (_bids(below), _payments(below), _lines(below, late))
+    return union_all(
+        *(select(one.order_by(one.selected_columns[3].desc()).limit(LOOKED_AT).subquery()) for one in asked)
+    )
 
 
 def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
@@ -96,7 +112,7 @@ def _payments(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     )
 
 
-def _lines(paths: Sequence[str], now: datetime) -> Select[*tuple[Any, ...]]:
+def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
     """Lines that nobody explained in time, or that name a payment and were said to have nothing to do with it."""
     cycle = another(SubjectRow, "newest cycle")
     last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
@@ -124,7 +140,7 @@ def _lines(paths: Sequence[str], now: datetime) -> Select[*tuple[Any, ...]]:
         .join(Place, Place.id == BankStatement.place_id)
         .where(
             within(Place.path, paths),
-            or_(and_(~said, BankStatement.at < now - UNEXPLAINED), and_(denied, BankLine.codes != "")),
+            or_(and_(~said, BankStatement.at < late), and_(denied, BankLine.codes != "")),
         )
     )
 

@@ -41,6 +41,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
+from micro_projects.statements import built_once
 from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags.cap_queries import NearCap as NearCap
 from micro_projects.supervision.audits.flags.cap_queries import near_cap as near_cap
@@ -67,17 +68,21 @@ class Window(NamedTuple):
 
 def cycles(paths: Sequence[str]) -> tuple[dict[int, Pack], list[Window]]:
     """The rule packs of the newest cycles there, and their proposing windows: one statement."""
-    query = (
+    rows = db.session.execute(*_cycles(paths)).all()
+    windows = [Window(cycle.id, code, ends_at) for cycle, code, ends_at in rows if ends_at is not None]
+    return {row[0].id: row[0].pack for row in rows}, windows[: flag_rules.MOST]
+
+
+@built_once
+def _cycles(below: Sequence[str]) -> Select[Cycle, str, datetime | None]:
+    return (
         select(Cycle, SubjectRow.code, Phase.ends_at)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .outerjoin(Phase, and_(Phase.cycle_id == Cycle.id, Phase.name == "proposing"))
-        .where(within(SubjectRow.path, paths))
+        .where(within(SubjectRow.path, below))
         .order_by(Cycle.id.desc())
         .limit(LOOKED_AT)
     )
-    rows = db.session.execute(query).all()
-    windows = [Window(cycle.id, code, ends_at) for cycle, code, ends_at in rows if ends_at is not None]
-    return {row[0].id: row[0].pack for row in rows}, windows[: flag_rules.MOST]
 
 
 def packs(paths: Sequence[str]) -> dict[int, Pack]:
@@ -87,12 +92,17 @@ def packs(paths: Sequence[str]) -> dict[int, Pack]:
 
 def projects(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[flag_rules.Project]:
     """What the flags look at of each project, newest first: one statement."""
+    return [_project(row, by_cycle) for row in db.session.execute(*_projects(paths))]
+
+
+@built_once
+def _projects(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
     varied = _sums(
         Variation.project_id, func.sum(func.abs(Variation.amount)), Variation.effective_at.is_not(None)
     )
     failed = _sums(Acceptance.project_id, None, Acceptance.failed_at.is_not(None))
     passed = _sums(Acceptance.project_id, None, Acceptance.confirmed_at.is_not(None))
-    query = (
+    return (
         select(
             Project, Place.name, Contract, Contractor.name, varied, failed, passed, Evaluation, PastProject
         )
@@ -105,11 +115,10 @@ def projects(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[flag_rules
         .outerjoin(passed, passed.c.project_id == Project.id)
         .outerjoin(Evaluation, and_(Evaluation.project_id == Project.id, Evaluation.number == 1))
         .outerjoin(PastProject, PastProject.project_id == Project.id)
-        .where(within(SubjectRow.path, paths))
+        .where(within(SubjectRow.path, below))
         .order_by(Project.id.desc())
         .limit(LOOKED_AT)
     )
-    return [_project(row, by_cycle) for row in db.session.execute(query)]
 
 
 def _sums(key: Any, total: Any, which: ColumnElement[bool]) -> Any:
@@ -209,6 +218,19 @@ def late_postings(paths: Sequence[str], now: datetime) -> list[LatePosting]:
 
 def postings(paths: Sequence[str], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
     """Notices that hung late, and those that hung only just before the step they guard: one statement."""
+    calendar = places.calendar()
+    late, hung = [], []
+    for code, owner, posted_at, on_board_at, released_at in db.session.execute(*_postings(paths)):
+        due = add_working_days(posted_at, flag_rules.POSTING_DAYS, calendar)
+        if (on_board_at or now) > due:
+            late.append(LatePosting(code, f"/notices/{code}", posted_at, due, on_board_at, owner))
+        if row := hung_last(code, owner, on_board_at, released_at):
+            hung.append(row)
+    return late[: flag_rules.MOST], hung[: flag_rules.MOST]
+
+
+@built_once
+def _postings(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
     first = (
         select(PostingReport.notice_id, func.min(PostingReport.at, type_=PostingReport.at.type).label("at"))
         .group_by(PostingReport.notice_id)
@@ -216,22 +238,13 @@ def postings(paths: Sequence[str], now: datetime) -> tuple[list[LatePosting], li
     )
     step = func.min(NoticeSubject.released_at, type_=NoticeSubject.released_at.type)
     released = select(step).where(NoticeSubject.notice_id == Notice.id).scalar_subquery()
-    query = (
+    return (
         select(Notice.code, Notice.owner_code, Notice.posted_at, first.c.at, released)
         .outerjoin(first, first.c.notice_id == Notice.id)
-        .where(within(Notice.path, paths), Notice.ends_at.is_not(None))
+        .where(within(Notice.path, below), Notice.ends_at.is_not(None))
         .order_by(Notice.id.desc())
         .limit(LOOKED_AT)
     )
-    calendar = places.calendar()
-    late, hung = [], []
-    for code, owner, posted_at, on_board_at, released_at in db.session.execute(query):
-        due = add_working_days(posted_at, flag_rules.POSTING_DAYS, calendar)
-        if (on_board_at or now) > due:
-            late.append(LatePosting(code, f"/notices/{code}", posted_at, due, on_board_at, owner))
-        if row := hung_last(code, owner, on_board_at, released_at):
-            hung.append(row)
-    return late[: flag_rules.MOST], hung[: flag_rules.MOST]
 
 
 class LastMinute(NamedTuple):
@@ -276,17 +289,8 @@ class SameOrigin(NamedTuple):
 
 def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
     """Accounts opened, or passwords set anew, without a slip: by connection, known as a keyed hash. One statement."""
-    query = (
-        select(JournalEntry.facts, Place.name, JournalEntry.at)
-        .join(RollEntry, RollEntry.person_id == JournalEntry.on_behalf_of)
-        .join(Place, Place.id == RollEntry.place_id)
-        .where(within(Place.path, paths), RollEntry.removed_at.is_(None))
-        .where(JournalEntry.act.in_(BY_THE_ROLL), JournalEntry.at > now - flag_rules.ORIGIN_DAYS)
-        .where(JournalEntry.id.in_(select(JournalEntry.id).where(JournalEntry.on_behalf_of.is_not(None))))
-        .order_by(JournalEntry.id)
-    )
     every: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)
-    for facts, place, at in db.session.execute(query):
+    for facts, place, at in db.session.execute(*_by_the_roll(paths, now - flag_rules.ORIGIN_DAYS)):
         known = canonical.load(facts.encode())
         assert isinstance(known, dict)
         every[place, str(known["origin"])].append(at)
@@ -295,3 +299,16 @@ def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
         for (place, _), times in every.items()
         if len(times) >= flag_rules.SAME_ORIGIN
     ]
+
+
+@built_once
+def _by_the_roll(below: Sequence[str], since: datetime) -> Select[str, str, datetime]:
+    return (
+        select(JournalEntry.facts, Place.name, JournalEntry.at)
+        .join(RollEntry, RollEntry.person_id == JournalEntry.on_behalf_of)
+        .join(Place, Place.id == RollEntry.place_id)
+        .where(within(Place.path, below), RollEntry.removed_at.is_(None))
+        .where(JournalEntry.act.in_(BY_THE_ROLL), JournalEntry.at > since)
+        .where(JournalEntry.id.in_(select(JournalEntry.id).where(JournalEntry.on_behalf_of.is_not(None))))
+        .order_by(JournalEntry.id)
+    )
