@@ -28,7 +28,9 @@ TOP = 10
 class Watch:
     """Stands in for `write_transaction`: from the lock held to the lock given back, by the first act journalled."""
 
-    def __init__(self) -> None:
+    def __init__(self, kind: str = "sqlite") -> None:
+        self.kind = kind
+        """Of the database that is watched."""
         self.held: dict[str, list[float]] = defaultdict(list)
         self.cpu: dict[str, list[float]] = defaultdict(list)
         self._acts: list[str] = []

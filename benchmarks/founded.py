@@ -31,16 +31,16 @@ class Founded:
 
 
 @contextmanager
-def founded_application(clock: Clock | None = None, *, empty: bool = False) -> Iterator[Founded]:
-    """On SQLite; gone afterwards with all it wrote. `empty`: as it is before the founding."""
+def founded_application(clock: Clock | None = None, *, empty: bool = False, kind: str = "sqlite") -> Iterator[Founded]:
+    """On a database of that `kind`; gone afterwards with all it wrote. `empty`: as it is before the founding."""
     folder = rundir.make()
     databases = Databases(folder)
     try:
         home = folder / "home"
         if empty:
-            url = databases.fresh("sqlite")
+            url = databases.fresh(kind)
         else:
-            url = databases.fresh("sqlite", "founded", lambda made: founded.fill(folder, made))
+            url = databases.fresh(kind, "founded", lambda made: founded.fill(folder, made))
             founded.copy_keys(folder, url, home)
         environment = {
             "MICRO_PROJECTS_HOME": str(home),

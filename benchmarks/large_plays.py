@@ -70,7 +70,7 @@ def community(watch: Watch, people_: int = PEOPLE) -> Iterator[Story]:
     """The founded district, its first community with so many people more on the roll."""
     clock = ManualClock(NOW)
     with watch.away():
-        founded = founded_application(clock)
+        founded = founded_application(clock, kind=watch.kind)
         there = founded.__enter__()
     try:
         with there.app.app_context():
@@ -356,7 +356,7 @@ def play_founding(watch: Watch) -> None:
         ],
     )
     first, rest = plan.begun(BEGAN.date())
-    with founded_application(ManualClock(BEGAN), empty=True) as empty, empty.app.app_context():
+    with founded_application(ManualClock(BEGAN), empty=True, kind=watch.kind) as empty, empty.app.app_context():
         with act() as now:
             made = founding.found(first, now)
         founding.add_rest(rest, made.administrator)
@@ -369,7 +369,7 @@ def play_year(watch: Watch) -> None:
     try:
         with ExitStack() as stack:
             with watch.away():
-                url = Databases(folder).fresh("sqlite")
+                url = Databases(folder).fresh(watch.kind)
                 stage = stack.enter_context(staged(folder / "home", url, BEGAN))
             with stage.app.app_context():
                 put_on_roll(PEOPLE)
