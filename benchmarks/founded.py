@@ -31,7 +31,9 @@ class Founded:
 
 
 @contextmanager
-def founded_application(clock: Clock | None = None, *, empty: bool = False, kind: str = "sqlite") -> Iterator[Founded]:
+def founded_application(
+    clock: Clock | None = None, *, empty: bool = False, kind: str = "sqlite"
+) -> Iterator[Founded]:
     """On a database of that `kind`; gone afterwards with all it wrote. `empty`: as it is before the founding."""
     folder = rundir.make()
     databases = Databases(folder)

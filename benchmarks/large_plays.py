@@ -356,7 +356,10 @@ def play_founding(watch: Watch) -> None:
         ],
     )
     first, rest = plan.begun(BEGAN.date())
-    with founded_application(ManualClock(BEGAN), empty=True, kind=watch.kind) as empty, empty.app.app_context():
+    with (
+        founded_application(ManualClock(BEGAN), empty=True, kind=watch.kind) as empty,
+        empty.app.app_context(),
+    ):
         with act() as now:
             made = founding.found(first, now)
         founding.add_rest(rest, made.administrator)

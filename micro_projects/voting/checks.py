@@ -25,8 +25,8 @@ from micro_projects.voting.keepers import checks as keeper_checks
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.paper import checks as paper_checks
 from micro_projects.voting.reconciliation.checks import beside_paper, reconciled
+from micro_projects.voting.rounds import enrolment, queries, record_content, rules
 from micro_projects.voting.rounds import keys as round_keys
-from micro_projects.voting.rounds import queries, record_content, rules
 from micro_projects.voting.rounds.actions import few_voted
 from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProject, RoundVoter, SealedBallot
 
@@ -68,7 +68,7 @@ def texts() -> Iterator[Finding]:
 
 def one_ballot() -> Iterator[Finding]:
     """One voter, one ballot: roll, ballots and records agree, and so do the marks' roots."""
-    voters, cast = _counted(RoundVoter), _counted(CastVoteRecord)
+    voters, cast = _counted(RoundVoter) + Counter(enrolment.waiting()), _counted(CastVoteRecord)
     for round_, code in _rounds():
         if round_.imported:
             if round_.ballots != cast[round_.id]:

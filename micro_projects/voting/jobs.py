@@ -18,7 +18,7 @@ from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import jobs as reconcile_jobs
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as round_files
-from micro_projects.voting.rounds import actions, queries, roots, telling
+from micro_projects.voting.rounds import actions, enrolment, queries, roots, telling
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
@@ -115,6 +115,15 @@ JOBS = (
         to_freeze,
         freeze,
         among=any_of(freezing_queries.select_without_round(NOW + ANNOUNCED)),
+    ),
+    _job(
+        "round.enrol",
+        ("frozen",),
+        lambda r: r.state_since,
+        lambda _by, round_, _now: enrolment.finish(round_),
+        queries.enrolling,
+        only=[queries.ENROLLING],
+        piece=enrolment.write_some,
     ),
     *keeper_jobs.JOBS,
     _job("round.open", ("frozen",), _to_open, actions.open_round),

@@ -22,7 +22,7 @@ from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.forms import FindVoter, OpenShift
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import Voter
-from micro_projects.voting.rounds import pages, queries
+from micro_projects.voting.rounds import enrolment, pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import act, me, now
@@ -124,6 +124,7 @@ def find_at_booth(code: str, number: int) -> Any:
     """The voter whose document the worker has in hand; nothing of it is in an address."""
     round_, form = _mine(code), FindVoter()
     shift = booth_queries.shift_or_404(round_.id, number)
+    enrolment.require_whole(round_)
     return _shift(round_, shift, form, code_pages.found(round_.id, form))
 
 

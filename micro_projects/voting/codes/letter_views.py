@@ -19,7 +19,7 @@ from micro_projects.voting.codes.forms import FindVoter, Letters
 from micro_projects.voting.codes.models import CodeRun
 from micro_projects.voting.codes.queries import Recipient, Voter
 from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
-from micro_projects.voting.rounds import queries
+from micro_projects.voting.rounds import enrolment, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import act, me, now
@@ -38,6 +38,7 @@ def _mine(code: str) -> Round:
     round_ = queries.round_or_404(code)
     permit(me(), "code.issue", round_.place_id, round_.path)
     require("letter_code" in round_.channels.split(), code_rules.NO_LETTERS)
+    enrolment.require_whole(round_)
     return round_
 
 

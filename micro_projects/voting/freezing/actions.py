@@ -7,8 +7,6 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
-from sqlalchemy import insert, literal, select
-
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import together
@@ -28,14 +26,14 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.moving import take
 from micro_projects.voting.freezing import queries as freezing_queries
-from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, frozen, voters
+from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, frozen
 from micro_projects.voting.freezing.queries import Candidate
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups import rules as group_rules
-from micro_projects.voting.rounds import households, letters, queries, record_content, rules
+from micro_projects.voting.rounds import enrolment, letters, queries, record_content, rules
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
-from micro_projects.voting.rounds.models import Round, RoundProject, RoundVoter
+from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 
@@ -87,7 +85,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     db.session.add(round_)
     db.session.flush()
     db.session.add_all(lines)
-    _enrol(round_, place.id)
+    enrolment.note(round_)
     db.session.flush()
     with followers_of([p.id for p in ready]), together():
         for proposal in ready:
@@ -194,18 +192,6 @@ def _round(
         public_key=round_keys.make(subject.code) if pack.resolve_by == "residents" else None,
         ballot_size=record_content.size_for(frozen_hash, [line.code for line in lines], facts["points"]),
     )
-
-
-def _enrol(round_: Round, place_id: int) -> None:
-    """Freeze the roll: one row per voter, in one statement."""
-    listed = voters(round_.unit, place_id).subquery()
-    db.session.execute(
-        insert(RoundVoter).from_select(
-            ["round_id", "entry_id"], select(literal(round_.id), listed.c.id).order_by(listed.c.id)
-        )
-    )
-    if round_.unit == "household":
-        households.enrol(round_.id, place_id)
 
 
 def _sentence(round_: Round, place: Place, year: int, projects: int) -> Sentence:

@@ -17,6 +17,7 @@ from micro_projects.statements import another
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperRun, PaperSerial, PaperStub
 from micro_projects.voting.paper.queries import PaperAccount
+from micro_projects.voting.rounds import enrolment
 from micro_projects.voting.rounds.households import row_of
 from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
 
@@ -133,6 +134,7 @@ class Found(NamedTuple):
 
 def find_voters(round_: Round, typed: str) -> list[Found]:
     """Those of the roll with this number of a document or telephone, of this household, or of this entry."""
+    enrolment.require_whole(round_)
     grid, person = another(Place, "grid"), another(Person, "person")
     own = row_of(round_.id, RollEntry.id)
     query = (

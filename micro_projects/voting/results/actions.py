@@ -24,7 +24,7 @@ from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation import rules as reconcile_rules
 from micro_projects.voting.results import files as round_files
-from micro_projects.voting.rounds import letters, queries, rules, telling
+from micro_projects.voting.rounds import enrolment, letters, queries, rules, telling
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted, fix_roots, roots
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
@@ -88,6 +88,7 @@ def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> No
     db.session.flush()
     count_actions.resolve(by, proposal_id, funded, round_, now)
     if decided + 1 == len(lines):
+        enrolment.finish(round_)
         journal.move(round_, MACHINE, "resolve", by=by, at=now)
         _adopted(by, round_, RESOLVED, now)
 
@@ -134,6 +135,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
 
     Where many voted, the clock goes on: `fix_void`, then the sealed ballots and the key go.
     """
+    enrolment.finish(round_)
     few = few_voted(round_)
     if few and lacks_roots(round_):
         fix_roots(round_)

@@ -18,7 +18,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers.rules import NOT_KEPT_YET
-from micro_projects.voting.rounds import casting, queries, receipts, rules, telling
+from micro_projects.voting.rounds import casting, enrolment, queries, receipts, rules, telling
 from micro_projects.voting.rounds.casting_queries import with_epochs
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, SealedBallot
@@ -99,6 +99,7 @@ def open_round(by: Actor, round_: Round, now: datetime) -> None:
     permit(by, "round.run", round_.place_id, round_.path)
     require(now >= round_.opens_at, rules.NOT_OPEN_YET, opens=round_.opens_at)
     require(keeper_queries.may_open(round_), NOT_KEPT_YET)
+    enrolment.finish(round_)
     journal.move(round_, MACHINE, "open", by=by, at=now)
     round_.closes_at += timedelta(days=keeper_queries.late_days(round_))
     disclose_step(round_, "round.opened", OPENED, now, roll=round_.roll_size, closes=round_.closes_at)

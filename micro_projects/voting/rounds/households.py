@@ -9,12 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from sqlalchemy import ColumnElement, func, insert, literal, select
+from sqlalchemy import ColumnElement, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
-from micro_projects.statements import another
 from micro_projects.voting.rounds.models import RoundMember
 
 
@@ -43,18 +42,3 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
     either = own.union(lives)  # asked with OR, PostgreSQL reads the whole district's roll
     query = select(RollEntry.person_id).where(RollEntry.id.in_(either))
     return list(db.session.scalars(query.where(row.in_(entries)).order_by(RollEntry.id)))
-
-
-def enrol(round_id: int, place_id: int) -> None:
-    """Freeze who shares a ballot: everybody on the roll whose household has a number, in one statement."""
-    own, first = RollEntry, another(RollEntry, "first")
-    least = (
-        select(func.min(first.id))
-        .where(first.place_id == place_id, first.removed_at.is_(None), first.household == own.household)
-        .correlate(own)
-        .scalar_subquery()
-    )
-    lives = select(literal(round_id), own.id, least).where(
-        own.place_id == place_id, own.removed_at.is_(None), own.household != ""
-    )
-    db.session.execute(insert(RoundMember).from_select(["round_id", "entry_id", "voter_id"], lives))

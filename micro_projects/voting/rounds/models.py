@@ -144,6 +144,17 @@ class RoundMember(Base):
     voter_id: Mapped[int]
 
 
+class RoundEnrolment(Base):
+    """A part of the roll as frozen, in one row until each of it has their own."""
+
+    __tablename__ = "round_enrolment"
+
+    round_id: Mapped[int] = mapped_column(ForeignKey("round.id"), primary_key=True)
+    part: Mapped[int] = mapped_column(primary_key=True)
+    entries: Mapped[str]
+    """Space separated: an entry's key; of one in a household that votes, ``entry:voter``."""
+
+
 class RollMark(Base):
     """That a voter voted, and by which channel: never what, never with the ballot (invariants 4, 6)."""
 
@@ -265,6 +276,15 @@ guard(
 guard("round_project_frozen", "round_project", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
 guard("round_voter_frozen", "round_voter", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
 guard("round_member_frozen", "round_member", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
+guard("round_enrolment_frozen", "round_enrolment", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
+guard("round_enrolment_fixed", "round_enrolment", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+guard(
+    "round_enrolled",
+    "round",
+    when="UPDATE",
+    columns="state",
+    sqlite_if="NEW.state <> OLD.state AND EXISTS (SELECT 1 FROM round_enrolment WHERE round_id = NEW.id)",
+)
 # Invariant 4: nothing is cast, replaced or marked outside the time of voting.
 guard("sealed_ballot_cast", "sealed_ballot", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
 guard("sealed_ballot_recast", "sealed_ballot", when="UPDATE", sqlite_if=f"{_OF_NEW} <> 'open'")

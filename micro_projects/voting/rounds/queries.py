@@ -46,6 +46,7 @@ from micro_projects.voting.rounds.models import (
     CastVoteRecord,
     RollMark,
     Round,
+    RoundEnrolment,
     RoundMember,
     RoundProject,
     RoundVoter,
@@ -87,6 +88,15 @@ WITHOUT_NOTICE = Round.imported.is_(False) & ~(
     .where(NoticeSubject.subject_id == Round.id, Notice.id == NoticeSubject.notice_id, Notice.kind == "D3")
     .correlate(Round)
 )
+
+
+ENROLLING = Round.id.in_(select(RoundEnrolment.round_id))
+
+
+def enrolling(*states: str) -> Sequence[Round]:
+    """Those of them whose voters are not all written yet."""
+    query = select(Round).where(Round.state.in_(states), ENROLLING)
+    return db.session.scalars(query.order_by(Round.id)).all()
 
 
 def with_key(*states: str) -> Sequence[Round]:

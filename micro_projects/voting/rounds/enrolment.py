@@ -1,0 +1,81 @@
+"""A round's roll: noted whole by the act that freezes it, then written voter by voter, a part in each act.
+
+A row for each of 15,000 voters takes PostgreSQL a third of a second. What is noted no longer depends on the roll.
+"""
+
+from __future__ import annotations
+
+from sqlalchemy import Text, case, cast, delete, func, insert, literal, literal_column, select
+
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import writing
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
+
+PART = 1000
+"""So many keys of the roll are one part."""
+FEW = 500
+"""A roll of so many voters is written by the act that freezes it."""
+UNDER_WAY = Refusal(
+    "enrolling",
+    N_("这一轮的名册刚刚冻结，还在逐人登记。"),
+    N_("请过一分钟再试；名册已经定下，不会再变。"),
+    409,
+)
+
+
+def note(round_: Round) -> None:
+    """Who stands on the roll now, and where households vote under whom: one statement."""
+    said = cast(RollEntry.id, Text)
+    if round_.unit == "household":
+        first = cast(func.min(RollEntry.id).over(partition_by=RollEntry.household), Text)
+        said = case((RollEntry.household == "", said), else_=said + ":" + first)  # type: ignore[assignment]
+    listed = (
+        select(RollEntry.id.op("/")(literal_column(str(PART))).label("part"), said.label("said"))
+        .where(RollEntry.place_id == round_.place_id, RollEntry.removed_at.is_(None))
+        .subquery()
+    )
+    parts = select(literal(round_.id), listed.c.part, func.aggregate_strings(listed.c.said, " "))
+    db.session.execute(
+        insert(RoundEnrolment).from_select(["round_id", "part", "entries"], parts.group_by(listed.c.part))
+    )
+    if round_.roll_size <= FEW:
+        finish(round_)
+
+
+def write_some(round_: Round) -> bool:
+    """The first part that waits; whether there was one. A household's voter has its lowest key, so comes first."""
+    here = RoundEnrolment.round_id == round_.id
+    query = select(RoundEnrolment.part, RoundEnrolment.entries).where(here).order_by(RoundEnrolment.part)
+    found = db.session.execute(query.limit(1)).first()
+    if found is None:
+        return False
+    entries = sorted(tuple(map(int, one.split(":"))) for one in found.entries.split())
+    writing.put(
+        RoundVoter, "round_id entry_id", [(round_.id, one[0]) for one in entries if one[0] == one[-1]]
+    )
+    writing.put(RoundMember, "round_id entry_id voter_id", [(round_.id, *one) for one in entries if one[1:]])
+    db.session.execute(delete(RoundEnrolment).where(here, RoundEnrolment.part == found.part))
+    return True
+
+
+def finish(round_: Round) -> None:
+    """All that is left: before a round takes any step."""
+    while round_.state == "frozen" and write_some(round_):
+        pass
+
+
+def require_whole(round_: Round) -> None:
+    """Refuse to say who votes while only some are written."""
+    waits = select(RoundEnrolment.part).where(RoundEnrolment.round_id == round_.id).limit(1)
+    require(round_.state != "frozen" or db.session.scalar(waits) is None, UNDER_WAY)
+
+
+def waiting() -> dict[int, int]:
+    """By round, how many voters are noted and not written."""
+    found: dict[int, int] = {}
+    for round_id, entries in db.session.execute(select(RoundEnrolment.round_id, RoundEnrolment.entries)):
+        voters = sum(len(set(one.split(":"))) == 1 for one in entries.split())
+        found[round_id] = found.get(round_id, 0) + voters
+    return found

@@ -1,0 +1,134 @@
+"""A large roll is noted by the act that freezes its round, and written voter by voter in short ones."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import pairwise
+
+import pytest
+from sqlalchemy import event, func, select, text, update
+from sqlalchemy.exc import DBAPIError
+from sqlalchemy.orm import Session
+
+from micro_projects import migrating
+from micro_projects.clockwork import tick
+from micro_projects.community.people.models import RollEntry
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.refusal import require
+from micro_projects.voting import checks
+from micro_projects.voting.results import actions as results
+from micro_projects.voting.rounds import actions, enrolment
+from micro_projects.voting.rounds.models import RoundEnrolment, RoundMember, RoundVoter
+from micro_projects.web.acting import act
+from support import ballot
+from support.client import Client
+from support.voting import Story
+
+pytestmark = pytest.mark.each_database
+Roll = tuple[set[int], dict[int, int]]
+"""Who votes, and who under whom."""
+
+
+@pytest.fixture(autouse=True)
+def small_parts(monkeypatch) -> None:
+    monkeypatch.setattr(enrolment, "FEW", 0)
+    monkeypatch.setattr(enrolment, "PART", 64)
+
+
+def noted(story: Story, unit: str) -> Roll:
+    """A round is frozen, and no act that writes a voter comes through; what its roll must be."""
+    story.open_cycle(unit=unit, channels="web paper booth letter_code")
+    story.advance({"长者饭堂": 60_000})
+    here = RollEntry.place_id == story.cycle.place_id
+    with act() as now:
+        db.session.execute(update(RollEntry).where(here, RollEntry.id % 7 == 0).values(household=""))
+        db.session.execute(update(RollEntry).where(here, RollEntry.id % 50 == 1).values(household="各处都有"))
+        db.session.execute(update(RollEntry).where(here, RollEntry.id % 90 == 1).values(removed_at=now))
+
+    def lost(session) -> None:
+        require(session.scalar(select(RoundVoter.entry_id).limit(1)) is None, enrolment.UNDER_WAY)
+
+    event.listen(Session, "before_commit", lost)
+    try:
+        story.clock.move_to(notices.of_cycle(story.cycle.id)[0].gate_unconfirmed_at)
+        tick(story.app)
+    finally:
+        event.remove(Session, "before_commit", lost)
+    db.session.rollback()
+    query = select(RollEntry.id, RollEntry.household).where(here, RollEntry.removed_at.is_(None))
+    lives, first = dict(db.session.execute(query.order_by(RollEntry.id)).all()), {}
+    shares = {one: first.setdefault(home, one) for one, home in lives.items() if home and unit == "household"}
+    return {one for one in lives if shares.get(one, one) == one}, shares
+
+
+def written() -> Roll:
+    members = db.session.execute(select(RoundMember.entry_id, RoundMember.voter_id))
+    return set(db.session.scalars(select(RoundVoter.entry_id))), dict(members.all())
+
+
+@pytest.mark.parametrize("unit", ["resident", "household"])
+def test_the_roll_is_that_of_the_freezing_whatever_changes_meanwhile(story: Story, unit: str) -> None:
+    """After each act the process may be lost: doctor finds nothing."""
+    roll, steps = noted(story, unit), [0]
+    assert written() == (set(), {})
+    with act() as now:
+        db.session.execute(update(RollEntry).where(RollEntry.id % 3 == 0).values(removed_at=now))
+        db.session.execute(update(RollEntry).values(household="一家"))
+
+    def look(session) -> None:
+        steps.append(session.scalar(select(func.count()).select_from(RoundVoter)))
+        assert not [*checks.one_ballot()]
+
+    event.listen(Session, "before_commit", look)
+    try:
+        tick(story.app)
+    finally:
+        event.remove(Session, "before_commit", look)
+    assert written() == roll
+    assert story.round.roll_size == len(roll[0])
+    assert len(set(steps)) > 4
+    assert max(after - before for before, after in pairwise(steps)) <= 64
+
+
+def test_nobody_is_told_of_half_a_roll(story: Story, client: Client, sign_in: Callable[[str], None]) -> None:
+    noted(story, "resident")
+    with act():
+        enrolment.write_some(story.round)
+    sign_in("worker1")
+    letters = f"/rounds/{story.round.code}/letters"
+    refused = client.get(letters)
+    assert (refused.status_code, "还在逐人登记" in refused.text) == (409, True)
+    tick(story.app)
+    assert client.get(letters).status_code == 200
+
+
+@pytest.mark.parametrize("step", ["open", "void"])
+def test_a_round_takes_no_step_before_its_roll_is_whole(story: Story, step: str) -> None:
+    roll = noted(story, "household")
+    for guard, statement in (
+        ("round_enrolled", f"UPDATE round SET state = '{step}'"),
+        ("round_enrolment_fixed", "UPDATE round_enrolment SET entries = '1'"),
+    ):
+        with pytest.raises(DBAPIError, match=guard), act():
+            db.session.execute(text(statement))
+    story.clock.move_to(story.round.opens_at)
+    with act() as now:
+        if step == "open":
+            actions.open_round(CLOCK_ACTOR, story.round, now)
+        else:
+            results.void(story.actor("moderator"), story.round, "roll", now)
+    assert written() == roll
+    with pytest.raises(DBAPIError, match="round_enrolment_frozen"), act():
+        db.session.add(RoundEnrolment(round_id=story.round.id, part=9, entries="1"))
+
+
+def test_going_back_a_release_writes_what_waits(story: Story) -> None:
+    roll = noted(story, "household")
+    with act():
+        enrolment.write_some(story.round)
+    db.session.rollback()
+    ballot.stamp(db.engine.url.render_as_string(hide_password=False))
+    migrating.downgrade(db.engine, "0028")
+    assert written() == roll
