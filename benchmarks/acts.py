@@ -101,7 +101,7 @@ def tell(watch: Watch, why: Mapping[str, str] | None = None) -> None:
             show(statistics.median(times)),
             show(max(times)),
             show(max(watch.cpu[name])),
-            *([why.get(name, "") if max(watch.cpu[name]) > TARGET else ""] if why else []),
+            *([why.get(name, "") if max(times) > TARGET else ""] if why else []),
         ]
         for name, times in worst
     ]

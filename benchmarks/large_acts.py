@@ -11,7 +11,7 @@ WHY = {
     "round.unseal": "all records are written by one transaction, so that nothing tells them apart",
     "paper.enter_file": "a table of paper ballots is entered whole or not at all",
     "round.count": "each of the projects takes its step, and whoever follows it is told",
-    "proposal.ballot": "a round is frozen whole: roll, list and money, and each project takes its step",
+    "proposal.ballot": "a round is frozen whole: list and money, the roll is noted, each project takes its step",
     "notice.post": "each of the proposals is put on notice, and whoever it concerns is told",
     "session.convene": "every package is asked what waits; an agenda is called whole, with who stands aside",
     "minutes.sign": "the last signature puts all that was advanced on notice",
@@ -25,16 +25,17 @@ WHY = {
 PLAYED = {name.removeprefix("play_"): play for name, play in vars(large).items() if name.startswith("play_")}
 
 
-def main() -> None:
-    """All of it, or what is named; on SQLite, its file in memory."""
-    watch = Watch()
+def main(kind: str = "sqlite") -> None:
+    """All of it, or what is named; the database's files are in memory."""
+    watch = Watch(kind)
     for name in sys.argv[1:] or PLAYED:
         PLAYED[name](watch)
     print(
         f"{large.PEOPLE:,} on the roll, {large.PROPOSALS} proposals, {large.PROJECTS} on one agenda; over those "
         f"{large.BALLOTS:,} ballots sealed and {large.PAPER:,} on paper; {large.TALKING:,} people who answer "
         f"{large.STATEMENTS} statements; a bank's statement of {large.LINES:,} lines with {large.PAID} payments; "
-        f"a table of {large.STAFF} staff, a workbook with {large.SEATS:,} council seats. What takes longer says why."
+        f"a table of {large.STAFF} staff, a workbook with {large.SEATS:,} council seats; the demo's whole year on "
+        "that roll. What takes longer says why."
     )
     tell(watch, WHY)
 

@@ -61,6 +61,11 @@ SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synch
 """
 """`synchronous_commit`: what is acknowledged is on the disk; whether on a second machine too is the server's say.
 `jit`: with a district's rows the server would compile a statement for five seconds that it answers in half of one."""
+_QUICK_TO_PACK = """
+SELECT set_config(name, 'lz4', false) FROM pg_settings
+WHERE name = 'default_toast_compression' AND 'lz4' = ANY(enumvals)
+"""
+"""Where the server has it: its usual way takes 50 ms over the megabyte of a large lot or result, within the act."""
 
 
 def begin(write: bool, *, direct: bool = False) -> str:
@@ -133,6 +138,7 @@ class Connection(psycopg.Connection[Any]):
             made.execute(
                 _told(READING_SECONDS).replace("SET LOCAL", "SET").replace("'on', true", "'on', false")
             )
+            made.execute(_QUICK_TO_PACK)
             made.prepare_threshold, made.prepared_max = 2, PREPARED
         made.again = partial(psycopg.connect, **given)
         return made

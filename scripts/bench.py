@@ -35,6 +35,8 @@ SHORTER = {
 """Arguments with which long ones still mean something."""
 WHOLE = "*district.py 100,"
 """A section that only its own long run writes anew: a short one says less."""
+BY_NAME = ("large_acts_postgresql",)
+"""Those for which there is no time among the others."""
 PLAYED = ("sqlite-template_*", "template_*", "voting-opens*", "ballot-*", "year-*", "stations", "founded-*")
 """What `tests/support` keeps of the year in a run's folder."""
 
@@ -51,7 +53,11 @@ def main(wanted: list[str]) -> None:
     began = perf_counter()
     with tempfile.TemporaryDirectory(prefix="micro-projects-played-") as played:
         for path in paths:
-            if path.stem not in wanted if wanted else WHOLE in known.get(path.stem, ""):
+            if (
+                path.stem not in wanted
+                if wanted
+                else WHOLE in known.get(path.stem, "") or path.stem in BY_NAME
+            ):
                 continue
             given = numbers if wanted else SHORTER.get(path.stem, ())
             section = _section(path, played, given)

@@ -1,0 +1,16 @@
+"""The same acts at ten times a community's size, on PostgreSQL. Target: none over 50 ms."""
+
+from __future__ import annotations
+
+from large_acts import main
+
+from support import postgres
+
+if __name__ == "__main__":
+    if postgres.binaries() is None:
+        print("PostgreSQL is missing.")
+    else:
+        main("postgres")
+        print(
+            "\nThe server is on the same machine, writes nothing through to the disk and has no statistics."
+        )
