@@ -63,6 +63,8 @@ PUBLIC = {
     "what projects cost": "/library",
     "public log": "/log/QH",
     "open data": "/open-data",
+    "its catalogue": "/open-data/catalog.jsonld",
+    "sitemap": "/sitemap.xml",
 }
 INSIDE = {
     READER: {"ballot": f"/rounds/{ballot.ROUND}/vote"},
@@ -70,6 +72,10 @@ INSIDE = {
     "officer": {"desk of the sub-district": "/desk"},
     "finance": {"desk of finance": "/desk"},
     "district": {"desk of the district": "/desk"},
+    "auditor": {
+        "the auditor's flags": "/audit",
+        "a project's journal": f"/audit/journal?code={COMMUNITY}-2025-001",
+    },
 }
 """By who looks at it."""
 AS_INSTALLED = {

@@ -10,7 +10,8 @@ if __name__ == "__main__":
     if postgres.binaries() is None:
         print("PostgreSQL is missing.")
     else:
+        postgres.SPEED |= {"autovacuum": "on", "autovacuum_naptime": "1s"}  # months pass in seconds here
         main("postgres")
         print(
-            "\nThe server is on the same machine, writes nothing through to the disk and has no statistics."
+            "\nThe server is on the same machine, writes nothing through to the disk, and keeps statistics."
         )

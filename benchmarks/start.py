@@ -15,6 +15,7 @@ from pathlib import Path
 import httpx
 
 from machine import show, table
+from support import rundir
 
 RUNS = 3
 PATIENCE = 60
@@ -65,6 +66,7 @@ def main() -> None:
     """Ours, then an empty Flask application under the development server, by turns."""
     with tempfile.TemporaryDirectory() as name:
         folder, port = Path(name), free_port()
+        rundir.compile_once(folder)
         address = f"http://127.0.0.1:{port}/"
         environment = {k: v for k, v in os.environ.items() if not k.startswith("MICRO_PROJECTS_")} | {
             "MICRO_PROJECTS_HOME": name,
