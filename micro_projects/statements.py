@@ -53,9 +53,8 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, Any]]]:
 
     @lru_cache(maxsize=KINDS_OF_PEOPLE)
     def statement(kind: _Kind | None, paths: int | None, *shown: Any) -> S:
-        places: dict[str, Any] = {name: bindparam(name) for name in names} | dict(
-            zip(seen, shown, strict=True)
-        )
+        places: dict[str, Any] = {name: bindparam(name) for name in names}
+        places.update(zip(seen, shown, strict=True))
         if kind:
             places["actor"] = _anybody(*kind)
         if paths is not None:

@@ -119,11 +119,12 @@ class SharesCount:
         rows, times = run.money.richest(moment, falling[free[falling]], voters)
         data = _also_chosen(self.standing.data, project.id, rows, times)
         old = self.standing
-        named = {**old.votes, project.id: old.votes[project.id] + voters}
-        counted = (
-            (named, dict[str, Number](named)) if data.form == "approval" else (votes(data), scores(data))
-        )
-        standing = Standing(data, old.rule, old.ties, *counted, old.places)
+        if data.form == "approval":  # nothing else has changed
+            named = {**old.votes, project.id: old.votes[project.id] + voters}
+            scored = dict[str, Number](named)
+        else:
+            named, scored = votes(data), scores(data)
+        standing = Standing(data, old.rule, old.ties, named, scored, old.places)
         return self._again(standing, project, voters)
 
     def _again(self, standing: Standing, project: Project, more: int = 0) -> Recount:
@@ -212,9 +213,7 @@ def _confirmed_more(asked: SharesCount, project: Project, run: Run) -> int | Non
         return not asked.with_voters(project, run, moment, voters).funded
 
     low, high, near = 0, everybody + 1, least or everybody
-    stride = (
-        near // 3 + 1
-    )  # who is bought ends the count sooner: it mostly takes a third more than at one start
+    stride = near // 3 + 1  # once bought it ends the count sooner: it mostly takes a third more
     while low < near < high:
         if fails(near):
             low, near, stride = near, near + stride, stride * 2
