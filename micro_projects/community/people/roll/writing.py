@@ -8,6 +8,7 @@ from itertools import chain
 from typing import Any, cast
 
 from sqlalchemy import Table, func, select, text
+from sqlalchemy.exc import DBAPIError
 
 from micro_projects.extensions import UtcDateTime, db
 
@@ -48,7 +49,14 @@ def put(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
         if rows[whole:]:
             connection.exec_driver_sql(into + places, rows[whole:])
         return
-    cursor: Any = connection.connection.cursor()
-    with cursor, cursor.copy(f"COPY {table.name} ({', '.join(names)}) FROM STDIN") as copy:
-        for row in rows:
-            copy.write_row(row)
+    said, failure = (
+        f"COPY {table.name} ({', '.join(names)}) FROM STDIN",
+        connection.dialect.loaded_dbapi.Error,
+    )
+    try:
+        cursor: Any = connection.connection.cursor()
+        with cursor, cursor.copy(said) as copy:
+            for row in rows:
+                copy.write_row(row)
+    except failure as error:  # as SQLAlchemy tells it of any other statement
+        raise DBAPIError.instance(said, None, error, failure) from error
