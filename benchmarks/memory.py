@@ -28,11 +28,18 @@ USUAL = (*PAGES.values(), *ENDED.values(), "/desk", "/search?q=路灯")
 
 
 def held(served: Served) -> list[str]:
-    """MiB that the worker has in memory: all, and of it what it shares with no other process."""
+    """MiB that the worker has in memory: all, and of it what it shares with no other process; the workshop's own."""
     assert served._process is not None
-    [worker] = memory(served._process.pid)
-    kb = dict(re.findall(r"(\w+):\s+(\d+) kB", Path(f"/proc/{worker}/smaps_rollup").read_text()))
-    return [f"{int(kb[what]) // 1024}" for what in ("Rss", "Private_Dirty")]
+    leader = served._process.pid
+    [worker] = memory(leader)
+    workshop = int(Path(f"/proc/{leader}/task/{leader}/children").read_text().split()[1])
+    return [mib(worker, "Rss"), mib(worker, "Private_Dirty"), mib(workshop, "Private_Dirty")]
+
+
+def mib(process: int, what: str) -> str:
+    """One line of what the system says of a process."""
+    kb = dict(re.findall(r"(\w+):\s+(\d+) kB", Path(f"/proc/{process}/smaps_rollup").read_text()))
+    return str(int(kb[what]) // 1024)
 
 
 def browse(served: Served, pages: int, number: int) -> None:
@@ -81,7 +88,18 @@ def main() -> None:
     print(
         "What is not its own it shares with `serve` and the other workers: the program, libraries, fonts.\n"
     )
-    print(table(["after", "kinds of pages", "resident, MiB", "of it its own"], rows))
+    print(
+        table(
+            [
+                "after",
+                "kinds of pages",
+                "resident, MiB",
+                "of it its own",
+                "the workshop's own",
+            ],
+            rows,
+        )
+    )
 
 
 if __name__ == "__main__":

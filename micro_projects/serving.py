@@ -1,4 +1,4 @@
-"""`serve`: web workers, clockwork and signer, forked from one loaded application, started and stopped together."""
+"""`serve`: web workers, workshop, clockwork and signer, forked from one application, started and stopped together."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import gc
 import logging
 import os
 import signal
+import socket
 import sys
 import threading
 from collections.abc import Callable
@@ -24,6 +25,7 @@ from micro_projects.disclosure.redactions import keeping as redaction_keeping
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import signer as signing
 from micro_projects.extensions import db
+from micro_projects.kernel import workshop
 from micro_projects.settings import Settings
 from micro_projects.turns import CLOCK, turn_if_free
 
@@ -42,7 +44,7 @@ PATIENCE = 20
 
 
 def serve(app: Flask) -> int:
-    """Run until told to stop; when one child dies the others are stopped. Returns the exit code.
+    """Run until told to stop; when a child but the workshop dies the others are stopped. Returns the exit code.
 
     2, with one line, when others may read the keys of the log.
 
@@ -59,7 +61,11 @@ def serve(app: Flask) -> int:
         redaction_keeping.carry_out(settings.common)  # a database put back by hand shows nothing of it either
         db.session.remove()
         db.engine.dispose()  # no connection crosses a fork
-    children = {_fork(lambda: _web(app, settings)), _fork(lambda: _a_little_later(_clockwork, app))}
+    door, inside = socket.socketpair()
+    with door, inside:
+        web = _fork(lambda: _web(app, settings, door), without=inside)
+        shop = _fork(lambda: _workshop(inside), without=door)
+    children = {web, shop, _fork(lambda: _a_little_later(_clockwork, app))}
     if settings.signer:
         children.add(_fork(lambda: _a_little_later(signer, app)))
     if settings.channels:
@@ -80,7 +86,7 @@ def serve(app: Flask) -> int:
     while children:
         pid, status = os.wait()
         children.discard(pid)
-        if not told:
+        if not told and pid != shop:  # without it, each worker helps itself
             failed = failed or os.waitstatus_to_exitcode(status) or 1
             stop()
             told = False
@@ -92,10 +98,12 @@ def _signal(children: set[int], what: signal.Signals) -> None:
         os.kill(pid, what)
 
 
-def _fork(work: Callable[[], None]) -> int:
+def _fork(work: Callable[[], None], without: socket.socket | None = None) -> int:
     pid = os.fork()
     if pid:
         return pid
+    if without:
+        without.close()
     _die_with_parent()
     _run(work)
 
@@ -139,8 +147,15 @@ class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
         return self.app
 
 
-def _web(app: Flask, settings: Settings) -> None:
+def _workshop(inside: socket.socket) -> None:
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent tells us
     memory.keep_small()
+    workshop.run(inside)
+
+
+def _web(app: Flask, settings: Settings, door: socket.socket) -> None:
+    memory.keep_small()
+    workshop.door = door
     options: dict[str, Any] = {
         "bind": [f"{where}:{settings.port}" for where in _addresses(settings)],
         "workers": settings.workers,

@@ -10,10 +10,12 @@ import subprocess
 import sys
 from collections.abc import Mapping
 from functools import cache
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import pylopdf_fonts_zh_cn
-import typst
+
+if TYPE_CHECKING:
+    import typst
 
 own_process = False
 """Whether each sheet gets one: in web workers, which print seldom and are many."""
@@ -22,6 +24,8 @@ own_process = False
 def run(job: Mapping[str, Any]) -> bytes:
     """What ``typst.compile`` makes of these arguments, which are plain data, with the packaged fonts."""
     if not own_process:
+        import typst
+
         made = typst.compile(**job, font_paths=_fonts())
         assert isinstance(made, bytes)
         return made
@@ -36,6 +40,8 @@ def run(job: Mapping[str, Any]) -> bytes:
 
 @cache
 def _fonts() -> typst.Fonts:
+    import typst
+
     folder = str(pylopdf_fonts_zh_cn.sans_path().parent)
     return typst.Fonts(include_system_fonts=False, include_embedded_fonts=False, font_paths=[folder])
 

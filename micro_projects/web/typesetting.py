@@ -19,14 +19,13 @@ from typing import Any
 
 import pylopdf_fonts_zh_cn
 import segno
-import typst
 
 from micro_projects.layout import top
 from micro_projects.web import press
 from micro_projects.web.show import ZONE
 
 TEMPLATES = top() / "templates" / "print"
-STANDARDS: list[typst.PDFStandard] = ["ua-1", "a-2a"]
+STANDARDS: list[str] = ["ua-1", "a-2a"]
 PPI = 200.0
 """Dots an inch of a picture."""
 SUBSTITUTE = "〓"

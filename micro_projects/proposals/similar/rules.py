@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from math import sqrt
 from typing import NamedTuple
 from unicodedata import normalize
 
+from micro_projects.kernel import workshop
 from micro_projects.kernel.text import CJK
 
 PROBLEM = 160
@@ -54,6 +55,7 @@ def _singular(word: str) -> str:
     return word[:-1] if len(word) > 3 and word.endswith("s") and not word.endswith("ss") else word
 
 
+@workshop.done_there
 def weights(title: str, problem: str) -> dict[str, float]:
     """Each word of a proposal with what it counts: one of the title twice as much."""
     found = dict.fromkeys(terms(title), OF_TITLE)
@@ -89,6 +91,14 @@ def most_alike(
     mine: Mapping[str, float], others: Iterable[Text], common: Iterable[str] = (), most: int = SHOWN
 ) -> list[int]:
     """The keys of the texts most like `mine`, best first; of equals the newest."""
-    little = frozenset(common)
-    scored = [(likeness(mine, weights(o.title, o.problem), little), o.key) for o in others]
-    return [key for score, key in sorted(scored, reverse=True) if score >= LEAST][:most]
+    return [key for score, key in ranked(mine, list(others), frozenset(common)) if score >= LEAST][:most]
+
+
+@workshop.done_there
+def ranked(
+    mine: Mapping[str, float], others: Sequence[Text], common: frozenset[str] = frozenset()
+) -> list[tuple[float, int]]:
+    """The likeness and the key of each, in that order."""
+    return sorted(
+        ((likeness(mine, weights(o.title, o.problem), common), o.key) for o in others), reverse=True
+    )

@@ -91,10 +91,7 @@ def search(words: str, kind: str = "", place_id: int | None = None) -> list[List
     if mine:
         rows = _candidates(mine, kind, place_id)
         texts = [similar_rules.Text(r.past.project_id, r.past.title, r.past.wish) for r in rows.values()]
-        scored = {
-            t.key: similar_rules.likeness(mine, similar_rules.weights(t.title, t.problem)) for t in texts
-        }
-        return [rows[key] for key in sorted(rows, key=lambda key: (scored[key], key), reverse=True)]
+        return [rows[key] for _likeness, key in similar_rules.ranked(mine, texts)]
     query = _narrowed(_listed(), kind, place_id).where(PastProject.title.contains(words, autoescape=True))
     rows_found = db.session.execute(query.order_by(PastProject.project_id.desc()).limit(MOST))
     return [Listed(*row) for row in rows_found]

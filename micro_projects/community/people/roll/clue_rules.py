@@ -13,6 +13,8 @@ from dataclasses import dataclass
 from functools import cache
 from unicodedata import normalize
 
+from micro_projects.kernel import workshop
+
 _RESIDENT_ID = re.compile(r"[0-9]{17}[0-9X]")
 _NUMBERS = re.compile(r"[0-9]+")
 _HAN = re.compile(r"[㐀-鿿豈-﫿\U00020000-\U0003ffff]")
@@ -74,6 +76,7 @@ def clues(known: Known) -> set[str]:
     return found | set(_of_household(known.household))
 
 
+@workshop.done_there
 def initials(name: str) -> set[str]:
     """The first letters of a Chinese name as it is read: ``杨军`` gives ``YJ``; a surname (单, 曾) may have several."""
     if not 1 < len(name) <= 6 or not all(_HAN.match(c) for c in name):

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from micro_projects.execution.bank.orders.files import Order, Transfer
+from micro_projects.kernel import workshop
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.tables import read_workbook
 from micro_projects.tables.columns import plain
@@ -56,6 +57,7 @@ class Form:
     places: Mapping[int, str]
     """Column, counted from 0 → what goes there."""
 
+    @workshop.done_there
     def filled(self, order: Order) -> bytes:
         """The same workbook with a row for each payment; every cell a text, so that no number loses its digits."""
         import openpyxl
