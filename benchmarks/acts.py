@@ -25,8 +25,12 @@ TARGET = 0.050
 TOP = 10
 
 
+def _clocks() -> tuple[float, float]:
+    return time.perf_counter(), time.thread_time()
+
+
 class Watch:
-    """Stands in for `write_transaction`: from the lock held to the lock given back, by the first act journalled."""
+    """Stands in for `write_transaction`: from the lock held until committed or undone, by the first act journalled."""
 
     def __init__(self, kind: str = "sqlite") -> None:
         self.kind = kind
@@ -35,12 +39,14 @@ class Watch:
         self.cpu: dict[str, list[float]] = defaultdict(list)
         self._acts: list[str] = []
         self._jobs: list[str] = []
+        self._ends: list[tuple[float, float]] = []
         self._away = False
         self._inner = acting.write_transaction
         event.listen(
             JournalEntry, "before_insert", lambda mapper, connection, row: self._acts.append(row.act)
         )
         event.listen(DueWork, "before_insert", lambda mapper, connection, row: self._jobs.append(row.job))
+        event.listen(Session, "after_commit", lambda session: self._ends.append(_clocks()))
         acting.write_transaction = self.write_transaction
         list(packages.blueprints())
         gc.freeze()  # as `serve` does with all that it has loaded
@@ -51,17 +57,19 @@ class Watch:
         """The same, timed; an act that is refused counts too."""
         self._acts.clear()
         self._jobs.clear()
+        self._ends.clear()
         start = cpu = 0.0
         gc.disable()  # an act puts it off until it has given the lock back: nobody waits for that
         try:
             with self._inner(session, shared=shared):
-                start, cpu = time.perf_counter(), time.thread_time()
+                start, cpu = _clocks()
                 yield
         finally:
             if start and not self._away:
                 name = next(iter([*self._acts, *self._jobs]), "(nothing journalled)")
-                self.held[name].append(time.perf_counter() - start)
-                self.cpu[name].append(time.thread_time() - cpu)
+                end, used = self._ends[-1] if self._ends else _clocks()
+                self.held[name].append(end - start)
+                self.cpu[name].append(used - cpu)
             gc.enable()
 
     @contextmanager

@@ -118,7 +118,7 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
     assert isinstance(engine, Engine)
     with ExitStack() as afterwards, _queue(engine):
         try:
-            connection = _begin(session, engine)
+            connection = _begin(session, engine, shared)
             if connection.dialect.name == "postgresql":
                 _postgresql().take_turn(connection, shared)
             if not shared and gc.isenabled():
@@ -129,18 +129,21 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
         except BaseException:
             session.rollback()
             raise
+    if engine.dialect.name == "sqlite" and not shared:
+        sqlite.checkpoint(engine)
 
 
-def _begin(session: Session, engine: Engine) -> Connection:
+def _begin(session: Session, engine: Engine, shared: bool) -> Connection:
     """Begin to write. A SQLite connection opened while the disk was read-only stays so: those are opened anew."""
+    options = {"write": True, "shared": shared}
     try:
-        return session.connection(execution_options={"write": True})
+        return session.connection(execution_options=options)
     except OperationalError as error:
         if not getattr(error.orig, "sqlite_errorname", "").startswith("SQLITE_READONLY"):
             raise
         session.rollback()
         engine.dispose()
-        return session.connection(execution_options={"write": True})
+        return session.connection(execution_options=options)
 
 
 @contextmanager
@@ -173,7 +176,7 @@ def _begun(connection: Connection) -> None:
     if options.get("alone") and (sqlite_ or connection.connection.direct):
         return
     if sqlite_:
-        sqlite.before_beginning(connection.connection, write=write)
+        sqlite.before_beginning(connection.connection, write=write, shared=bool(options.get("shared")))
         connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
     else:
         connection.exec_driver_sql(_postgresql().begin(write, direct=connection.connection.direct))

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import fcntl
 import os
+import sqlite3
 import stat
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any
+
+from sqlalchemy import Engine
+from sqlalchemy.exc import SQLAlchemyError
 
 from micro_projects.kernel import kept_file
 from micro_projects.kernel.refusal import N_, Refusal, require
@@ -20,9 +24,14 @@ MOVING = Refusal(
     503,
 )
 
+WAL_BYTES = 4 * 1024 * 1024
+"""The WAL is cut back to this when it begins anew; so one that is longer waits to be copied into the database."""
+WAL_PAGES = {True: 1000, False: 10_000}
+"""From so many the library copies it while committing: for shared acts, which come without a pause; for others."""
 PRAGMAS = (
     "journal_mode=WAL",
     "synchronous=FULL",
+    f"journal_size_limit={WAL_BYTES}",
     "foreign_keys=ON",
     "busy_timeout=10000",
     "secure_delete=ON",  # what is destroyed is written over on the disk, however the library was built
@@ -44,13 +53,27 @@ def prepare(connection: Any) -> None:
         connection.execute(f"PRAGMA {pragma}")
 
 
-def before_beginning(pooled: Any, *, write: bool) -> None:
+def before_beginning(pooled: Any, *, write: bool, shared: bool = False) -> None:
     """What a long statement needs to be undone stays in memory: in a file it takes twice the time, and holds what
     was destroyed. Readers keep their files, for sorting a district.
     """
     if pooled.info.get("writes", False) != write:
         pooled.dbapi_connection.execute(f"PRAGMA temp_store={'MEMORY' if write else 'DEFAULT'}")
         pooled.info["writes"] = write
+    if write and pooled.info.get("shared") != shared:
+        pooled.dbapi_connection.execute(f"PRAGMA wal_autocheckpoint={WAL_PAGES[shared]}")
+        pooled.info["shared"] = shared
+
+
+def checkpoint(engine: Engine) -> None:
+    """After an act, with its turn given back: megabytes are copied and waited for, and the next act goes on beside it.
+
+    The act is written, whatever fails here; the next one tries again.
+    """
+    with suppress(OSError, sqlite3.Error, SQLAlchemyError):
+        if Path(f"{engine.url.database}-wal").stat().st_size > WAL_BYTES:
+            with closing(engine.raw_connection()) as connection:
+                connection.cursor().execute("PRAGMA wal_checkpoint(PASSIVE)").fetchall()
 
 
 def dangling(connection: Any) -> Iterator[str]:

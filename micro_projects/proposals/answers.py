@@ -28,7 +28,7 @@ READMIT_TEXT = N_("同意提案%(code)s《%(title)s》的申诉，恢复为通�
 ASK_TITLE = N_("提请复议：提案%(code)s《%(title)s》")
 ASK_TEXT = N_("同意就提案%(code)s《%(title)s》不予审定一事，提请区里复议一次。")
 
-LAPSE_AT_ONCE = 5
+LAPSE_AT_ONCE = 3
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:

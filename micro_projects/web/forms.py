@@ -11,16 +11,19 @@ from babel import Locale
 from babel.support import NullTranslations, Translations
 from flask_babel import lazy_gettext as _l
 from flask_wtf import FlaskForm
+from markupsafe import Markup
 from werkzeug.datastructures import FileStorage
 from wtforms import Field, PasswordField, StringField, TextAreaField
 from wtforms.i18n import messages_path
 from wtforms.validators import DataRequired, InputRequired, Length, StopValidation, ValidationError
-from wtforms.widgets import TextInput
+from wtforms.widgets import Input, TextInput
+from wtforms.widgets.core import clean_key
 
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.language import LOCALES, language
+from micro_projects.web.templating import as_text
 
 YEARS = range(1900, 2200)
 """What a date typed in a form may lie in."""
@@ -54,6 +57,20 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
                 field.errors = [*field.errors, field.gettext("请核对年份。")]
                 fine = False
         return fine
+
+
+def attributes(**given: object) -> Markup:
+    """What WTForms' `html_params` says, in a fifth of its time: the rules of a cycle are a hundred fields."""
+    said = (
+        key if value is True else '{}="{}"'.format(key, str(as_text(value)).replace('"', "&quot;"))
+        for name, value in sorted(given.items())
+        if value is not False
+        for key in [as_text(clean_key(name))]
+    )
+    return Markup(" ".join(said))  # nosec B704 - each name and value is escaped
+
+
+Input.html_params = staticmethod(attributes)
 
 
 @cache

@@ -1,7 +1,8 @@
-"""What every page's templates do hundreds of times, at little cost: a message in the reader's language, a macro."""
+"""What every page's templates do hundreds of times, at little cost: a message, a macro, a value as text."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import MutableMapping
 from functools import lru_cache
 from typing import Any
@@ -9,9 +10,10 @@ from typing import Any
 from flask import Flask
 from flask.templating import Environment
 from jinja2 import pass_eval_context
-from jinja2.nodes import EvalContext
+from jinja2.compiler import CodeGenerator, Frame
+from jinja2.nodes import EvalContext, Template
 from jinja2.runtime import Context, Macro
-from markupsafe import Markup
+from markupsafe import Markup, escape
 
 from micro_projects.web.language import catalogue, language
 
@@ -49,9 +51,29 @@ _safe = lru_cache(maxsize=4096)(Markup)
 """Messages are ours; the values that fill them are escaped."""
 
 
+_MEANS_SOMETHING = re.compile("[&<>\"']").search
+
+
+def as_text(value: object) -> str:
+    """What `escape` says, for what is only joined into a page: most values need neither a change nor a mark."""
+    if type(value) is Markup or (type(value) is str and not _MEANS_SOMETHING(value)):
+        return value
+    return str(value) if type(value) is int else escape(value)
+
+
+class _Generator(CodeGenerator):
+    """Jinja's code writes every value through the name `escape`, and uses it for nothing else."""
+
+    def visit_Template(self, node: Template, frame: Frame | None = None) -> None:  # noqa: N802 - as its base has it
+        """The module of a template."""
+        super().visit_Template(node, frame)
+        self.writeline(f"from {__name__} import as_text as escape")
+
+
 class Templates(Environment):
     """Templates share the application's globals: Jinja's chain of them is copied key by key at each import."""
 
+    code_generator_class = _Generator
     context_class = MacroContext
 
     def make_globals(self, d: MutableMapping[str, Any] | None) -> MutableMapping[str, Any]:

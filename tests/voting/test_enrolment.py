@@ -10,10 +10,9 @@ from sqlalchemy import event, func, select, text, update
 from sqlalchemy.exc import DBAPIError, IntegrityError
 from sqlalchemy.orm import Session
 
-from micro_projects import migrating
+from micro_projects import bulk, migrating
 from micro_projects.clockwork import tick
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll import writing
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -138,4 +137,4 @@ def test_going_back_a_release_writes_what_waits(story: Story) -> None:
 def test_what_is_written_in_bulk_fails_as_any_statement_does(story: Story) -> None:
     """So that a server which is lost meanwhile is told to people as one."""
     with pytest.raises(IntegrityError), act():
-        writing.put(RoundVoter, "round_id entry_id", [(10**6, 10**6)])
+        bulk.put(RoundVoter, "round_id entry_id", [(10**6, 10**6)])

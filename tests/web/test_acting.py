@@ -1,12 +1,17 @@
-"""What an act reads is the latest there is, whatever its session still remembers."""
+"""What an act reads is the latest there is, whatever its session still remembers; its turn ends with its commit."""
 
 from __future__ import annotations
+
+from pathlib import Path
 
 import pytest
 from flask import Flask
 
+from micro_projects import sqlite
+from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import Person
-from micro_projects.extensions import db
+from micro_projects.extensions import db, once_written
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
 
 
@@ -20,3 +25,19 @@ def test_an_act_reads_again_what_the_act_before_it_left(inside: Flask) -> None:
         db.session.get_one(Person, 1).public_name = "后写的"
     with act():
         assert person.public_name == "后写的"
+
+
+@pytest.mark.founded
+def test_what_a_large_act_wrote_is_copied_into_sqlites_file_after_its_turn(inside: Flask) -> None:
+    if db.engine.dialect.name != "sqlite":
+        pytest.skip("a server sees to that itself")
+    file = Path(str(db.engine.url.database))
+    before, at_commit = file.stat().st_size, []
+    with act() as now:
+        journal.write(CLOCK_ACTOR, "made.up", None, now, long="x" * 6_000_000)
+        once_written(lambda: at_commit.append(file.stat().st_size))
+    assert at_commit == [before]
+    assert file.stat().st_size > before + 5_000_000
+    with act() as now:
+        journal.write(CLOCK_ACTOR, "made.up", None, now)
+    assert Path(f"{file}-wal").stat().st_size <= sqlite.WAL_BYTES

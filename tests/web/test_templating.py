@@ -1,6 +1,17 @@
 """Messages and macros of templates: said in the reader's language, values as text wherever they stand."""
 
+from decimal import Decimal
+
+import jinja2
 import pytest
+from flask import Flask
+from hypothesis import given
+from hypothesis import strategies as st
+from markupsafe import Markup
+from wtforms.widgets import html_params
+
+from micro_projects.web.forms import attributes
+from micro_projects.web.templating import Templates
 
 IN_A_LOOP = """{% macro line(who) %}<li>{{ _("%(name)s，您好。", name=who) }}</li>{% endmacro %}
 {%- for who in people %}{{ line(who) }}{{ ngettext("%(num)s 人还不知道。", "%(num)s 人还不知道。", loop.index) }}{% endfor %}"""
@@ -32,3 +43,35 @@ def test_in_the_readers_language(said):
 def test_a_macro_called_wrongly_says_so(app):
     with app.test_request_context("/"), pytest.raises(TypeError, match="takes not more than 0"):
         app.jinja_env.from_string("{% macro one() %}{% endmacro %}{{ one(2) }}").render()
+
+
+class Typed(str):
+    """A text of another kind."""
+
+
+TEXTS = st.text("<>&\"'王 a=/")
+VALUES = st.one_of(
+    TEXTS,
+    TEXTS.map(Markup),
+    TEXTS.map(Typed),
+    st.lists(TEXTS),
+    st.integers(),
+    st.sampled_from([None, True, False, Decimal("1.5")]),
+)
+EVERYWHERE = """{% macro m(v) %}{{ v }}{{ caller() if caller }}{% endmacro %}{{ x }}|{{ m(x) }}|{% set s %}{{ x }}{% endset %}
+{{- s }}{{ s ~ x }}|{% call m(x) %}{{ x }}{% endcall %}|{% filter trim %}{{ x }}{% endfilter %}|
+{%- block b %}{{ x }}{% endblock %}{{ self.b() }}|{% autoescape x is string %}{{ x }}{% endautoescape %}"""
+OURS = Templates(Flask("ours"), autoescape=True).from_string(EVERYWHERE)
+JINJAS = jinja2.Environment(autoescape=True).from_string(EVERYWHERE)
+
+
+@given(VALUES)
+def test_every_value_is_written_as_jinja_writes_it(value):
+    assert OURS.render(x=value) == JINJAS.render(x=value)
+
+
+@given(
+    st.dictionaries(st.sampled_from(["value", "class_", "aria_label", "data_a_b", "required", "a<"]), VALUES)
+)
+def test_a_fields_attributes_are_written_as_wtforms_writes_them(named):
+    assert attributes(**named) == html_params(**named)

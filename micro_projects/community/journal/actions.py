@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, cast
 
-from sqlalchemy import CursorResult, Table, Update, bindparam, update
+from sqlalchemy import Table, Update, bindparam, update
 from sqlalchemy.orm import attributes
 
 from micro_projects.community.journal.belonging import belongs
@@ -68,6 +68,13 @@ def _swap(model: Any) -> Update:
     return from_source.values(state=bindparam("to_state"), state_since=bindparam("since"))
 
 
+def _flush_more_than_journal() -> None:
+    """No guard reads the journal: the rows of many steps in a row go together."""
+    session = db.session()
+    if session.dirty or session.deleted or any(type(one) is not JournalEntry for one in session.new):
+        session.flush()
+
+
 def move(
     row: HasState,
     machine: Machine,
@@ -84,11 +91,11 @@ def move(
     """
     source = row.state
     target = machine.target(source, act)
-    db.session.flush()
+    _flush_more_than_journal()
     key = cast(Any, row).id
     step = {"the_row": key, "from_state": source, "to_state": target, "since": at}
-    changed = db.session.execute(_swap(cast(Any, type(row))), step)
-    require(cast(CursorResult[Any], changed).rowcount == 1, WRONG_STATE, state=source, act=act)
+    changed = db.session.connection().execute(_swap(cast(Any, type(row))), step)
+    require(changed.rowcount == 1, WRONG_STATE, state=source, act=act)
     attributes.set_committed_value(row, "state", target)
     attributes.set_committed_value(row, "state_since", at)
     ref = Subject(machine.kind, key)

@@ -38,7 +38,7 @@ TABLE = Table(
 )
 SAMPLE = TABLE.sample
 
-TURN = 5
+TURN = 2
 """Lines that one act takes: everybody else waits some 4 ms for each."""
 
 COLUMNS = TABLE.headings

@@ -21,7 +21,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
 from micro_projects.web.show import ZONE
 
-AT_ONCE = 300
+AT_ONCE = 150
 """So many in one act: others wait for it no longer than for any."""
 _WITHOUT = RollEntry.has_clues.is_(None) & RollEntry.removed_at.is_(None)
 

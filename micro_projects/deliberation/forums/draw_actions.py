@@ -8,9 +8,10 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people.roll import seen, writing
+from micro_projects.community.people.roll import seen
 from micro_projects.deliberation.forums import actions, draw_rules, letters, queries, refusals, rules
 from micro_projects.deliberation.forums.draw_rules import Cell, Quota
 from micro_projects.deliberation.forums.models import Forum, ForumCell, ForumParticipant
@@ -83,7 +84,7 @@ def prepare(
         (forum.id, one["codes"][0], " ".join(one["codes"][1:]), "|".join(made.cells[one["codes"][0]]))
         for one in made.facts["cells"]
     ]
-    writing.put(ForumCell, "forum_id code others cell", rows)
+    bulk.put(ForumCell, "forum_id code others cell", rows)
     actions.disclose_of(
         forum,
         "forum.population",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import os
+from collections.abc import Mapping
 from datetime import datetime
 from random import SystemRandom
 
@@ -34,8 +35,10 @@ CLOSED = N_(
 )
 TOO_FEW = N_("观点征集“%(question)s”结束：%(participants)d位居民参加，不足%(fewest)d人，不公开统计。")
 ENDED = N_("您发起的观点征集“%(question)s”已经结束，可以看结果了。")
-AT_ONCE = 2000
+AT_ONCE = 800
 """Answers that one act puts under random keys."""
+_KEYS = 5000
+"""In one statement."""
 _NO_ROWS = {"synchronize_session": False}
 
 
@@ -51,15 +54,21 @@ def keep_groups(
     permit(by, "conversation.group", conversation.place_id, conversation.path)
     require(conversation.state == "open", rules.NOT_OPEN)
     _keep(conversation.id, version, found, now)
-    if clusters:
-        db.session.execute(
-            update(Participant),
-            [
-                {"conversation_id": conversation.id, "entry_id": entry, "cluster": cluster}
-                for entry, cluster in sorted(clusters.items())
-            ],
-        )
+    _note_clusters(conversation.id, clusters)
     journal.write(by, "conversation.group", conversation.ref, now, version=version, groups=len(found.sizes))
+
+
+def _note_clusters(conversation_id: int, clusters: Mapping[int, int | None]) -> None:
+    """One statement for each group; who stays in theirs is not written."""
+    for cluster in set(clusters.values()):
+        entries = [entry for entry, theirs in clusters.items() if theirs == cluster]
+        for start in range(0, len(entries), _KEYS):
+            moved = update(Participant).where(
+                Participant.conversation_id == conversation_id,
+                Participant.entry_id.in_(entries[start : start + _KEYS]),
+                Participant.cluster.is_distinct_from(cluster),
+            )
+            db.session.execute(moved.values(cluster=cluster), execution_options=_NO_ROWS)
 
 
 def _keep(conversation_id: int, version: int, found: Result, now: datetime) -> None:

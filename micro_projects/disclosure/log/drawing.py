@@ -11,9 +11,9 @@ from typing import NamedTuple, cast
 
 from sqlalchemy import Table, and_, bindparam, delete, func, select, update
 
+from micro_projects import bulk
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.roll import writing
 from micro_projects.disclosure.log import disclosing, population
 from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
 from micro_projects.extensions import db
@@ -31,7 +31,7 @@ AT_ONCE = 1000
 """So many places are drawn in the act that enters the number; more by the clock."""
 LEAST = 200
 """A smaller lot counts as so many: disclosing it, and what follows from it, take as long."""
-RANKS = 1500
+RANKS = 1000
 """So many ranks are written in one act of the clock."""
 WAITS = and_(Lot.second_entered_by.is_not(None), Lot.drawn_at.is_(None))
 """Two people entered the number, and the order is not known yet."""
@@ -94,7 +94,7 @@ def _rank(lot: Lot, drawn: Ordered, start: int, end: int) -> None:
     ranks = list(enumerate(drawn.draw.order[start:end], start + 1))
     if drawn.unwritten:
         rows = sorted((lot.id, code, drawn.members[at - 1], at) for at, code in ranks)
-        writing.put(LotPlace, "lot_id code member_id rank", rows)
+        bulk.put(LotPlace, "lot_id code member_id rank", rows)
     else:
         db.session.connection().execute(
             _RANK, [{"lot": lot.id, "place": code, "at": at} for at, code in ranks]

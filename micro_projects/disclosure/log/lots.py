@@ -6,9 +6,9 @@ import secrets
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people.roll import writing
 from micro_projects.disclosure.log import disclosing, drawing, queries, rules
 from micro_projects.disclosure.log.drawing import DRAWN as DRAWN  # where other programs look for it
 from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
@@ -92,7 +92,7 @@ def prepare(
     if len(codes) > drawing.AT_ONCE:
         db.session.add(LotPopulation(lot_id=lot.id, places=codes.packed))
     else:
-        writing.put(LotPlace, "lot_id code member_id", [(lot.id, *one) for one in codes.items()])
+        bulk.put(LotPlace, "lot_id code member_id", [(lot.id, *one) for one in codes.items()])
     journal.write(by, "lot.prepare", ref, now, lot=lot.code, purpose=purpose, size=len(codes))
     return lot
 

@@ -8,11 +8,11 @@ from typing import Any
 
 from sqlalchemy import update
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import interested
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import queries as letter_queries
-from micro_projects.community.people.roll import writing
 from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
@@ -77,7 +77,7 @@ def post_notice(
     notice = _notice(owner, kind, number, code, entry, calendar.version, period)
     db.session.add(notice)
     db.session.flush()
-    writing.put(NoticeSubject, "notice_id subject_id", [(notice.id, one.id) for one in subjects])
+    bulk.put(NoticeSubject, "notice_id subject_id", [(notice.id, one.id) for one in subjects])
     journal.write(by, "notice.post", ref, now, notice=code, index=entry.index)
     letters.posted(notice, _people(subjects), now)
     calls.emit("notice_posted", "notice", notice, subjects, now)

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.people.roll import writing
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log import queries as notices
@@ -127,7 +127,7 @@ def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> No
     ids = [s.id for s in subjects if s.kind == "proposal"]
     shown = queries.versions(ids).values()
     rows = [(notice.id, one.proposal_id, notice.kind, one.number, one.text_hash) for one in shown]
-    writing.put(DisclosedText, "notice_id proposal_id kind version text_hash", rows)
+    bulk.put(DisclosedText, "notice_id proposal_id kind version text_hash", rows)
 
 
 def may_begin(proposal: Proposal, now: datetime) -> bool:

@@ -104,7 +104,8 @@ def order(draw: EvaluationDraw, place_id: int, first: int | None = None) -> list
         & (RollEntry.place_id == place_id)
         & RollEntry.removed_at.is_(None)
     )
-    query = select(LotPlace.code, RollEntry.id, LotPlace.member_id).outerjoin(RollEntry, here)
+    entry = select(RollEntry.id).where(here).scalar_subquery()  # joined, a server may read the whole roll
+    query = select(LotPlace.code, entry, LotPlace.member_id)
     query = query.where(LotPlace.lot_id == draw.lot_id).order_by(LotPlace.rank)
     if first is not None:
         query = query.where(LotPlace.rank <= first)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.people.roll import writing
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -49,10 +49,10 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
         if against := there.against(serial):
             raise Refused(against, serial=paper_numbers.serial(serial))
         there.mine.add(serial)
-    sitting, at = _begin(by, round_, "file", now), writing.stored(now)
+    sitting, at = _begin(by, round_, "file", now), bulk.stored(now)
     same = (round_.id, sitting.id, by.id, at)
     rows = [(*same, serial, marks.content, marks.reason) for serial, marks in lines]
-    writing.put(PaperEntry, "round_id pass_id by_id at serial content reason", rows)
+    bulk.put(PaperEntry, "round_id pass_id by_id at serial content reason", rows)
     sitting.finished_at = now
     db.session.flush()
     journal.write(by, "paper.enter_file", round_.ref, now, ballots=len(lines))

@@ -12,10 +12,10 @@ from typing import Any
 
 from sqlalchemy import delete, select
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
-from micro_projects.community.people.roll import writing
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
@@ -136,7 +136,7 @@ def keep_records(round_: Round, ballots: Iterable[Content]) -> None:
 
 def _put(round_: Round, made: Sequence[Record]) -> None:
     db.session.flush()
-    writing.put(CastVoteRecord, "round_id id content", [(round_.id, *one) for one in made])
+    bulk.put(CastVoteRecord, "round_id id content", [(round_.id, *one) for one in made])
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,7 +27,7 @@ from micro_projects.voting.rounds.record_content import Content
 from micro_projects.web.access import permit
 from micro_projects.web.acting import act
 
-LOT = 2000
+LOT = 1000
 """Ballots in one act."""
 
 

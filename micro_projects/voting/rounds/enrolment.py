@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from sqlalchemy import Text, case, cast, delete, func, insert, literal, literal_column, select
 
+from micro_projects import bulk
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll import writing
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
 
-PART = 1000
+PART = 500
 """So many keys of the roll are one part."""
 FEW = 500
 """A roll of so many voters is written by the act that freezes it."""
@@ -52,10 +52,8 @@ def write_some(round_: Round) -> bool:
     if found is None:
         return False
     entries = sorted(tuple(map(int, one.split(":"))) for one in found.entries.split())
-    writing.put(
-        RoundVoter, "round_id entry_id", [(round_.id, one[0]) for one in entries if one[0] == one[-1]]
-    )
-    writing.put(RoundMember, "round_id entry_id voter_id", [(round_.id, *one) for one in entries if one[1:]])
+    bulk.put(RoundVoter, "round_id entry_id", [(round_.id, one[0]) for one in entries if one[0] == one[-1]])
+    bulk.put(RoundMember, "round_id entry_id voter_id", [(round_.id, *one) for one in entries if one[1:]])
     db.session.execute(delete(RoundEnrolment).where(here, RoundEnrolment.part == found.part))
     return True
 

@@ -29,7 +29,7 @@ from micro_projects.web.acting import act
 
 AT_ONCE = 1000
 """So many changes are done in one act; more by a chain of acts."""
-LOT = 250
+LOT = 100
 """So many people are written in one act of the chain."""
 ALONE = timedelta(minutes=3)
 """A process that wrote nothing for so long has died."""

@@ -8,9 +8,10 @@ from typing import NamedTuple
 
 from sqlalchemy import delete, exists, select, update
 
+from micro_projects import bulk
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import PersonKey, PersonSecret, RollEntry
-from micro_projects.community.people.roll import clue_rules, seen, writing
+from micro_projects.community.people.roll import clue_rules, seen
 from micro_projects.community.people.roll.clue_rules import Known
 from micro_projects.community.people.roll.models import RollClue
 from micro_projects.extensions import db
@@ -73,7 +74,7 @@ def prepare(entries: Sequence[RollEntry]) -> Prepared:
 def put(ready: Prepared) -> None:
     """Write the clues of these entries anew."""
     forget(ready.ids)
-    writing.put(RollClue, "place_id mark entry_id", ready.rows)
+    bulk.put(RollClue, "place_id mark entry_id", ready.rows)
     db.session.execute(update(RollEntry).where(RollEntry.id.in_(ready.ids)).values(has_clues=True))
 
 

@@ -11,10 +11,11 @@ from typing import Any, cast
 
 from sqlalchemy import Table, bindparam, delete, update
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.models import Person, PersonKey, PersonSecret, RollEntry
-from micro_projects.community.people.roll import clues, comparing, seen, writing
+from micro_projects.community.people.roll import clues, comparing, seen
 from micro_projects.community.people.roll.rules import ROLL_MOVED
 from micro_projects.community.people.roll.sealing import Ahead, Mended, Newcomer, Ready
 from micro_projects.community.people.vault import MASTER_VERSION
@@ -85,10 +86,10 @@ def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetim
     new = [one for one in newcomers if one.person_id is None]
     numbers = [secret.index for one in new for secret in one.secrets if secret.kind == "national_id"]
     require(not comparing.known([index for index in numbers if index]), ROLL_MOVED)
-    persons, at = _persons(by, new, now), writing.stored(now)
+    persons, at = _persons(by, new, now), bulk.stored(now)
     _reseal([(one.person_id, one) for one in newcomers if one.person_id is not None])
     not_yet = (at, waiting) if waiting else (None, None)
-    writing.put(
+    bulk.put(
         RollEntry,
         "code place_id grid_id person_id household age_band sex added_at removed_at removed_reason",
         [
@@ -109,12 +110,12 @@ def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetim
 
 
 def _persons(by: Actor, new: Sequence[Newcomer], now: datetime) -> Iterator[int]:
-    ids, at = writing.numbers(Person, len(new)), writing.stored(now)
+    ids, at = bulk.numbers(Person, len(new)), bulk.stored(now)
     numbered = list(zip(ids, new, strict=True))
-    writing.put(
+    bulk.put(
         Person, "id token public_name created_at", [(id_, one.token, one.shown, at) for id_, one in numbered]
     )
-    writing.put(
+    bulk.put(
         PersonKey,
         "person_id master_version wrapped",
         [(id_, MASTER_VERSION, one.wrapped) for id_, one in numbered],
@@ -125,7 +126,7 @@ def _persons(by: Actor, new: Sequence[Newcomer], now: datetime) -> Iterator[int]
 
 
 def _secrets(of: Iterable[tuple[int, Newcomer | Mended]]) -> None:
-    writing.put(
+    bulk.put(
         PersonSecret,
         "person_id kind ciphertext blind_index",
         [(id_, s.kind, s.ciphertext, s.index) for id_, one in of for s in one.secrets],
@@ -168,9 +169,9 @@ def _columns(one: Mended, names: Sequence[str]) -> dict[str, Any]:
 
 def _journal(by: Actor, act: str, facts: Iterable[str], now: datetime) -> None:
     """A row each, as `journal.write` would; `facts` are canonical JSON."""
-    at = writing.stored(now)
+    at = bulk.stored(now)
     rows = [(at, by.person_id, act, one) for one in facts]
-    writing.put(JournalEntry, "at person_id act facts", rows)
+    bulk.put(JournalEntry, "at person_id act facts", rows)
 
 
 def _update(statement: Any, rows: Sequence[dict[str, Any]]) -> None:

@@ -7,9 +7,9 @@ from datetime import datetime
 from operator import itemgetter
 from typing import Any
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
-from micro_projects.community.people.roll import writing
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import letters, queries, refusals
 from micro_projects.execution.bank.models import BankLine, BankStatement, PayingAccount
@@ -83,9 +83,9 @@ def _keep(
         came_back, of = _came_back(place, fresh, now), (statement.id, statement.account_id)
         rows += [_row(line, of, came_back.get(line["mark"])) for line in fresh]
         if came_back:  # the next statement asks which payments are still out
-            writing.put(BankLine, _COLUMNS, rows)
+            bulk.put(BankLine, _COLUMNS, rows)
             rows = []
-    writing.put(BankLine, _COLUMNS, rows)
+    bulk.put(BankLine, _COLUMNS, rows)
     for statement, fresh in kept:
         statement.whole = True
         journal.write(

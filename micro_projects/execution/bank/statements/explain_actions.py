@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.roll import writing
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import refusals, rules
 from micro_projects.execution.bank.accounts import seals
@@ -99,9 +99,9 @@ class _Said(NamedTuple):
 def _keep(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> None:
     """What `explain` does, for many lines and journalled."""
     db.session.flush()
-    alike = (by.id, writing.stored(now), "")
+    alike = (by.id, bulk.stored(now), "")
     columns = "line_id ground reason rule_id by_hand by_id at undone_reason"
-    writing.put(BankMatch, columns, [(*one, one.rule_id is None, *alike) for one in said])
+    bulk.put(BankMatch, columns, [(*one, one.rule_id is None, *alike) for one in said])
     journal.write(by, "bank.explain", None, now, place=place.id, lines=[one.line_id for one in said])
 
 
