@@ -429,4 +429,4 @@ def test_what_never_came_to_a_vote_lapses_with_the_cycle_a_few_in_each_act(story
         event.remove(Session, "before_commit", note)
     assert story.cycle.state == "ended"
     assert {proposal.state for proposal in left} == {"lapsed"}
-    assert sorted(set(commits)) == [0, 5, 10, 12]
+    assert sorted(set(commits)) == [0, 3, 6, 9, 12]

@@ -218,7 +218,7 @@ def test_it_is_stored_by_short_acts_and_seen_whole(story: Story, client: FlaskCl
     with pytest.raises(KeyboardInterrupt):
         import_chain.bring_in(story.actor("admin"), place, counted, found, dies)
     round_ = import_chain.bring_in(story.actor("admin"), place, counted, found, dies)
-    assert heard == [(2000, 5000), (4000, 5000), (5000, 5000)]
+    assert heard == [(done, 5000) for done in (1000, 2000, 3000, 4000, 5000)]
     assert (round_.code, round_.state, len(queries.records(round_.id))) == ("FT-LH-I1", "counted", 5000)
     _counted_as_stored(round_, path)
     assert "/rounds/FT-LH-I1" in client.get("/c/FT-LH/2026/rounds").get_data(as_text=True)

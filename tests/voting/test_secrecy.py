@@ -173,6 +173,8 @@ def test_no_file_says_a_choice_while_people_vote(
     voting: Story, home: Path, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
+    with act() as now:  # from here on no state is kept: keeping one would empty the WAL
+        journal.write(CLOCK_ACTOR, "made.up", None, now)
     voting.cast_many([[voting.codes[n % 3]] for n in range(20)])
     voting.cast("resident01", *voting.codes)  # replaced, and the old one is overwritten
     keeping.back_up(voting.app, tmp_path / "backup")

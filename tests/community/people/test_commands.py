@@ -119,11 +119,11 @@ def test_a_long_table_that_is_broken_off_goes_on_and_makes_nobody_twice(app, fou
         first = run(app, commands.import_people, file)
     finally:
         event.remove(Session, "before_flush", power_goes)
-    assert (first.exit_code, list(printed(first))) == (1, ["he1"])
-    assert counts(app) == [before[0] + 4, before[1] + 1, before[2] + 5]
+    assert (first.exit_code, list(printed(first))) == (1, ["he1", "he5"])
+    assert counts(app) == [before[0] + 5, before[1] + 2, before[2] + 6]
     second = run(app, commands.import_people, file)
-    assert (second.exit_code, list(printed(second))) == (0, [f"he{n}" for n in range(5, 14)])
-    assert "5 lines are there already" in second.stderr
+    assert (second.exit_code, list(printed(second))) == (0, [f"he{n}" for n in range(6, 14)])
+    assert "6 lines are there already" in second.stderr
     assert "3 people without an account" in second.stderr
     third = run(app, commands.import_people, file)
     assert (third.exit_code, third.stdout) == (0, "")

@@ -72,7 +72,7 @@ def test_all_come_in_force_at_once(inside: Flask, founded: Any) -> None:
     ]
     sizes = []
     take_over(place, next_year, lambda done, of: sizes.append((done, of, size(place))))
-    assert sizes == [(done, MANY + 1, 300) for done in (250, 500, 750, 1000, MANY + 1)]
+    assert sizes == [(done, MANY + 1, 300) for done in (*range(chain.LOT, MANY + 1, chain.LOT), MANY + 1)]
     assert size(place) == 300 - 1 + 1 + MANY
     assert queries.entry_of(queries.person_with("national_id", gone.national_id) or 0) is None
     theirs = queries.entry_of(queries.person_with("national_id", moved.national_id) or 0)

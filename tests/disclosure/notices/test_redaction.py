@@ -210,7 +210,7 @@ def test_serving_withholds_again_before_its_workers_are_there(story, tmp_path, m
     home = story.app.extensions["settings"].home
     (home / redaction_keeping.FILE).write_text(json.dumps(line) + "\n")
 
-    def first_worker(work) -> int:
+    def first_worker(work, without) -> int:
         with story.app.app_context():
             assert queries.content(story.log_id, story.index)["person-1"].body is None
             assert queries.case(code).redaction.state == "hidden"
