@@ -1,5 +1,5 @@
 """What is asked about one person, household or entry does not read a whole district's journal, letters, roll, log,
-proposals, notices or ledger.
+proposals, notices, ledger, voting codes, messages or whatever else grows with it.
 
 SQLite is given no statistics, so it plans for these empty tables as it does for full ones.
 """
@@ -11,13 +11,20 @@ import pytest
 from sqlalchemy import event
 
 from micro_projects.community.delivery import jobs as delivery
+from micro_projects.community.delivery import paper_queries as slips
+from micro_projects.community.delivery import queries as messages
 from micro_projects.community.people import joining_actions, office_queries
+from micro_projects.deliberation.viewpoints.arguments import queries as arguments
 from micro_projects.disclosure import desk_queries as desk
 from micro_projects.disclosure.notices import correcting, page_queries
 from micro_projects.disclosure.open_data import queries as open_data
+from micro_projects.execution.bank.differences import queries as differences
+from micro_projects.execution.bank.statements import explain_queries as explained
 from micro_projects.execution.bank.statements import queries as bank
+from micro_projects.execution.payments import queries as payments
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.proposals.proposal import page_queries as proposals
 from micro_projects.verification.evidence import queries as evidence
 from micro_projects.voting.codes import queries as codes
@@ -25,7 +32,9 @@ from micro_projects.voting.rounds import households
 from micro_projects.web.acting import now
 
 ALL_OF_IT = re.compile(
-    r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting)\b|\(log_id=\?\)|ix_journal_at"
+    r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting|voting_code|dispatch|argument_mark|bank_\w+"
+    r"|service_rating|contract|termination|payment_\w+|quotation)\b"
+    r"|\(log_id=\?\)|ix_journal_at|ix_objection_state|dispatch USING AUTOMATIC"
 )
 WORKER = Actor(1, "", (Holding("worker", 3, "QH/FT/FT-LH/"),), ())
 ASKED = {
@@ -41,6 +50,14 @@ ASKED = {
     "a community's notices": lambda: page_queries.listed("QH/FT/FT-LH/", now(), None, 30),
     "what a worker must hang": lambda: desk.at_board(WORKER, now()),
     "what the bank has not shown": lambda: bank.movements("QH/FT/FT-LH/"),
+    "a round's codes": lambda: codes.account(1),
+    "slips that were printed": lambda: slips.batches(1, now()),
+    "messages that did not arrive": lambda: messages.given_up(now(), 30),
+    "arguments for who is not signed in": lambda: arguments.ranked([1]),
+    "how communities did": lambda: indicators.of_year(2026),
+    "whether an invoice was used": lambda: payments.invoice_use("91440300DEM000003A", "1"),
+    "what the bank's statements cover": lambda: differences.coverage("QH/FT/FT-LH/"),
+    "what finance said once": lambda: explained.remembered(1),
     "a community's feed": lambda: open_data.place_state("QH/FT/FT-LH/"),
 }
 

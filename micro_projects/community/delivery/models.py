@@ -53,6 +53,7 @@ class Dispatch(Base):
 
     __tablename__ = "dispatch"
     __table_args__ = (
+        Index("ix_dispatch_channel_at", "channel", "at"),
         Index(
             "ix_dispatch_waiting",
             "next_at",

@@ -138,7 +138,7 @@ def batches(place_id: int, now: datetime) -> list[Batch]:
     """What was printed of what still holds, the newest first."""
     query = (
         select(Announcement, Dispatch.at, func.count(Dispatch.id))
-        .join(Dispatch, and_(*_slips_of(Announcement.key)))
+        .join(Dispatch, and_(*_slips_of(Announcement.key), Dispatch.at >= Announcement.at))
         .where(Announcement.place_id == place_id, Announcement.until > now)
         .group_by(Announcement.id, Dispatch.at)
         .order_by(Dispatch.at.desc())

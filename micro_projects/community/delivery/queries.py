@@ -159,7 +159,7 @@ def given_up(since: datetime, limit: int) -> Sequence[tuple[Dispatch, str | None
         select(Dispatch, Person.public_name)
         .outerjoin(Person, Person.id == Dispatch.person_id)
         .where(Dispatch.state == "given_up", Dispatch.at >= since)
-        .order_by(Dispatch.id.desc())
+        .order_by(Dispatch.at.desc(), Dispatch.id.desc())
         .limit(limit)
     )
     return [(row[0], row[1]) for row in db.session.execute(query)]

@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from flask import current_app
 
 from micro_projects.community.files import queries, storage
+from micro_projects.extensions import once_written
 from micro_projects.kernel.due import Due, Job
 from micro_projects.web.show import ZONE
 
@@ -33,12 +34,24 @@ def unnamed(now: datetime) -> Iterator[Due]:
         yield Due(today.isoformat(), now)
 
 
-def sweep(due: Due, now: datetime) -> None:
-    """Remove what is left over; the log of the program says how many."""
-    left = queries.left_over(_before())
-    for name in left:
-        storage.discard_old(name)
-    log.info("%d stored files without a row removed", len(left))
+def _listed(due: Due) -> list[str]:
+    return queries.left_over(_before())
+
+
+def sweep(due: Due, now: datetime, listed: Sequence[str] | None = None) -> None:
+    """Remove what is left over; the log of the program says how many. Nobody waits while the store is `listed`."""
+    left = _listed(due) if listed is None else queries.without_row(listed)
+    once_written(lambda: _discard(left))
+
+
+def _discard(left: Sequence[str]) -> None:
+    try:
+        for name in left:
+            storage.discard_old(name)
+    except OSError:
+        log.exception("stored files without a row stay until tomorrow")
+    else:
+        log.info("%d stored files without a row removed", len(left))
 
 
 def _before() -> float:
@@ -46,4 +59,4 @@ def _before() -> float:
     return time.time() - OLD
 
 
-JOBS = (Job("files.sweep", unnamed, sweep),)
+JOBS = (Job("files.sweep", unnamed, sweep, ahead=_listed),)

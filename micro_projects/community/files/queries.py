@@ -85,6 +85,15 @@ def left_over(before: float) -> list[str]:
     return sorted(name for name in old if name not in named)
 
 
+def without_row(names: Sequence[str]) -> list[str]:
+    """Those of them that no row names."""
+    some = (names[start : start + 500] for start in range(0, len(names), 500))
+    named = {
+        token for part in some for token in db.session.scalars(select(File.token).where(File.token.in_(part)))
+    }
+    return [name for name in names if name not in named]
+
+
 def lost() -> set[str]:
     """Tokens of rows whose bytes are gone."""
     return set(db.session.scalars(select(File.token))) - set(storage.tokens())

@@ -74,7 +74,7 @@ class SignInAttempt(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     key: Mapped[bytes]
     """HMAC of the login, or of the address."""
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column(index=True)
 
 
 class RoleHolding(Base):

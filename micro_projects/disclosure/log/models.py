@@ -166,7 +166,7 @@ class Lot(Base):
     """Who acts on the result: ``panel``, ``signers``, ``tie``, ``supervisors``."""
     subject_kind: Mapped[str]
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"), index=True)
-    place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
+    place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     path: Mapped[str]
     number_source: Mapped[str]
     """The public number named in advance: which lottery draw, or dice in an open session."""

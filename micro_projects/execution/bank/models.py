@@ -14,7 +14,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.journal.models import HasState
 from micro_projects.execution.bank.rules import ORDER, PAYEE_ACCOUNT
 from micro_projects.execution.bank.statements.models import BankLine, BankMatch, BankRule, BankStatement
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted, only_steps
 from micro_projects.kernel.money import Money
 
 
@@ -28,6 +28,8 @@ class PayeeAccount(HasState, Base):
 
     __tablename__ = "payee_account"
     __table_args__ = (
+        index_of_given("ix_payee_account_pledge_id", "pledge_id"),
+        index_of_given("ix_payee_account_contractor_id", "contractor_id"),
         _one("uq_payee_account_confirmed", "contractor_id", where="state = 'confirmed'"),
         _one("uq_payee_account_entered", "contractor_id", where="state = 'entered'"),
         _one("uq_payee_account_pledge_confirmed", "pledge_id", where="state = 'confirmed'"),
@@ -75,7 +77,7 @@ class PayingAccount(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
-    path: Mapped[str]
+    path: Mapped[str] = mapped_column(index=True)
     holder: Mapped[str]
     wrapped: Mapped[bytes]
     sealed: Mapped[bytes]

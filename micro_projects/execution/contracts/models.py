@@ -31,7 +31,7 @@ class Contract(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
+    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"), index=True)
     award_id: Mapped[int] = mapped_column(ForeignKey("award.id"), unique=True)
     number: Mapped[str]

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
 from micro_projects.execution.project.machine import PAYMENT, VARIATION
-from micro_projects.extensions import Base, guard, never_deleted, only_steps
+from micro_projects.extensions import Base, guard, index_of_given, never_deleted, only_steps
 from micro_projects.kernel.money import Money
 
 
@@ -18,6 +18,7 @@ class PaymentRequest(HasState, Base):
 
     __tablename__ = "payment_request"
     __table_args__ = (
+        index_of_given("ix_payment_request_mending_id", "mending_id"),
         UniqueConstraint("project_id", "number"),
         CheckConstraint("kind IN ('advance','milestone','retention','mending')", name="kind"),
         CheckConstraint("(kind = 'mending') = (mending_id IS NOT NULL)", name="mending"),
@@ -57,7 +58,7 @@ class PaymentRequest(HasState, Base):
     amount: Mapped[Money]
     withheld: Mapped[Money]
     """The part that goes to the retention account."""
-    invoice_number: Mapped[str]
+    invoice_number: Mapped[str] = mapped_column(index=True)
     """As `rules.invoice_number` compares it; with `used_before` several, a comma between them."""
     used_before: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether it names the invoices that a retention was kept from, which stand behind other requests."""
@@ -95,7 +96,7 @@ class Reversal(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    request_id: Mapped[int] = mapped_column(ForeignKey("payment_request.id"))
+    request_id: Mapped[int] = mapped_column(ForeignKey("payment_request.id"), index=True)
     cause: Mapped[str]
     """A key of `rules.CAUSES`."""
     reason: Mapped[str]
@@ -127,7 +128,7 @@ class Variation(HasState, Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
-    contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"))
+    contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"), index=True)
     """None: before there is a contract, since nobody can do it for the money (X3)."""
     milestone_id: Mapped[int | None] = mapped_column(ForeignKey("milestone.id"))
     """Where the money belongs."""

@@ -79,7 +79,7 @@ class Quotation(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     procurement_id: Mapped[int] = mapped_column(ForeignKey("procurement.id"))
-    contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"))
+    contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"), index=True)
     receipt: Mapped[str]
     """What the firm was shown: the hash of all it said, with a salt (`sealing`)."""
     sealed: Mapped[bytes | None]

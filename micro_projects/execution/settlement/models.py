@@ -131,7 +131,7 @@ class Termination(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
+    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"))
     """The only thing that ends, while the project goes on; none when the project itself ends."""
     reason: Mapped[str]

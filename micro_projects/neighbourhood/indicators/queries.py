@@ -136,7 +136,8 @@ def _counts() -> dict[str, ScalarSelect[Any]]:
         "of_approved": _of_cycle(Proposal, Proposal.number.is_not(None), Proposal.state.in_(DECIDED)),
         "notices_in_time": _asked(select(func.count(Notice.id)).where(period, ~unhung.exists())),
         "of_notices_in_time": _asked(select(func.count(Notice.id)).where(period)),
-        "objections_upheld": _asked(_objections().where(decided, Objection.state == "upheld")),
+        # asked for as equal, all that were ever upheld would be read for each cycle
+        "objections_upheld": _asked(_objections().where(decided, Objection.state != "settled")),
         "of_objections_upheld": _asked(_objections().where(decided)),
         **{code: _money(kinds) for code, kinds in ACCOUNTS.items()},
         "milestones_in_time": _of_project(Wait, delivered, Wait.overdue_at.is_(None)),

@@ -81,7 +81,7 @@ class ServiceRating(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str]
     """The line's."""
-    place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
+    place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     """The community of whoever says it."""
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     word: Mapped[str]

@@ -19,6 +19,7 @@ class Proposal(IsSubject, HasState, Base):
 
     __tablename__ = "proposal"
     __table_args__ = (
+        index_of_given("ix_proposal_carried_from_id", "carried_from_id"),
         Index("ix_proposal_state_id", "state", "id"),
         index_of_given("ix_proposal_merged_into_id", "merged_into_id"),
         index_of_given("ix_proposal_entered_by", "entered_by"),

@@ -48,7 +48,7 @@ class VotingCode(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    round_id: Mapped[int]
+    round_id: Mapped[int] = mapped_column(index=True)
     entry_id: Mapped[int]
     run_id: Mapped[int] = mapped_column(ForeignKey("code_run.id"), index=True)
     mac: Mapped[bytes] = mapped_column(unique=True)

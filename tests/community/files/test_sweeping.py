@@ -12,7 +12,7 @@ import pytest
 
 from makers.pictures import PDF
 from micro_projects.clockwork import tick
-from micro_projects.community.files import actions, queries, storage
+from micro_projects.community.files import actions, jobs, queries, storage
 from micro_projects.community.files.preparing import prepare
 from micro_projects.community.journal.models import DueWork
 from micro_projects.extensions import db
@@ -57,3 +57,16 @@ def test_what_no_row_names_is_removed_after_a_day(inside, founded, clock, caplog
     db.session.rollback()
     done = db.session.query(DueWork).filter_by(job="files.sweep").count()
     assert done == 2, "nothing left over, nothing noted"
+
+
+def test_what_a_row_names_since_the_store_was_listed_stays(inside, founded):
+    late, left = (prepare(BytesIO(PDF)) for _ in range(2))
+    for one in (late, left):
+        aged(one.token, 25)
+    [job], place = jobs.JOBS, founded.place()
+    listed = job.ahead(None)
+    with act() as now:
+        actions.keep(founded.actor("worker1", now), late, None, place.id, place.path, "报价单", now)
+    with act() as now:
+        job.run(None, now, listed)
+    assert set(storage.tokens()) == {late.token}

@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, and_, false, func, select
+from sqlalchemy import Executable, and_, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
@@ -41,7 +41,7 @@ def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[Shown]:
         select(Argument, Person.public_name, ArgumentRank, ArgumentMark.agrees)
         .join(Person, Person.id == Argument.author_id)
         .join(ArgumentRank, ArgumentRank.argument_id == Argument.id)
-        .outerjoin(ArgumentMark, own if entry_id is not None else false())
+        .outerjoin(ArgumentMark, own)
         .where(Argument.proposal_id.in_(ids), Argument.id.not_in(conduct.hidden_ids("argument")))
         .order_by(Argument.proposal_id, ArgumentRank.place, Argument.number)
     )

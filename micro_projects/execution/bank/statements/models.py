@@ -8,7 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, fal
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.execution.bank.rules import GROUNDS, OUTSIDE, SENT_BACK
-from micro_projects.extensions import Base, append_only, guard, never_deleted
+from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted
 from micro_projects.kernel.money import Money
 
 
@@ -107,6 +107,7 @@ class BankMatch(Base):
 
     __tablename__ = "bank_match"
     __table_args__ = (
+        index_of_given("ix_bank_match_rule_id", "rule_id"),
         Index(
             "uq_bank_match_posting",
             "posting_id",
