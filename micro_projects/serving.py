@@ -11,6 +11,7 @@ import socket
 import sys
 import threading
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -20,12 +21,14 @@ from sqlalchemy.orm import configure_mappers
 
 from micro_projects import cores, memory
 from micro_projects.app import TICK_MARK
+from micro_projects.community.people.roll.clue_rules import initials
 from micro_projects.disclosure.periods.uptime_watch import Watch
 from micro_projects.disclosure.redactions import keeping as redaction_keeping
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import signer as signing
 from micro_projects.extensions import db
 from micro_projects.kernel import workshop
+from micro_projects.proposals.similar.rules import weights
 from micro_projects.settings import Settings
 from micro_projects.turns import CLOCK, turn_if_free
 
@@ -65,7 +68,11 @@ def serve(app: Flask) -> int:
     with door, inside:
         web = _fork(lambda: _web(app, settings, door), without=inside)
         shop = _fork(lambda: _workshop(inside), without=door)
-    children = {web, shop, _fork(lambda: _a_little_later(_clockwork, app))}
+        children = {
+            web,
+            shop,
+            _fork(lambda: _a_little_later(partial(_clockwork, door=door), app), without=inside),
+        }
     if settings.signer:
         children.add(_fork(lambda: _a_little_later(signer, app)))
     if settings.channels:
@@ -150,7 +157,16 @@ class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
 def _workshop(inside: socket.socket) -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent tells us
     memory.keep_small()
+    reading = threading.Timer(HEAD_START, _read_dictionaries)
+    reading.daemon = True
+    reading.start()
     workshop.run(inside)
+
+
+def _read_dictionaries() -> None:
+    """Before an act asks for a proposal's words or a resident's initials: everybody would wait for the first."""
+    weights("路灯", "")  # zh only
+    initials("路灯")  # zh only
 
 
 def _web(app: Flask, settings: Settings, door: socket.socket) -> None:
@@ -200,7 +216,7 @@ def _a_little_later(work: Callable[[Flask], None], app: Flask) -> None:
         work(app)
 
 
-def _clockwork(app: Flask) -> None:
+def _clockwork(app: Flask, door: socket.socket) -> None:
     """The clock's own process: a tick at once, then every few seconds, never two together.
 
     It looks whether pages are served first, so that no gate opens before an outage is known. Of several machines one at
@@ -210,6 +226,7 @@ def _clockwork(app: Flask) -> None:
     from micro_projects.community.people.roll import carrying
     from micro_projects.disclosure.sheets.making import make_due
 
+    workshop.door = door
     mark: Path = app.extensions["settings"].home / TICK_MARK
     watch = Watch(app, app.extensions["settings"].port)
 

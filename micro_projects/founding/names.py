@@ -6,7 +6,6 @@ import re
 from collections.abc import Container
 
 from micro_projects.community.places.naming import bare
-from micro_projects.kernel import workshop
 
 _ENGLISH = {
     "district": "%s District",
@@ -31,7 +30,6 @@ def code(level: str, name: str, above: str, taken: Container[str]) -> str:
     return free
 
 
-@workshop.done_there
 def _syllables(name: str) -> list[str]:
     from pypinyin import lazy_pinyin  # read when a place is founded, not when the program starts
 

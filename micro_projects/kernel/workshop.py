@@ -1,4 +1,4 @@
-"""One process does for all web workers what needs a large library: each would keep 60 MiB of dictionaries and code.
+"""One process does for web workers and clockwork what needs a large library: each would keep 60 MiB for it.
 
 It has no address: only who inherited its door can ask. Without one, or when it does not answer, the work is done here.
 """
@@ -17,7 +17,7 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 door: socket.socket | None = None
-"""One of a pair of sockets, in web workers; the workshop has the other."""
+"""One of a pair of sockets, in whoever asks; the workshop has the other."""
 _thread = threading.local()
 
 

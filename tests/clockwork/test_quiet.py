@@ -39,4 +39,4 @@ def test_nothing_is_read_whole_for_each_row_of_something_else(inside: Flask) -> 
     again = {number for number, _parent, _, step in steps if step.startswith("CORRELATED")}
     each = [step for _number, parent, _, step in steps if parent in again]
     assert len(each) > 20
-    assert [step for step in each if ALL_OF_A_SORT.search(step)] == ["SCAN termination"]  # a few a year
+    assert [step for step in each if ALL_OF_A_SORT.search(step)] == []

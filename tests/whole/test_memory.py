@@ -15,7 +15,7 @@ import pytest
 
 from micro_projects.community.people.roll.clue_rules import initials
 from micro_projects.execution.bank.orders import files, layout
-from micro_projects.founding import names, template
+from micro_projects.founding import template
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.word_diff import changes
 from micro_projects.proposals.similar.rules import Text, most_alike, weights
@@ -104,7 +104,6 @@ def test_words_and_workbooks_come_from_the_workshop_and_are_the_same():
         (files.as_xlsx, order),
         (layout.read(saved(empty)).filled, order),
         (initials, "单军"),
-        (names._syllables, "柳荫"),
         *((weights, f"{n}栋楼道加装扶手", "老人上楼困难") for n in range(10, 60)),
         (most_alike, {"扶手": 2.0}, [Text(1, "路灯", ""), Text(2, "楼道扶手", "")]),
         (changes, "在东门加装路灯。", "在西门加装两盏路灯。"),
