@@ -35,8 +35,8 @@ CLOSED = N_(
 )
 TOO_FEW = N_("观点征集“%(question)s”结束：%(participants)d位居民参加，不足%(fewest)d人，不公开统计。")
 ENDED = N_("您发起的观点征集“%(question)s”已经结束，可以看结果了。")
-AT_ONCE = 800
-"""Answers that one act puts under random keys."""
+AT_ONCE = 2000
+"""Answers that one act puts under random keys: of fewer, each would be one among too few people."""
 _KEYS = 5000
 """In one statement."""
 _NO_ROWS = {"synchronize_session": False}
