@@ -93,7 +93,9 @@ def serve(app: Flask) -> int:
     while children:
         pid, status = os.wait()
         children.discard(pid)
-        if not told and pid != shop:  # without it, each worker helps itself
+        if not told and pid == shop:
+            logging.getLogger(__name__).warning("the workshop has ended: each process does its work itself")
+        elif not told:
             failed = failed or os.waitstatus_to_exitcode(status) or 1
             stop()
             told = False

@@ -60,7 +60,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
 
 
 def attributes(**given: object) -> Markup:
-    """What WTForms' `html_params` says, in a fifth of its time: the rules of a cycle are a hundred fields."""
+    """What WTForms' `html_params` says, sooner: the rules of a cycle are a hundred fields."""
     said = (
         key if value is True else '{}="{}"'.format(key, str(as_text(value)).replace('"', "&quot;"))
         for name, value in sorted(given.items())

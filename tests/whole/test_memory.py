@@ -143,3 +143,4 @@ def test_a_worker_leaves_the_dictionary_to_the_workshop_and_goes_on_without_it(e
         assert with_dictionary()
     finally:
         assert served.stop() == 0, served.log.read_text()[-2000:]
+    assert "the workshop has ended" in served.log.read_text()
