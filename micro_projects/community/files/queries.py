@@ -78,11 +78,7 @@ def unnamed() -> set[str]:
 
 def left_over(before: float) -> list[str]:
     """What no row names and no page can bring back: not touched since `before`. Half-written folders as well."""
-    old = list(storage.old(before))
-    if not old:
-        return []
-    named = set(db.session.scalars(select(File.token)))
-    return sorted(name for name in old if name not in named)
+    return without_row(sorted(storage.old(before)))
 
 
 def without_row(names: Sequence[str]) -> list[str]:
