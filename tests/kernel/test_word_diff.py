@@ -2,7 +2,6 @@
 
 import random
 import re
-import time
 from itertools import pairwise
 
 import pytest
@@ -10,6 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from micro_projects.kernel.word_diff import changes, words
+from support.work import at_most
 
 
 @pytest.mark.parametrize(
@@ -77,12 +77,8 @@ def test_the_words_are_the_text(text):
     assert "".join(words(text)) == text
 
 
-COUNTED = 3_500_000
-"""Takes 0.3 s where nothing else runs (two cores of 2026): a busy machine slows words down more than numbers."""
-
-
 @pytest.mark.parametrize("make", ["stops", "letters", "prose", "edited"])
-def test_ten_thousand_characters_take_no_longer_than_counting(make):
+def test_ten_thousand_characters_are_compared_in_bounded_steps(make):
     known = "路灯 老人 小区 楼道 扶手 ， 。 的 装 修 物业 社区 希望 晚上 很 黑 出门 12 LED".split()
     draw = random.Random(7)
     prose = "".join(draw.choice(known) for _ in range(6000))[:10_000]
@@ -93,13 +89,6 @@ def test_ten_thousand_characters_take_no_longer_than_counting(make):
         "edited": (prose, "".join("改" if draw.random() < 0.02 else c for c in prose)),
     }[make]
     words(prose)  # the dictionary is read once
-    took, counting = [], []
-    for _ in range(5):  # beside plain counting: the machine's speed changes from turn to turn
-        start = time.process_time()
+    with at_most(3_000_000):
         shown = changes(old, new)
-        between = time.process_time()
-        sum(n & 1 for n in range(COUNTED))
-        took.append(between - start)
-        counting.append(time.process_time() - between)
-    assert min(ours / beside for ours, beside in zip(took, counting, strict=True)) < 1
     assert "".join(text for kind, text in shown if kind != "gone") == new

@@ -5,8 +5,6 @@ from __future__ import annotations
 import io
 import zipfile
 from datetime import date, time
-from time import thread_time
-from timeit import timeit
 from typing import Any
 
 import openpyxl
@@ -25,6 +23,7 @@ from micro_projects.web.acting import act
 from support import papers
 from support.statements import counted
 from support.voting import Story
+from support.work import at_most
 
 
 def xlsx(*rows: tuple[Any, ...]) -> bytes:
@@ -94,7 +93,8 @@ def test_hostile_files_are_refused_in_bounded_memory() -> None:
     )  # a file of 6 KB that some readers take five seconds for
     styled = repacked(good, **{"xl/styles.xml": styles})
     assert len(paper_table.rows(styled)[0]) == 1
-    assert timeit(lambda: paper_table.rows(styled), timer=thread_time, number=1) < 1
+    with at_most(100_000):
+        paper_table.rows(styled)
     assert refused(b"PK\x03\x04 and then nothing") == "not_a_table"
     assert refused(b"\x00" * 100) == "not_csv"
     assert refused(b"x" * (paper_table.LARGEST + 1)) == "table_too_big"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import csv
 import io
-import time
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
@@ -18,6 +17,7 @@ from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from support.people import People
+from support.work import at_most
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -69,10 +69,8 @@ LAUGHS = b'<!DOCTYPE a [<!ENTITY a "aa"><!ENTITY b "&a;&a;">]>' + invoices.xml()
     ids=lambda body: str(len(body)),
 )
 def test_what_is_no_invoice_is_refused_at_once(body: bytes) -> None:
-    began = time.process_time()
-    with pytest.raises(Refused, match="not_an_invoice"):
+    with at_most(200_000), pytest.raises(Refused, match="not_an_invoice"):
         read(body)
-    assert time.process_time() - began < 1
 
 
 def test_a_bomb_is_refused_at_once() -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from time import process_time
 
 import pytest
 from neighbourhood.test_pages import signed_in
@@ -40,10 +39,9 @@ def test_a_thousand_late_ones_are_passed_on_once_each(here: Neighbourhood, clien
     many(matter, 999)
     here.clock.forward(timedelta(days=4))
     db.session.rollback()
-    began = process_time()
-    tick(here.app)
-    took = process_time() - began
+    with counted() as statements:
+        tick(here.app)
     told = "SELECT COUNT(*), COUNT(DISTINCT matter_id) FROM matter_turn WHERE act = 'overdue' AND office = 'officer'"
     assert tuple(db.session.execute(db.text(told)).one()) == (1000, 1000)
     assert tick(here.app) == 0
-    assert took < 5, took
+    assert len(statements) < 7_000

@@ -9,7 +9,6 @@ import resource
 import struct
 import subprocess
 import sys
-import time
 import zlib
 from collections.abc import Callable
 from pathlib import Path
@@ -23,6 +22,7 @@ from verification.verifying.story import story
 from micro_projects.verification.verifying import limits
 from micro_projects.verification.verifying.command import run
 from micro_projects.verification.verifying.reading.zip_file import ZipFiles
+from support.work import at_most
 
 CENTRAL, LOCAL, END = "<4s6H3L5H2L", "<4s5H3L2H", "<4s4H2LH"
 
@@ -157,10 +157,9 @@ def test_a_million_files_are_refused_before_they_are_kept(tmp_path: Path) -> Non
     for said, code in ((10**6, "too_many_files"), (199_999, "path_twice"), (0, "not_a_zip")):
         path = tmp_path / f"{said}.zip"
         path.write_bytes(ending(one * 10**6, 0, said))
-        began = time.process_time()
-        status, report = asked(path)
+        with at_most(100_000):
+            status, report = asked(path)
         assert (status, report["unreadable"]["code"]) == (2, code)
-        assert time.process_time() - began < 2
 
 
 def test_more_than_65535_files_are_read(tmp_path: Path) -> None:
