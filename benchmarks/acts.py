@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
+from typing import Any
 
 from sqlalchemy import event
 from sqlalchemy.orm import Session
@@ -53,7 +54,7 @@ class Watch:
         gc.set_threshold(*GARBAGE)
 
     @contextmanager
-    def write_transaction(self, session: Session, *, shared: bool = False) -> Iterator[None]:
+    def write_transaction(self, session: Session, **how: Any) -> Iterator[None]:
         """The same, timed; an act that is refused counts too."""
         self._acts.clear()
         self._jobs.clear()
@@ -61,7 +62,7 @@ class Watch:
         start = cpu = 0.0
         gc.disable()  # an act puts it off until it has given the lock back: nobody waits for that
         try:
-            with self._inner(session, shared=shared):
+            with self._inner(session, **how):
                 start, cpu = _clocks()
                 yield
         finally:

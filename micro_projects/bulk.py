@@ -60,3 +60,11 @@ def put(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
                 copy.write_row(row)
     except failure as error:  # as SQLAlchemy tells it of any other statement
         raise DBAPIError.instance(said, None, error, failure) from error
+
+
+def grown(*models: Any) -> None:
+    """Between acts: these tables are much larger than they were, and PostgreSQL would plan as before for a minute."""
+    if db.engine.dialect.name == "postgresql":
+        db.session.rollback()
+        db.session.execute(text(f"ANALYZE (SKIP_LOCKED) {', '.join(one.__table__.name for one in models)}"))
+        db.session.commit()

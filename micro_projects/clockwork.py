@@ -21,7 +21,7 @@ from sqlalchemy.exc import IntegrityError
 from micro_projects import packages
 from micro_projects.community.journal import waiting
 from micro_projects.community.journal.models import DueWork
-from micro_projects.extensions import db
+from micro_projects.extensions import Overtaken, db
 from micro_projects.kernel.due import Due, Job
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.steady import Steady
@@ -146,7 +146,7 @@ def _do(job: Job, due: Due) -> bool:
         while job.piece and _one_piece(job.piece, due):
             pass
         found = [job.ahead(due)] if job.ahead else []
-        with act() as at:
+        with act(first=job.first(due, *found) if job.first else None) as at:
             if db.session.get(DueWork, (job.name, due.key)) is not None:
                 return False
             _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
@@ -154,7 +154,7 @@ def _do(job: Job, due: Due) -> bool:
     except Refused as refused:
         log.info("not yet: %s %s: %s", job.name, due.key, refused.refusal.code)
         return False
-    except _Claimed:
+    except (_Claimed, Overtaken):
         log.info("done by another process: %s %s", job.name, due.key)
         return False
     except Exception:

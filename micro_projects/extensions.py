@@ -5,7 +5,7 @@ from __future__ import annotations
 import gc
 import sqlite3
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
@@ -15,12 +15,13 @@ from flask_sqlalchemy import SQLAlchemy
 from flask_sqlalchemy.session import Session as FlaskSession
 from sqlalchemy import event
 from sqlalchemy.engine import Connection, Dialect, Engine
-from sqlalchemy.exc import InvalidatePoolError, OperationalError
+from sqlalchemy.exc import DBAPIError, InvalidatePoolError, OperationalError
 from sqlalchemy.orm import DeclarativeBase, Session, registry
 
 from micro_projects import sqlite
 from micro_projects.kernel.machine import Machine
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
 from micro_projects.sqlite import PRAGMAS as PRAGMAS  # where other programs look for it
 
 
@@ -105,12 +106,22 @@ def index_of_given(name: str, *columns: str) -> sa.Index:
 # -- one writer at a time -----------------------------------------------------------------------------
 
 
+EARLY = "written_early"
+"""In a session's `info`: what was written before the act's turn, until the act has taken it over (`early.py`)."""
+
+
+class Overtaken(RuntimeError):  # noqa: N818 - what happened
+    """In its turn an act had no use for the rows that it wrote before: nothing of it is kept."""
+
+
 @contextmanager
-def write_transaction(session: Session, *, shared: bool = False) -> Iterator[None]:
+def write_transaction(
+    session: Session, *, shared: bool = False, early: Callable[[], None] | None = None
+) -> Iterator[None]:
     """One write transaction on `session`; acts are serial, shared ones (ballots) only keep exclusive ones out.
 
     SQLite: a fair queue (flock) before BEGIN IMMEDIATE, because its busy handler starves writers.
-    PostgreSQL: one advisory lock. Either way what is read inside is the latest there is.
+    PostgreSQL: one advisory lock, and `early` before it. Either way what is read inside is the latest there is.
     """
     session.rollback()
     session.expire_all()  # a rollback forgets only what this transaction read, not what an act before it left
@@ -119,18 +130,34 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
     with ExitStack() as afterwards, _queue(engine):
         try:
             connection = _begin(session, engine, shared)
-            if connection.dialect.name == "postgresql":
-                _postgresql().take_turn(connection, shared)
+            if connection.dialect.name == "postgresql" and not (early and _turn_after(early, session)):
+                _postgresql().take_turn(_begin(session, engine, shared) if early else connection, shared)
             if not shared and gc.isenabled():
                 gc.disable()  # looking for garbage can take longer than any act, and everybody would wait for it
                 afterwards.callback(gc.enable)
             yield
+            if EARLY in session.info:
+                raise Overtaken
             session.commit()
         except BaseException:
+            session.info.pop(EARLY, None)
             session.rollback()
             raise
     if engine.dialect.name == "sqlite" and not shared:
         sqlite.checkpoint(engine)
+
+
+def _turn_after(early: Callable[[], None], session: Session) -> bool:
+    """Write, then take the turn. Whatever stands in the way, all is taken back: the act finds out in its turn."""
+    with suppress(DBAPIError, Refused):
+        early()
+        session.flush()
+        if _postgresql().take_turn_or_give_way(session.connection()):
+            session.expire_all()
+            return True
+    session.info.pop(EARLY, None)
+    session.rollback()
+    return False
 
 
 def _begin(session: Session, engine: Engine, shared: bool) -> Connection:

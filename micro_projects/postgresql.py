@@ -108,6 +108,26 @@ def take_turn(connection: sa.Connection, shared: bool) -> None:
     driver.turn = Turn(*row[1:4])
 
 
+_IN_THE_WAY = """
+SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY(pg_blocking_pids(pid))),
+       set_config('lock_timeout', ceil(extract(epoch FROM its) * 500)::text, true)
+FROM CAST(current_setting('deadlock_timeout') AS interval) AS its
+"""
+
+
+def take_turn_or_give_way(connection: sa.Connection) -> bool:
+    """`take_turn` for who has written already, so that the act in its turn may be waiting for those rows.
+
+    False when anybody does by now. Else it waits half as long as the server lets anybody wait before it looks for a
+    deadlock, and then fails: the other act is never the one that is ended.
+    """
+    if connection.exec_driver_sql(_IN_THE_WAY).scalar():
+        return False
+    take_turn(connection, shared=False)
+    connection.exec_driver_sql(_patience(IDLE_SECONDS))
+    return True
+
+
 class Unanswered(psycopg.OperationalError):
     """The connection was lost at COMMIT, and nobody could say what became of it: written, or not."""
 

@@ -22,7 +22,8 @@ class Job:
 
     A `Refused` out of `run` leaves the work for the next tick; anything it returns from counts as done.
     `ahead` does slow reading and figuring before the act begins, so that nobody waits for the lock meanwhile; `run`
-    is then given its answer as well, and must see for itself that it still holds.
+    is then given its answer as well, and must see for itself that it still holds. `first` makes of that answer
+    the many rows that `run` is going to write (`act(first=…)`).
 
     `piece` does a short part of what is too much for one act, and says whether there was one. Each is an act of its
     own, before `ahead` and `run`; none is claimed, so each must find for itself what is left.
@@ -38,3 +39,4 @@ class Job:
     ahead: Callable[[Due], Any] | None = None
     among: Any = None
     piece: Callable[[Due, datetime], bool] | None = None
+    first: Callable[[Due, Any], Any] | None = None

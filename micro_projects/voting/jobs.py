@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from datetime import datetime
+from functools import partial
 
 from sqlalchemy import ColumnElement, and_
 
@@ -52,10 +53,12 @@ def _job(
     ahead: Callable[[Round], object] | None = None,
     only: Sequence[ColumnElement[bool]] = (),
     piece: Callable[[Round], bool] | None = None,
+    rows: Callable[..., object] | None = None,
 ) -> Job:
     """A job that takes `step` on every round that `read` finds in `states` once its `due_at` has come.
 
     `ahead`: what may be found out before the lock is held, for `step`. `only`: what holds of each that is due.
+    `rows`: writes many of what was found, for a round's id.
     """
 
     def waiting(now: datetime) -> Iterator[Due]:
@@ -76,7 +79,8 @@ def _job(
 
     look = None if ahead is None else lambda due: ahead(of(due))
     part = None if piece is None else lambda due, _now: piece(of(due))
-    return Job(name, waiting, run, look, among=and_(Round.state.in_(states), *only), piece=part)
+    first = None if rows is None else lambda due, found: partial(rows, of(due).id, found)
+    return Job(name, waiting, run, look, among=and_(Round.state.in_(states), *only), piece=part, first=first)
 
 
 def _to_open(round_: Round) -> datetime | None:
@@ -138,7 +142,14 @@ JOBS = (
     ),
     _job("round.enter", ("closed",), lambda r: r.state_since, actions.enter),
     *reconcile_jobs.JOBS,
-    _job("round.unseal", ("reconciled",), _to_unseal, count_actions.unseal, ahead=count_actions.ready),
+    _job(
+        "round.unseal",
+        ("reconciled",),
+        _to_unseal,
+        count_actions.unseal,
+        ahead=count_actions.ready,
+        rows=count_actions.write_records,
+    ),
     _job(
         "round.finish_opening",
         ("reconciled",),

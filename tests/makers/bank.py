@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
+from functools import partial
 
 import pytest
 
@@ -149,7 +150,6 @@ class Bank(Works):
         read = statement_file.read(data, self.today(), None, None)
         assert not read.faults
         ready = statement_file.ready(self.account, data, read.statements)
-        with act() as now:
-            return statement_actions.import_statement(
-                self.as_("finance"), self.place, self.account, ready, now
-            )
+        given = (self.as_("finance"), self.place, self.account, ready)
+        with act(first=partial(statement_actions.write_lines, *given)) as now:
+            return statement_actions.import_statement(*given, now)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
@@ -47,10 +48,9 @@ def print_sheets(story: Story, sheets: int) -> list[str]:
 
 def hand_out(story: Story, first: int, last: int, to: str = "worker1", purpose: str = "counter") -> None:
     """A stack to somebody."""
-    with act() as now:
-        paper_actions.hand_out(
-            story.actor("worker1"), story.round, first, last, purpose, story.actor(to).id, now
-        )
+    stack = (story.actor("worker1"), story.round, first, last, purpose, story.actor(to).id)
+    with act(first=partial(paper_actions.write_issue, *stack)) as now:
+        paper_actions.hand_out(*stack, now)
 
 
 def hand_in(story: Story, login: str, number: int, press: str = "") -> bool:

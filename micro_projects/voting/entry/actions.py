@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects import bulk
+from micro_projects import bulk, early
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.extensions import db
@@ -44,18 +44,25 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
     require(lines, paper_rules.NOTHING_ENTERED)
     going_on = paper_entry_queries.open_pass(round_.id, by.id)
     require(going_on is None, paper_rules.FINISH_FIRST)
-    there = paper_entry_queries.sheets(round_.id, by.id)
+    sitting = early.written(write_file, by, round_, lines)
+    there = paper_entry_queries.sheets(round_.id, by.id, but=sitting)
     for serial, _marks in lines:
         if against := there.against(serial):
             raise Refused(against, serial=paper_numbers.serial(serial))
         there.mine.add(serial)
+    sitting = sitting or write_file(by, round_, lines, now)
+    journal.write(by, "paper.enter_file", round_.ref, now, ballots=len(lines))
+    return sitting
+
+
+def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now: datetime) -> PaperPass:
+    """The rows of `enter_file`."""
     sitting, at = _begin(by, round_, "file", now), bulk.stored(now)
     same = (round_.id, sitting.id, by.id, at)
     rows = [(*same, serial, marks.content, marks.reason) for serial, marks in lines]
     bulk.put(PaperEntry, "round_id pass_id by_id at serial content reason", rows)
     sitting.finished_at = now
     db.session.flush()
-    journal.write(by, "paper.enter_file", round_.ref, now, ballots=len(lines))
     return sitting
 
 

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from datetime import datetime
+from typing import Any, cast
 
-from sqlalchemy import ColumnElement, func, select, update
+from sqlalchemy import ColumnElement, CursorResult, func, select, update
 
+from micro_projects import early
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
@@ -32,16 +34,26 @@ def hand_out(
     require(first <= last, paper_rules.BACKWARDS)
     require(purpose in paper_rules.PURPOSES, paper_rules.NOT_A_HOLDER)
     require(to_id in paper_sheet_queries.workers(round_, now), paper_rules.NOT_A_HOLDER)
-    there = _between(round_, first, last) & PaperStub.issue_id.is_(None)
-    short = (last - first + 1) - db.session.scalars(select(func.count()).where(there)).one()
-    require(short == 0, paper_rules.NOT_READY, count=short)
+    given = (by, round_, first, last, purpose, to_id)
+    issue = early.written(write_issue, *given) or write_issue(*given, now)
+    journal.write(by, "paper.hand_out", round_.ref, now, to=to_id, first=first, last=last, purpose=purpose)
+    return issue
+
+
+def write_issue(
+    by: Actor, round_: Round, first: int, last: int, purpose: str, to_id: int, now: datetime
+) -> PaperIssue:
+    """The rows of `hand_out`: the stack, and each of its stubs that nobody has yet."""
     issue = PaperIssue(
         round_id=round_.id, first=first, last=last, purpose=purpose, to_id=to_id, by_id=by.id, at=now
     )
     db.session.add(issue)
     db.session.flush()
-    db.session.execute(update(PaperStub).where(there).values(issue_id=issue.id))
-    journal.write(by, "paper.hand_out", round_.ref, now, to=to_id, first=first, last=last, purpose=purpose)
+    free = update(PaperStub).where(_between(round_, first, last), PaperStub.issue_id.is_(None))
+    short = (last - first + 1) - cast(
+        CursorResult[Any], db.session.execute(free.values(issue_id=issue.id))
+    ).rowcount
+    require(short == 0, paper_rules.NOT_READY, count=short)
     return issue
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from flask import redirect, request, url_for
@@ -152,16 +153,16 @@ def paper_out(code: str) -> Any:
     round_, form = round_for(code, "paper.hand_out"), StackForm()
     form.to.choices = list(paper_sheet_queries.workers(round_, now()).items())
 
-    def do(at: datetime) -> None:
+    def stack() -> tuple[int, int, str, int]:
         first, last = (paper_numbers.read_stub(f.data, round_.code) for f in (form.first, form.last))
-        paper_actions.hand_out(me(), round_, first, last, form.purpose.data, form.to.data, at)
+        return first, last, form.purpose.data, form.to.data
 
     return handle_form(
         form,
-        do,
+        lambda at: paper_actions.hand_out(me(), round_, *stack(), at),
         lambda refused: _stacks(round_, {"stack": form}, refused),
         url_for("voting.paper_stacks", code=code, done="out"),
-        within=act,
+        within=lambda: act(first=partial(paper_actions.write_issue, me(), round_, *stack())),
     )
 
 

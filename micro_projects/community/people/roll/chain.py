@@ -14,7 +14,8 @@ from typing import TypeVar
 
 from sqlalchemy import func, select
 
-from micro_projects.community.people.models import RollEntry
+from micro_projects import bulk
+from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, renewal_actions, sealing, seen
 from micro_projects.community.people.roll.comparing import Renewal
 from micro_projects.community.people.roll.models import RollImport
@@ -120,7 +121,7 @@ class Chain:
         there = self._written(ahead)
         missing = [one for one in every if one.person_id not in there]
         self._leave_out({*there} - {one.person_id for one in every}, ahead)
-        done = len(every) - len(missing)
+        done, looked_at = len(every) - len(missing), LOT
         for lot in _lots(missing):
             ready = [sealing.newcomer(one) for one in lot]
             done += len(lot)
@@ -128,6 +129,9 @@ class Chain:
                 renewal_actions.put_on(self.by, self.place.id, ready, now, ahead.mark)
                 one.written = done
             self.report(done, len(every))
+            if done >= looked_at * 4:
+                bulk.grown(Person, PersonSecret, RollEntry)
+                looked_at = done
         light = [sealing.Newcomer(one.line, "", one.person_id, one.leaves) for one in every]
         return Ready(found, light, (), leave, ahead)
 
@@ -156,6 +160,7 @@ class Chain:
 
     def follow(self, found: Renewal) -> None:
         """What changed of everybody else, but for what was mended by hand since; then the import is done."""
+        bulk.grown(RollEntry)
         for lot in _lots(clues.left_behind()):
             with self._act():
                 clues.forget(lot)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from operator import itemgetter
-from typing import Any
+from typing import Any, NamedTuple
 
-from micro_projects import bulk
+from sqlalchemy import update
+
+from micro_projects import bulk, early
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
@@ -25,9 +27,17 @@ from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
 _AS_IT_IS = ("number", "mark", "sealed", "codes", "name_index", "number_index")
-_COLUMNS = " ".join(("statement_id", "account_id", "returned_id", "amount", "booked_on", *_AS_IT_IS))
+_COLUMNS = " ".join(("id", "statement_id", "account_id", "returned_id", "amount", "booked_on", *_AS_IT_IS))
 _as_it_is = itemgetter(*_AS_IT_IS)
 Columns = dict[str, Any]
+
+
+class _Written(NamedTuple):
+    """A statement that is not whole yet: how many lines are new, and those it lacks, by the ids kept for them."""
+
+    id: int
+    lines: int
+    sent_back: Mapping[int, Columns]
 
 
 def import_statement(
@@ -35,10 +45,32 @@ def import_statement(
 ) -> BankStatement:
     """Keep the statements of one file and match their lines; the last of them."""
     permit(by, "bank.import_statement", place.id, place.path)
+    given = (by, place, account, ready)
+    kept = early.written(write_lines, *given) or write_lines(*given, now)
+    for one in kept:
+        came_back, of = _came_back(place, [*one.sent_back.values()], now), (one.id, account.id)
+        rows = [_row(key, line, of, came_back.get(line["mark"])) for key, line in one.sent_back.items()]
+        bulk.put(BankLine, _COLUMNS, rows)  # the next statement asks which payments are still out
+        journal.write(
+            by, "bank.import_statement", None, now, place=place.id, statement=one.id, lines=one.lines
+        )
+    these = BankStatement.id.in_([one.id for one in kept])
+    db.session.execute(update(BankStatement).where(these).values(whole=True, at=now))
+    match_actions.match_lines(by, place, account, now)
+    return db.session.get_one(BankStatement, kept[-1].id)
+
+
+def write_lines(
+    by: Actor, place: Place, account: PayingAccount, ready: Sequence[Ready], now: datetime
+) -> list[_Written]:
+    """The rows of `import_statement`, but for lines that the bank sent back; a file may have a statement for each day.
+
+    The number is taken before anything else is read: a statement that comes in between has taken it too.
+    """
+    first = queries.next_number(BankStatement, place.id)
     known = known_queries.statements(account.id, [one.digest for one in ready])
     days = [line["booked_on"] for one in ready for line in one.lines]
     there = known_queries.marks(account.id, min(days), max(days)) if days else set()
-    first = queries.next_number(BankStatement, place.id)
     kept: list[tuple[BankStatement, list[Columns]]] = []
     for number, one in enumerate(ready, first):
         require(one.digest not in known, refusals.KNOWN_STATEMENT, number=known.get(one.digest))
@@ -47,9 +79,7 @@ def import_statement(
         repeated = Money.sum(line["amount"] for line in one.lines if line["mark"] in there)
         there.update(line["mark"] for line in fresh)
         kept.append((_statement(by, place, account, one, number, repeated, now), fresh))
-    _keep(by, place, kept, now)
-    match_actions.match_lines(by, place, account, now)
-    return kept[-1][0]
+    return _keep(kept)
 
 
 def _statement(
@@ -72,35 +102,27 @@ def _statement(
     )
 
 
-def _keep(
-    by: Actor, place: Place, kept: Sequence[tuple[BankStatement, Sequence[Columns]]], now: datetime
-) -> None:
-    """Statements with their new lines; a file of the bank's may have one for each day of a year."""
+def _keep(kept: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Written]:
     db.session.add_all(statement for statement, _fresh in kept)
     db.session.flush()
-    rows = []
+    keys = iter(bulk.numbers(BankLine, sum(len(fresh) for _one, fresh in kept)))
+    rows, written = [], []
     for statement, fresh in kept:
-        came_back, of = _came_back(place, fresh, now), (statement.id, statement.account_id)
-        rows += [_row(line, of, came_back.get(line["mark"])) for line in fresh]
-        if came_back:  # the next statement asks which payments are still out
-            bulk.put(BankLine, _COLUMNS, rows)
-            rows = []
-    bulk.put(BankLine, _COLUMNS, rows)
-    for statement, fresh in kept:
-        statement.whole = True
-        journal.write(
-            by, "bank.import_statement", None, now, place=place.id, statement=statement.id, lines=len(fresh)
+        lines, of = list(zip(fresh, keys, strict=False)), (statement.id, statement.account_id)
+        rows += [_row(key, line, of, None) for line, key in lines if not line["sent_back"]]
+        written.append(
+            _Written(statement.id, len(fresh), {key: line for line, key in lines if line["sent_back"]})
         )
-    db.session.flush()
+    bulk.put(BankLine, _COLUMNS, rows)
+    return written
 
 
-def _row(line: Columns, of: tuple[int, int], returned_id: int | None) -> tuple[Any, ...]:
-    return (*of, returned_id, line["amount"].fen, line["booked_on"].isoformat(), *_as_it_is(line))
+def _row(key: int, line: Columns, of: tuple[int, int], returned_id: int | None) -> tuple[Any, ...]:
+    return (key, *of, returned_id, line["amount"].fen, line["booked_on"].isoformat(), *_as_it_is(line))
 
 
-def _came_back(place: Place, lines: Sequence[Columns], now: datetime) -> dict[bytes, int]:
+def _came_back(place: Place, back: Sequence[Columns], now: datetime) -> dict[bytes, int]:
     """Which payment the bank sent back with which line (退汇): the one it names, else the only one that it can be."""
-    back = [line for line in lines if line["sent_back"]]
     if not back:
         return {}
     sent = statement_queries.sent_out(place.path, {line["amount"] for line in back})

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
@@ -73,7 +74,7 @@ def new_statement(place: str) -> Any:
             statement_file.is_own(account, read.statements)
             return _look(here, account, form, read, token, asked(STATEMENT, read, said))
         ready = statement_file.ready(account, data, read.statements)
-        with act() as at:
+        with act(first=partial(statement_actions.write_lines, me(), here, account, ready)) as at:
             number = statement_actions.import_statement(me(), here, account, ready, at).number
     except Refused as refused:
         form.file.errors = lines(refused)

@@ -1,0 +1,198 @@
+"""Many rows are written before an act's turn: others go on meanwhile and see none, and what they do still counts."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import contextmanager
+from functools import partial
+from threading import get_ident
+
+import pytest
+from flask import current_app
+from sqlalchemy import event, text
+
+from makers.bank import Bank, Entry, csv_of
+from makers.rolls import lines_of
+from micro_projects.clockwork import tick
+from micro_projects.community.people.roll import renewal_actions, renewing
+from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.execution.bank.statements import actions as statement_actions
+from micro_projects.execution.bank.statements import file as statement_file
+from micro_projects.extensions import Overtaken, db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.voting.entry import actions as entry_actions
+from micro_projects.voting.entry import upload
+from micro_projects.voting.paper import actions as paper_actions
+from micro_projects.voting.results import actions as results
+from micro_projects.voting.rounds.rules import GROUNDS
+from micro_projects.web.acting import act
+from support import papers
+from support.crowd import PATIENCE, forget
+from support.voting import Story
+
+pytestmark = [pytest.mark.founded, pytest.mark.postgres]
+ASKS_WHO_WAITS, ASKS_FOR_TURN = "pg_blocking_pids", "pg_advisory_xact_lock("
+
+
+@contextmanager
+def meanwhile(
+    other: Callable[[], object], at: str = ASKS_WHO_WAITS, *, until: Callable[[], object] | None = None
+) -> Iterator[list[Future]]:
+    """When an act has written its rows, somebody else does `other`: to its end, or `until` that holds."""
+    app, mine, begun = current_app._get_current_object(), get_ident(), []
+
+    def inside():
+        with app.app_context():
+            return other()
+
+    def hear(connection, cursor, statement, *more):
+        if at in statement and not begun and get_ident() == mine:
+            begun.append(pool.submit(inside))
+            patience = time.monotonic() + PATIENCE
+            while until and not until():
+                assert time.monotonic() < patience
+            if not until:
+                begun[0].result(PATIENCE)
+
+    event.listen(db.engine, "before_cursor_execute", hear)
+    try:
+        with ThreadPoolExecutor(1) as pool:
+            yield begun
+    finally:
+        event.remove(db.engine, "before_cursor_execute", hear)
+    assert begun, "nothing was written before the turn"
+
+
+def rows(of: str) -> int:
+    with db.engine.connect() as connection:
+        return connection.scalar(text(f"SELECT count(*) FROM {of}"))
+
+
+def rows_in_an_act(of: str) -> Callable[[], int]:
+    def read() -> int:
+        with act():
+            return rows(of)
+
+    return read
+
+
+def somebody_waits() -> int:
+    return rows("pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")
+
+
+def test_a_roll_comes_in_force(inside, founded) -> None:
+    place, in_force = founded.place(), "roll_entry WHERE removed_at IS NULL"
+    new = [RollLine(n, "杨军", f"NEW{n:07d}", f"138{n:08d}", f"{n // 4}栋", None) for n in range(1001)]
+    before, lines = rows(in_force), [*lines_of(place.id), *new]
+    with meanwhile(rows_in_an_act(in_force)) as other:
+        renewing.renew(CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=True, arrivals=lambda _: True)
+    assert (other[0].result(), rows(in_force)) == (before, before + 1001)
+
+
+def close(voting: Story) -> None:
+    voting.clock.move_to(voting.round.closes_at)
+    tick(voting.app)
+    forget()
+
+
+def test_ballots_are_opened(voting: Story) -> None:
+    voting.cast_many([[voting.codes[0]]] * 20)
+    with meanwhile(rows_in_an_act("cast_vote_record")) as other:
+        close(voting)
+    assert (other[0].result(), rows("cast_vote_record"), voting.round.state) == (0, 20, "counted")
+
+
+def test_a_round_voided_meanwhile_is_not_opened(voting: Story, caplog) -> None:
+    def void() -> None:
+        by, round_ = voting.actor("moderator"), voting.round
+        with act() as now:
+            results.void(by, round_, next(iter(GROUNDS)), now)
+
+    voting.cast_many([[voting.codes[0]]] * 20)
+    with meanwhile(void):
+        close(voting)
+    assert (rows("cast_vote_record"), rows("round WHERE state = 'void' AND ballots IS NULL")) == (0, 1)
+    assert not [record for record in caplog.records if record.levelname == "ERROR"]
+
+
+def test_rows_that_the_act_has_no_use_for_are_not_kept(voting: Story) -> None:
+    papers.print_sheets(voting, 4)
+    by = voting.actor("worker1")
+    stack = partial(paper_actions.write_issue, by, voting.round, 1, 4, "counter", by.id)
+    with pytest.raises(Overtaken), act(first=stack):
+        pass
+    assert rows("paper_issue") == 0
+    papers.hand_out(voting, 1, 4)
+    assert rows("paper_stub WHERE issue_id IS NOT NULL") == 4
+
+
+@pytest.mark.parametrize("at", [ASKS_WHO_WAITS, ASKS_FOR_TURN])
+def test_it_gives_way_to_an_act_that_waits_for_its_rows(voting: Story, at: str) -> None:
+    """Whether that act waits already, or begins to a moment later: it is done, and the first is refused in words."""
+
+    def hand_out() -> None:
+        by, round_ = voting.actor("worker2"), voting.round
+        with act() as now:
+            paper_actions.hand_out(by, round_, 3, 6, "counter", by.id, now)
+
+    papers.print_sheets(voting, 6)
+    with (
+        meanwhile(hand_out, at, until=somebody_waits) as other,
+        pytest.raises(Refused, match="sheets_not_ready"),
+    ):
+        papers.hand_out(voting, 1, 4)
+    other[0].result()
+    assert (rows("paper_issue WHERE first = 3"), rows("paper_issue")) == (1, 1)
+    assert rows("paper_stub WHERE issue_id IS NOT NULL") == 4
+
+
+@pytest.mark.parametrize(("readers", "entries"), [(["worker2"], 3), (["worker2", "worker3"], 2)])
+def test_no_ballot_is_read_by_a_third_who_was_overtaken(
+    voting: Story, readers: list[str], entries: int
+) -> None:
+    a, b = papers.handed_in(voting, ["resident21", "resident22"], spare=0)
+    voting.cast_many([[voting.codes[0]]] * 20)
+    papers.to_entering(voting)
+    by, round_ = voting.actor("worker1"), voting.round
+    good = upload.check(round_, by.id, f"票号,选择\n{a},1\n{b},2\n".encode()).good
+    refused = []
+    with meanwhile(lambda: [papers.read_by(voting, login, {b: "2"}) for login in readers]):
+        try:
+            with act(first=partial(entry_actions.write_file, by, round_, good)) as now:
+                entry_actions.enter_file(by, round_, good, now)
+        except Refused as no:
+            refused.append(no.refusal.code)
+    assert (rows("paper_entry"), refused) == (entries, ["entered_by_two"] * (len(readers) - 1))
+
+
+@pytest.fixture
+def statement(inside, clock, founded) -> Callable[..., int]:
+    """Brings in a statement of these sums; its number."""
+    bank = Bank(inside, clock, founded)
+    bank.begin().with_account()
+
+    def bring(*sums: int, early: bool = True) -> int:
+        data = csv_of([Entry(bank.today(), Money.yuan(n), text=f"货款{n}") for n in sums], Money.yuan(1000))
+        read = statement_file.read(data, bank.today(), None, None)
+        ready = statement_file.ready(bank.account, data, read.statements)
+        given = (bank.as_("finance"), bank.place, bank.account, ready)
+        with act(first=partial(statement_actions.write_lines, *given) if early else None) as now:
+            return statement_actions.import_statement(*given, now).number
+
+    return bring
+
+
+def test_a_statement_comes_in(statement) -> None:
+    with meanwhile(rows_in_an_act("bank_line")) as other:
+        assert statement(1, 2, 3) == 1
+    assert (other[0].result(), rows("bank_line"), rows("bank_statement WHERE whole")) == (0, 3, 1)
+
+
+def test_lines_that_came_in_meanwhile_are_not_kept_twice(statement) -> None:
+    with meanwhile(lambda: statement(1, 2, early=False), until=somebody_waits) as other:
+        assert statement(1, 2, 3) == 2
+    assert (other[0].result(), rows("bank_line"), rows("bank_statement WHERE whole")) == (1, 3, 2)
