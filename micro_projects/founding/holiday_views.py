@@ -23,6 +23,7 @@ from micro_projects.founding.forms import CalendarFile, Holidays
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, now
+from micro_projects.web.downloads import save_as
 from micro_projects.web.preview import SEEN, Unseen, publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.tables import Asked, Shown, asked, fault, shown, told
@@ -68,7 +69,7 @@ def calendar_sample() -> Response:
     standing = places.standing_calendar()
     from_now = [day for on, day in sorted(standing.days.items()) if on.year >= now().year]
     answer = Response("\ufeff" + calendar_file.written(from_now), mimetype="text/csv")
-    answer.headers["Content-Disposition"] = 'attachment; filename="calendar.csv"'
+    save_as(answer, "calendar.csv")
     return answer
 
 

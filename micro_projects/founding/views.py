@@ -23,6 +23,7 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.tables import read_workbook
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, now
+from micro_projects.web.downloads import save_as
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
 from micro_projects.web.tables import Asked, asked, shown, told
@@ -72,7 +73,7 @@ def open_start() -> Any:
 def template() -> Response:
     """The workbook to fill in."""
     answer = Response(form_to_fill.template(), mimetype=_XLSX)
-    answer.headers.set("Content-Disposition", "attachment", filename=form_to_fill.NAME)
+    save_as(answer, form_to_fill.NAME)
     return answer
 
 

@@ -15,6 +15,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.downloads import save_as
 from micro_projects.web.refusals import words
 
 
@@ -36,7 +37,7 @@ def own_data_file() -> Any:
     """All of it, to take along."""
     body = json.dumps(own_data.whole(me(), now()), ensure_ascii=False, indent=1)
     answer = Response(body, mimetype="application/json")
-    answer.headers["Content-Disposition"] = "attachment; filename=my-data.json"
+    save_as(answer, "my-data.json")
     answer.headers["Cache-Control"] = "no-store"
     return answer
 

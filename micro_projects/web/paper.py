@@ -14,6 +14,7 @@ from typing import Any
 from flask import Response, request
 from flask_babel import gettext as _
 
+from micro_projects.web.downloads import save_as
 from micro_projects.web.language import binding
 from micro_projects.web.seats import seat
 from micro_projects.web.typesetting import typeset
@@ -61,7 +62,7 @@ def pdf(made: bytes, name: str, sha256: bytes | None = None) -> Response:
     Asked for again each time: what is printed may be withheld one day, and no copy on the way may outlive that.
     """
     answer = Response(made, mimetype="application/pdf")
-    answer.headers["Content-Disposition"] = f'inline; filename="{name}.pdf"'
+    save_as(answer, f"{name}.pdf", inline=True)
     answer.set_etag((sha256 or hashlib.sha256(made).digest()).hex())
     answer.cache_control.no_cache = True
     answer.make_conditional(request)

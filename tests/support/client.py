@@ -35,6 +35,10 @@ class Client(FlaskClient):
         _forget()
         response = Context().run(super().open, *args, **kwargs)
         _forget()
+        unsendable = [
+            name for name, value in response.headers if not (value.isascii() and value.isprintable())
+        ]
+        assert not unsendable, f"a server would refuse to send {unsendable}"
         if self.inspect and response.mimetype == "text/html":
             faults = pages.faults(response.get_data(as_text=True), response.headers)
             asked = args[0] if args and isinstance(args[0], str) else kwargs.get("path")

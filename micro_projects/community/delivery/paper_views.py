@@ -16,6 +16,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, now
+from micro_projects.web.downloads import save_as
 from micro_projects.web.language import language
 from micro_projects.web.refusals import lines
 
@@ -63,7 +64,7 @@ def _moment(typed: str) -> datetime:
 
 def _file(where: Place, made: bytes) -> Response:
     answer = Response(made, mimetype="application/pdf")
-    answer.headers["Content-Disposition"] = f'attachment; filename="{where.code}-notices.pdf"'
+    save_as(answer, f"{where.code}-notices.pdf")
     answer.headers["Cache-Control"] = "no-store"
     return answer
 

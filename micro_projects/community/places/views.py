@@ -14,6 +14,7 @@ from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none
 from micro_projects.web.answering import handle_form
+from micro_projects.web.downloads import save_as
 from micro_projects.web.refusals import lines
 
 
@@ -51,7 +52,7 @@ def map_file(place: str) -> Response:
     """The map as data."""
     written = found(map_queries.written(queries.community(place).id), map_queries.NO_MAP)
     answer = Response(written, mimetype="application/geo+json")
-    answer.headers["Content-Disposition"] = f'attachment; filename="{place}.geojson"'
+    save_as(answer, f"{place}.geojson")
     return answer
 
 
@@ -69,7 +70,7 @@ def sample_map(place: str) -> Response:
     community = _kept_by_me(place)
     written = map_sample.written(grid.code for grid in queries.grids(community.id))
     answer = Response(written, mimetype="application/geo+json")
-    answer.headers["Content-Disposition"] = 'attachment; filename="map.geojson"'
+    save_as(answer, "map.geojson")
     return answer
 
 

@@ -19,6 +19,7 @@ from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me_or_none, now
+from micro_projects.web.downloads import save_as
 
 __all__ = ["redaction_views"]  # what may be withheld of it
 
@@ -91,7 +92,7 @@ def part(log: str, index: int, name: str) -> Any:
     require(one is not None and one.body is not None, rules.NO_ENTRY)
     assert one is not None and one.body is not None
     answer = Response(one.body, mimetype=one.media)
-    answer.headers["Content-Disposition"] = f'attachment; filename="{log}-{index}-{name}"'
+    save_as(answer, f"{log}-{index}-{name}")
     answer.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"
     return _readable(answer, machine_form.tag(one.body))
 

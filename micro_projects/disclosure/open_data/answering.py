@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from flask import Response, request
 
 from micro_projects.disclosure.open_data.licence import LICENCE
+from micro_projects.web.downloads import save_as
 
 if TYPE_CHECKING:
     from _typeshed.wsgi import WSGIEnvironment
@@ -64,7 +65,7 @@ def _answer(
     response.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"
     response.headers["Link"] = f'<{LICENCE.url}>; rel="license"'
     if ending in _SAVED:
-        response.headers["Content-Disposition"] = f'attachment; filename="{saved_as or name}"'
+        save_as(response, saved_as or name)
     for_everybody(response)
     response.make_conditional(request)
     # set last: only the fingerprint decides, since withholding changes a feed without a newer notice in it

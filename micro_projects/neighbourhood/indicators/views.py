@@ -18,6 +18,7 @@ from micro_projects.neighbourhood.indicators.queries import Shown, Year
 from micro_projects.neighbourhood.indicators.rules import INDICATORS, NO_YEAR, together
 from micro_projects.tables.writing import Cell, as_csv
 from micro_projects.web.access import allow
+from micro_projects.web.downloads import save_as
 
 COMPARED = (
     "turnout",
@@ -92,7 +93,7 @@ def compared_file() -> Any:
 
 def _file(rows: Iterable[Year], name: str) -> Response:
     answer = Response(as_csv(HEADINGS, _lines(rows), "utf-8-sig"), mimetype="text/csv")
-    answer.headers["Content-Disposition"] = f'attachment; filename="{name}"'
+    save_as(answer, name)
     return answer
 
 

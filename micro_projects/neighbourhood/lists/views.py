@@ -21,6 +21,7 @@ from micro_projects.neighbourhood.lists.table import TABLES, Entry
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none
 from micro_projects.web.answering import handle_form
+from micro_projects.web.downloads import save_as
 from micro_projects.web.preview import SEEN, Unseen, publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.tables import Asked, Shown, asked, fault, shown, told
@@ -55,7 +56,7 @@ def list_file(place: str, kind: str) -> Response:
     standing = queries.in_force(places.place(place).path, kind)
     rows = queries.lines(standing.edition.id) if standing else []
     answer = Response("\ufeff" + table.written(kind, rows), mimetype="text/csv")
-    answer.headers["Content-Disposition"] = f'attachment; filename="{kind}.csv"'
+    save_as(answer, f"{kind}.csv")
     return answer
 
 

@@ -15,6 +15,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.web.access import allow
+from micro_projects.web.downloads import save_as
 
 BY = {
     "kind": (N_("按类别"), N_("类别")),
@@ -62,7 +63,7 @@ def rates_file() -> Any:
         closed = e.closed_at.date().isoformat() if e.closed_at else ""
         writer.writerow(_cell(value) for value in (*about, e.number, closed, *said))
     answer = Response("\ufeff" + made.getvalue(), mimetype="text/csv")
-    answer.headers["Content-Disposition"] = 'attachment; filename="solved.csv"'
+    save_as(answer, "solved.csv")
     return answer
 
 

@@ -11,6 +11,7 @@ from micro_projects.verification.evidence import bundle, queries
 from micro_projects.verification.evidence.blueprint import bp
 from micro_projects.verification.evidence.queries import Head, Scope
 from micro_projects.web.access import allow
+from micro_projects.web.downloads import save_as
 from micro_projects.web.numbers import whole
 from micro_projects.web.seats import Seated
 
@@ -37,7 +38,7 @@ def _sent(code: str, name: str) -> Response:
     pieces = Seated(_made(app, about, heads))
     answer = Response(pieces, mimetype="application/zip")
     answer.headers["Cache-Control"] = "public, no-cache"
-    answer.headers["Content-Disposition"] = f'attachment; filename="{name}-evidence.zip"'
+    save_as(answer, f"{name}-evidence.zip")
     answer.set_etag(bundle.tag(about, heads))
     answer.make_conditional(request)
     if answer.status_code == 200 and request.method == "GET":

@@ -17,6 +17,7 @@ from micro_projects.voting.codes.rules import LETTER_GROUP
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import paper
+from micro_projects.web.downloads import save_as
 from micro_projects.web.language import binding
 from micro_projects.web.seats import seat
 from micro_projects.web.show import last_minute, moment
@@ -39,7 +40,7 @@ def letters(round_: Round, to: Sequence[Recipient], codes: Mapping[int, str], no
 def sent(made: bytes, name: str) -> Response:
     """The file, sent once: no cache keeps it, and neither does the server."""
     answer = Response(made, mimetype="application/pdf")
-    answer.headers["Content-Disposition"] = f'attachment; filename="{name}.pdf"'
+    save_as(answer, f"{name}.pdf")
     answer.headers["Cache-Control"] = "no-store"
     return answer
 

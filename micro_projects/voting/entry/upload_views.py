@@ -21,6 +21,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web import seats, tables
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
+from micro_projects.web.downloads import save_as
 from micro_projects.web.refusals import lines
 
 MOST_FAULTS = 500
@@ -40,7 +41,7 @@ def paper_sample(code: str) -> Any:
     """An empty table with the right headings."""
     round_for(code, "paper.enter")
     answer = Response("\ufeff" + paper_table.SAMPLE, mimetype="text/csv")
-    answer.headers["Content-Disposition"] = 'attachment; filename="ballots.csv"'
+    save_as(answer, "ballots.csv")
     return answer
 
 

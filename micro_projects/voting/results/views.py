@@ -17,6 +17,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web import seats
 from micro_projects.web.access import allow
 from micro_projects.web.acting import now
+from micro_projects.web.downloads import save_as
 
 
 @bp.get("/rounds/<code>/result")
@@ -94,5 +95,5 @@ def _counted_anew(code: str, made: Callable[[Round], str], media: str, name: str
 
 def _file(body: str, media: str, name: str) -> Response:
     answer = Response(body, mimetype=media)
-    answer.headers["Content-Disposition"] = f'attachment; filename="{name}"'
+    save_as(answer, name)
     return answer

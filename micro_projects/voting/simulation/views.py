@@ -19,6 +19,7 @@ from micro_projects.voting.simulation.forms import SimulationForm
 from micro_projects.web import seats
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
+from micro_projects.web.downloads import save_as
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import named
 
@@ -57,7 +58,7 @@ def simulate(place: str, year: int) -> Any:
 def simulation_sample(place: str, year: int) -> Response:
     """A file of the right form."""
     answer = Response(simulation.SAMPLE, mimetype="text/plain")
-    answer.headers["Content-Disposition"] = 'attachment; filename="round.pb"'
+    save_as(answer, "round.pb")
     return answer
 
 

@@ -18,6 +18,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, now, pressed
+from micro_projects.web.downloads import save_as
 from micro_projects.web.refusals import lines
 
 
@@ -113,7 +114,7 @@ def printed(place: Place, person_ids: Sequence[int]) -> Response:
     with act() as at:
         actions.issue(me(), place, drawn, at)
     answer = Response(made, mimetype="application/pdf")
-    answer.headers["Content-Disposition"] = f'attachment; filename="{place.code}-slips.pdf"'
+    save_as(answer, f"{place.code}-slips.pdf")
     answer.headers["Cache-Control"] = "no-store"
     return answer
 

@@ -16,6 +16,7 @@ from micro_projects.kernel import text
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me
+from micro_projects.web.downloads import save_as
 from micro_projects.web.paging import SIZE, after_id, page
 
 
@@ -49,7 +50,7 @@ def roll(place: str) -> Any:
 def roll_sample(place: str) -> Any:
     """An empty file with the right headings."""
     answer = Response("\ufeff" + roll_file.SAMPLE, mimetype="text/csv")
-    answer.headers["Content-Disposition"] = 'attachment; filename="roll.csv"'
+    save_as(answer, "roll.csv")
     return answer
 
 

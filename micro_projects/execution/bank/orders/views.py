@@ -23,6 +23,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.tables import LARGEST
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import act, me
+from micro_projects.web.downloads import save_as
 
 FILES = {
     "xlsx": (as_xlsx, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),
@@ -128,9 +129,7 @@ def take_file(place: str, number: int) -> Any:
     with act() as now:
         made = order_actions.take_file(me(), here, queries.order(here.id, number), form, now)
     response = Response(write(made), mimetype=media)
-    response.headers["Content-Disposition"] = (
-        f'attachment; filename="{made.code}.{"xlsx" if form == OWN else form}"'
-    )
+    save_as(response, f"{made.code}.{'xlsx' if form == OWN else form}")
     response.headers["Cache-Control"] = "no-store"
     return response
 

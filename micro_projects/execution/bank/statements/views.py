@@ -27,6 +27,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import act, me, now
+from micro_projects.web.downloads import save_as
 from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
@@ -90,7 +91,7 @@ def statement_sample(place: str) -> Response:
     """An empty table with the usual headings."""
     mine(place, "bank.import_statement")
     answer = Response("\ufeff" + SAMPLE, mimetype="text/csv")
-    answer.headers["Content-Disposition"] = 'attachment; filename="statement.csv"'
+    save_as(answer, "statement.csv")
     return answer
 
 

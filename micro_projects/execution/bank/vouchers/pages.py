@@ -11,6 +11,7 @@ from micro_projects.execution.funds import months
 from micro_projects.kernel.clock import midnight
 from micro_projects.tables.writing import Cell, as_csv, as_xlsx
 from micro_projects.web.acting import now
+from micro_projects.web.downloads import save_as
 from micro_projects.web.show import ZONE
 
 FILES = {
@@ -41,6 +42,6 @@ def sent(form: str, name: str, headings: Sequence[str], rows: Iterable[Sequence[
     """A table as a file, in one of `FILES`."""
     write, media = FILES[form]
     response = Response(write(headings, rows), mimetype=media)
-    response.headers["Content-Disposition"] = f'attachment; filename="{name}.{form}"'
+    save_as(response, f"{name}.{form}")
     response.headers["Cache-Control"] = "no-store"
     return response

@@ -1,0 +1,54 @@
+"""What the application answers, the server of `serve` can send: it is stricter than any client of the tests."""
+
+from __future__ import annotations
+
+from urllib.parse import unquote
+
+import httpx
+import pytest
+from flask import Response
+
+from micro_projects.demo.visitor import Visitor
+from micro_projects.web.downloads import save_as
+from support import ballot
+from support.founded import PASSWORD
+from support.routes import addresses
+from support.serving import PATIENCE, Served
+
+
+@pytest.mark.seeded
+@pytest.mark.slow
+@pytest.mark.xdist_group("played")
+def test_every_address_over_http(app, environment, clock, tmp_path) -> None:
+    paths = [path for endpoint, path in addresses(app) if path and endpoint != "front.readyz"]
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    served = Served(environment | {"MICRO_PROJECTS_WORKERS": "1"}, tmp_path / "log", clock.now())
+    served.start()
+    try:
+        for login in ("admin", "worker1", "finance", "auditor"):  # each opens what those before could not
+            with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+                Visitor(client, login).sign_in(PASSWORD)
+                answers = {path: client.get(path) for path in paths}
+            assert not [path for path, one in answers.items() if one.is_server_error], served.log.read_text()[
+                -2000:
+            ]
+            paths = [path for path, one in answers.items() if one.is_client_error]
+        blank = httpx.get(f"{served.address}/start/template.xlsx", timeout=PATIENCE)
+    finally:
+        served.stop()
+    assert blank.content.startswith(b"PK")
+    assert unquote(blank.headers["Content-Disposition"]).endswith("辖区和人员.xlsx")
+
+
+@pytest.mark.parametrize(
+    ("name", "said"),
+    [
+        ("FT-LH 1.csv", 'filename="FT-LH 1.csv"'),
+        ("名册.csv", "filename=\"__.csv\"; filename*=UTF-8''%E5%90%8D%E5%86%8C.csv"),
+        ('a"\r\n%.csv', "filename=\"a____.csv\"; filename*=UTF-8''a%22%0D%0A%25.csv"),
+    ],
+)
+def test_a_file_is_saved_under_any_name(name: str, said: str) -> None:
+    answer = Response()
+    save_as(answer, name)
+    assert answer.headers["Content-Disposition"] == f"attachment; {said}"
