@@ -9,6 +9,7 @@ from acts import Watch, tell
 
 WHY = {
     "round.unseal": "all records are written by one transaction, so that nothing tells them apart",
+    "lot.prepare": "a lot's whole population is disclosed with it",
     "paper.enter_file": "a table of paper ballots is entered whole or not at all",
     "round.count": "each of the projects takes its step, and whoever follows it is told",
     "proposal.ballot": "a round is frozen whole: list and money, the roll is noted, each project takes its step",
@@ -16,7 +17,7 @@ WHY = {
     "session.convene": "every package is asked what waits; an agenda is called whole, with who stands aside",
     "minutes.sign": "the last signature puts all that was advanced on notice",
     "people.import_roll": "a roll comes in force all at once; written before",
-    "bank.import_statement": "a statement is taken over whole or not at all",
+    "bank.import_statement": "a statement is taken over whole or not at all, and its lines are matched",
     "places.add": "the first act of a founding: the calendar of three years, the log, the administrator",
 }
 """What an act that takes longer cannot leave to others."""

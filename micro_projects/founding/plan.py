@@ -98,7 +98,7 @@ class Member:
 
 AT_ONCE = 200
 """So many places, offices and seats are founded in one act; more by a chain of acts, the administrator first."""
-TURN = 2
+TURN = 1
 """How many places, offices or seats one act adds: everybody else waits for some tens of milliseconds."""
 
 

@@ -93,7 +93,7 @@ def test_a_council_and_a_community_come_later(inside: Flask) -> None:
     assert "没有写任期" in plan.faults[0].why
     plan, there = queries.planned(read_workbook(workbook(more)), now(), term=TERM)
     assert (len(plan.places), len(plan.members), there) == (1, 21, 0)
-    assert [len(part.members) for part in plan.in_turns()] == [0, *[2] * 10, 1]
+    assert [len(part.members) for part in plan.in_turns()] == [0, *[1] * 21]
     actions.add_in_turns(plan, partial(actions.add_for, CLOCK_ACTOR))
     assert places.named("芦苇社区").code == "HW-LW"
     plan, there = queries.planned(read_workbook(workbook(more)), now(), term=TERM)

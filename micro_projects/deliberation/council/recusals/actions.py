@@ -16,6 +16,7 @@ from micro_projects.deliberation.council.recusals import finding as recusal_find
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.recusals import rules as recusal_rules
 from micro_projects.deliberation.council.recusals.models import Challenge, Recusal
+from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.hall import Hall
@@ -73,9 +74,12 @@ def find_recusals(session: CouncilSession, item: AgendaItem, now: datetime) -> N
 
 def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now: datetime) -> None:
     """The same for several items."""
-    hall = halls.hall(session)
     asked = _asked(session, items)
-    every = recusal_finding.grounds_of(list(asked.values()), hall.names.keys(), queries.day_of(session))
+    members = {one.person_id for one in member_queries.members_of(session)} if asked else set()
+    every = recusal_finding.grounds_of(list(asked.values()), members, queries.day_of(session))
+    if not any(every):
+        return
+    hall = halls.hall(session)
     for item, found in zip(asked, every, strict=True):
         for person_id in sorted(found.keys() - hall.recused(item)):
             ground = found[person_id]
