@@ -119,7 +119,7 @@ def take_turn_or_give_way(connection: sa.Connection) -> bool:
     """`take_turn` for who has written already, so that the act in its turn may be waiting for those rows.
 
     False when anybody does by now. Else it waits half as long as the server lets anybody wait before it looks for a
-    deadlock, and then fails: the other act is never the one that is ended.
+    deadlock, and then fails: so that the other act is not the one that is ended.
     """
     if connection.exec_driver_sql(_IN_THE_WAY).scalar():
         return False

@@ -137,6 +137,9 @@ def test_it_gives_way_to_an_act_that_waits_for_its_rows(voting: Story, at: str) 
     def hand_out() -> None:
         by, round_ = voting.actor("worker2"), voting.round
         with act() as now:
+            db.session.execute(
+                text(f"SET LOCAL deadlock_timeout = '{PATIENCE}s'")
+            )  # however slow this test is
             paper_actions.hand_out(by, round_, 3, 6, "counter", by.id, now)
 
     papers.print_sheets(voting, 6)
