@@ -11,6 +11,7 @@ from flask import Flask
 
 from micro_projects import doctor
 from micro_projects.extensions import db
+from support.work import at_most
 
 pytestmark = [pytest.mark.played, pytest.mark.slow]
 
@@ -150,7 +151,8 @@ def guards_off() -> None:
 
 @pytest.mark.each_database
 def test_a_played_year_is_clean(examined: Callable[[], dict[str, list[str]]]) -> None:
-    assert examined() == {}
+    with at_most(5_000_000):
+        assert examined() == {}
 
 
 @pytest.mark.parametrize("broken", CORRUPTIONS)

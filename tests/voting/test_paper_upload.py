@@ -139,6 +139,7 @@ def test_a_file_that_cannot_be_unpacked_is_refused_like_any_other() -> None:
     assert refused(kept.getvalue()) == "not_a_table"
 
 
+@pytest.mark.each_database
 def test_every_bad_line_and_only_confirmed_good_ones(box: tuple[Story, list[str]], client, sign_in) -> None:  # type: ignore[no-untyped-def]
     story, (a, b, c, d, e) = box
     foreign = paper_numbers.draw_serials(1, [a, b, c, d, e])[0]
@@ -176,6 +177,7 @@ def test_every_bad_line_and_only_confirmed_good_ones(box: tuple[Story, list[str]
     assert paper_queries.entered(story.round.id) == (2, 1, 0, 2)
 
 
+@pytest.mark.each_database
 def test_nothing_is_half_done(box: tuple[Story, list[str]], client, sign_in) -> None:  # type: ignore[no-untyped-def]
     story, (a, b, *_rest) = box
     checked = paper_upload.check(
@@ -247,6 +249,7 @@ def damaged(sheet: dict[str, str]) -> dict[str, bytes]:
     }
 
 
+@pytest.mark.each_database
 def test_no_ballot_counts_with_fewer_choices_than_were_on_the_sheet(
     box: tuple[Story, list[str]], client, sign_in
 ) -> None:  # type: ignore[no-untyped-def]
