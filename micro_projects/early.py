@@ -1,7 +1,7 @@
 """Many rows of an act, written before its turn where the database lets two write at once: on PostgreSQL.
 
-They are in the act's own transaction, so nobody sees them unless all of it is done. Nothing is decided by them: the act
-asks every question in its turn, and writes them itself where they are not `written` (docs/decisions/one-writer.md).
+They are in the act's own transaction, so nobody sees them unless all of it is done. What another act may have changed
+meanwhile the action asks in its turn; it writes them where they are not `written` (docs/decisions/one-writer.md).
 """
 
 from __future__ import annotations
