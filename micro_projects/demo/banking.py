@@ -10,6 +10,7 @@ from micro_projects.demo.executing import FIRMS, Work
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.stage import Stage
 from micro_projects.execution.bank.rules import Movement
+from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements import queries as statements
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.show import ZONE
@@ -90,7 +91,7 @@ def _statement(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement
     place = places.place(COMMUNITY)
     last = next(iter(statements.statements(place.id, limit=1)), None)
     balance = last.closing if last else ZERO
-    moved = sorted(statements.movements(place.path), key=lambda m: m.on if not m.code else today)
+    moved = sorted(ledger_queries.movements(place.path), key=lambda m: m.on if not m.code else today)
     rows, unnamed = [], []
     for number, one in enumerate(moved, 1):
         balance += one.amount

@@ -9,6 +9,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.extensions import db
 from micro_projects.front.models import SearchEntry, SearchTerm
+from micro_projects.statements import built_once
 
 
 def search(terms: Sequence[str], kind: str, path: str, before: int, limit: int) -> Sequence[SearchEntry]:
@@ -55,4 +56,9 @@ def _holding(terms: Sequence[str]) -> Select[int]:
 
 def entry(kind: str, code: str) -> SearchEntry | None:
     """What is indexed of a thing, if anything is."""
-    return db.session.scalar(select(SearchEntry).where(SearchEntry.kind == kind, SearchEntry.code == code))
+    return db.session.scalars(*_entry(kind, code)).first()
+
+
+@built_once
+def _entry(kind: str, code: str) -> Select[SearchEntry]:
+    return select(SearchEntry).where(SearchEntry.kind == kind, SearchEntry.code == code)

@@ -9,9 +9,10 @@ from typing import NamedTuple
 
 from flask import url_for
 from flask_babel import gettext as _
-from sqlalchemy import and_, exists, select
+from sqlalchemy import Select, and_, exists, select
 
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 from micro_projects.voting.opening import progress
 from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -54,17 +55,22 @@ class Waiting(NamedTuple):
 
 def waiting(round_: Round) -> Waiting:
     """Of one round."""
+    row = db.session.execute(*_waiting(round_.id)).one()
+    return Waiting(row[0], row[1] is not None, row[2])
+
+
+@built_once
+def _waiting(round_id: int) -> Select[VoidRequest, int, bool]:
     differs = exists().where(RoundDifference.round_id == Round.id, RoundDifference.superseded_at.is_(None))
     query = (
         select(VoidRequest, PaperFinish.round_id, differs)
         .select_from(Round)
         .outerjoin(VoidRequest, and_(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None)))
         .outerjoin(PaperFinish, PaperFinish.round_id == Round.id)
-        .where(Round.id == round_.id)
+        .where(Round.id == round_id)
         .order_by(VoidRequest.id)
     )
-    row = db.session.execute(query.limit(1)).one()
-    return Waiting(row[0], row[1] is not None, row[2])
+    return query.limit(1)
 
 
 def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: datetime) -> list[Step]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 from functools import cache
 from typing import Any, cast
@@ -63,7 +63,7 @@ def new_subject(kind: str, code: str, place_id: int, path: str, cycle_id: int | 
 def _swap(model: Any) -> Update:
     table: Table = model.__table__
     from_source = update(table).where(
-        table.c.id == bindparam("the_row"), table.c.state == bindparam("from_state")
+        table.c.id.in_(bindparam("the_rows")), table.c.state == bindparam("from_state")
     )
     return from_source.values(state=bindparam("to_state"), state_since=bindparam("since"))
 
@@ -89,21 +89,31 @@ def move(
 
     Refused (`WRONG_STATE`) when the table has no such step, or somebody else just took one.
     """
-    source = row.state
+    move_all([row], machine, act, by=by, at=at, on_behalf_of=on_behalf_of, **facts)
+
+
+def move_all(
+    rows: Sequence[HasState],
+    machine: Machine,
+    act: str,
+    *,
+    by: Actor,
+    at: datetime,
+    on_behalf_of: int | None = None,
+    **facts: Any,
+) -> None:
+    """`move` for rows of one table that are in one state, by one statement."""
+    if not rows:
+        return
+    source = rows[0].state
     target = machine.target(source, act)
     _flush_more_than_journal()
-    key = cast(Any, row).id
-    step = {"the_row": key, "from_state": source, "to_state": target, "since": at}
-    changed = db.session.connection().execute(_swap(cast(Any, type(row))), step)
-    require(changed.rowcount == 1, WRONG_STATE, state=source, act=act)
-    attributes.set_committed_value(row, "state", target)
-    attributes.set_committed_value(row, "state_since", at)
-    ref = Subject(machine.kind, key)
-    write(
-        by,
-        f"{machine.kind}.{act}",
-        ref,
-        at,
-        on_behalf_of=on_behalf_of,
-        **{"from": source, "to": target, **facts},
-    )
+    keys = [cast(Any, row).id for row in rows]
+    step = {"the_rows": keys, "from_state": source, "to_state": target, "since": at}
+    changed = db.session.connection().execute(_swap(cast(Any, type(rows[0]))), step)
+    require(changed.rowcount == len(rows), WRONG_STATE, state=source, act=act)
+    said: dict[str, Any] = {"from": source, "to": target, **facts}
+    for row, key in zip(rows, keys, strict=True):
+        attributes.set_committed_value(row, "state", target)
+        attributes.set_committed_value(row, "state_since", at)
+        write(by, f"{machine.kind}.{act}", Subject(machine.kind, key), at, on_behalf_of=on_behalf_of, **said)

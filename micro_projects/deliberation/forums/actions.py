@@ -135,8 +135,9 @@ def new_participant(
     code: str = "",
     reply_until: datetime | None = None,
     by: Actor | None = None,
+    flush: bool = True,
 ) -> ForumParticipant:
-    """A row of somebody asked."""
+    """A row of somebody asked; without `flush` it is written with the others that follow."""
     row = ForumParticipant(
         forum_id=forum.id,
         person_id=person_id,
@@ -150,7 +151,8 @@ def new_participant(
         state_since=now,
     )
     db.session.add(row)
-    db.session.flush()
+    if flush:
+        db.session.flush()
     return row
 
 

@@ -137,7 +137,7 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     people = {code: member_ids[order.index(code)] for code in picked.chosen}
     until = rules.reply_until(now, forum.starts_at)
     for code in picked.chosen:
-        actions.new_participant(forum, now, person_id=people[code], code=code, reply_until=until)
+        actions.new_participant(forum, now, person_id=people[code], code=code, reply_until=until, flush=False)
     forum.drawn_at = now
     db.session.flush()
     told = say(letters.DRAWN, until=until)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
@@ -146,8 +147,10 @@ def _answer(
 ) -> None:
     _require_open(conversation, now)
     require(set(answers.values()) <= set(rules.VALUES), rules.UNKNOWN_ANSWER)
-    given = {queries.statement(conversation.id, number): rules.VALUES[a] for number, a in answers.items()}
-    require(not hidden_words.hidden("statement", [s.id for s in given]), rules.HIDDEN)
+    ids = queries.ids_of(conversation.id, list(answers))
+    require(len(ids) == len(answers), rules.NO_STATEMENT)
+    given = {ids[number]: rules.VALUES[answer] for number, answer in answers.items()}
+    require(not hidden_words.hidden("statement", list(given)), rules.HIDDEN)
     participant = db.session.get(Participant, (conversation.id, entry_id))
     new = participant is None
     if participant is None:
@@ -157,30 +160,34 @@ def _answer(
         db.session.add(participant)
         other = None if by.person_id == person else person
         journal.write(by, "conversation.answer", conversation.ref, now, on_behalf_of=other)
-    for statement, value in given.items():
-        if _set(conversation, statement, entry_id, value):
-            participant.answers += 1
+    participant.answers += _set(conversation, entry_id, given)
     if new:
         conversation.participants += 1
     db.session.flush()
 
 
-def _set(conversation: Conversation, statement: Statement, entry_id: int, value: int) -> bool:
-    """Keep one answer and count it; whether it is the first to this statement."""
-    row = db.session.get(Stance, (statement.id, entry_id))
-    if row is not None and row.value == value:
-        return False
-    counted = {COUNTERS[value]: COUNTERS[value] + 1}
-    if row is not None:
-        counted[COUNTERS[row.value]] = COUNTERS[row.value] - 1
-        row.value = value
-    else:
-        db.session.add(
-            Stance(statement_id=statement.id, entry_id=entry_id, conversation_id=conversation.id, value=value)
-        )
-    db.session.execute(update(Statement).where(Statement.id == statement.id).values(counted))
-    conversation.answers += 1
-    return row is None
+def _set(conversation: Conversation, entry_id: int, given: Mapping[int, int]) -> int:
+    """Keep answers, by their statement's id, and count them; how many are the first to their statement."""
+    kept = queries.stances_on(list(given), entry_id)
+    turned: defaultdict[tuple[int | None, int], list[int]] = defaultdict(list)
+    for statement_id, value in given.items():
+        if (row := kept.get(statement_id)) is None:
+            turned[None, value].append(statement_id)
+            db.session.add(
+                Stance(
+                    statement_id=statement_id, entry_id=entry_id, conversation_id=conversation.id, value=value
+                )
+            )
+        elif row.value != value:
+            turned[row.value, value].append(statement_id)
+            row.value = value
+    for (was, value), ids in turned.items():
+        counted = {COUNTERS[value]: COUNTERS[value] + 1}
+        if was is not None:
+            counted[COUNTERS[was]] = COUNTERS[was] - 1
+        db.session.execute(update(Statement).where(Statement.id.in_(ids)).values(counted))
+    conversation.answers += sum(map(len, turned.values()))
+    return len(given) - len(kept)
 
 
 def _require_open(conversation: Conversation, now: datetime) -> None:

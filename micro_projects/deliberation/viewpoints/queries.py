@@ -104,6 +104,18 @@ def statement(conversation_id: int, number: int) -> Statement:
     return found(db.session.scalar(query), rules.NO_STATEMENT)
 
 
+def ids_of(conversation_id: int, numbers: Sequence[int]) -> dict[int, int]:
+    """By number, the ids of those statements that there are, hidden or not."""
+    query = select(Statement.number, Statement.id).where(Statement.conversation_id == conversation_id)
+    return {row[0]: row[1] for row in db.session.execute(query.where(Statement.number.in_(numbers)))}
+
+
+def stances_on(statement_ids: Sequence[int], entry_id: int) -> dict[int, Stance]:
+    """What one resident has answered to any of these, by statement."""
+    query = select(Stance).where(Stance.statement_id.in_(statement_ids), Stance.entry_id == entry_id)
+    return {row.statement_id: row for row in db.session.scalars(query)}
+
+
 class Mine(NamedTuple):
     """How far somebody is: their group (None: not known), and which statements they answered. For themselves."""
 

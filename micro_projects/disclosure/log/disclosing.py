@@ -141,7 +141,9 @@ def _write(row: LogEntry, salted: Salted) -> None:
         run.put(row, parts)
         return
     append(current_log(), row)
-    db.session.execute(_PARTS, [{"log_id": row.log_id, "index": row.index, **part} for part in parts])
+    db.session.connection().execute(
+        _PARTS, [{"log_id": row.log_id, "index": row.index, **part} for part in parts]
+    )
 
 
 def _entry(one: preview.WouldPublish, content: bytes) -> bytes:
@@ -209,7 +211,8 @@ def many() -> Iterator[None]:
 def append(log: Log, entry: LogEntry) -> None:
     """Put an entry at the locked head of a log, with the complete nodes it makes."""
     db.session.flush()
-    size: int = db.session.execute(*_grown(log.id)).scalar_one()
+    connection = db.session.connection()
+    size: int = connection.execute(*_grown(log.id)).scalar_one()
     attributes.set_committed_value(log, "size", size)
     entry.log_id, entry.index = log.id, size - 1
     db.session.add(entry)
@@ -218,13 +221,13 @@ def append(log: Log, entry: LogEntry) -> None:
     made = [
         {"log_id": log.id, "level": level, "index": index, "hash": digest} for level, index, digest in nodes
     ]
-    db.session.execute(_NODES, made)
+    connection.execute(_NODES, made)
 
 
 @built_once
 def _grown(log_id: int) -> ReturningUpdate[int]:
-    grown = update(Log).where(Log.id == log_id).values(size=Log.size + 1).returning(Log.size)
-    return grown.execution_options(synchronize_session=False)
+    log = cast(Table, Log.__table__)
+    return update(log).where(log.c.id == log_id).values(size=log.c.size + 1).returning(log.c.size)
 
 
 _NODES = insert(cast(Table, LogNode.__table__))

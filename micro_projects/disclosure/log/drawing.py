@@ -145,6 +145,15 @@ def _of(due: Due) -> tuple[Lot, int]:
     return db.session.get_one(Lot, lot_id), ranked
 
 
+def _ahead(due: Due) -> Ordered:
+    """Guards of what follows a lot look into its places for each row they write: by a plan for so many."""
+    lot, ranked = _of(due)
+    drawn = ordered(lot)
+    if ranked >= len(drawn.members) > AT_ONCE:
+        bulk.grown(LotPlace)
+    return drawn
+
+
 def _go_on(due: Due, now: datetime, drawn: Ordered) -> None:
     lot, ranked = _of(due)
     if ranked < len(drawn.members):
@@ -154,4 +163,4 @@ def _go_on(due: Due, now: datetime, drawn: Ordered) -> None:
     _finish(people.actor(lot.second_entered_by, now) or CLOCK_ACTOR, lot, drawn, now)
 
 
-JOB = Job("lot.draw", _waiting, _go_on, ahead=lambda due: ordered(_of(due)[0]), among=WAITS)
+JOB = Job("lot.draw", _waiting, _go_on, ahead=_ahead, among=WAITS)

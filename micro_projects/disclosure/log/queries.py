@@ -42,32 +42,44 @@ def posted(code: str) -> bool:
 
 def newest(subject_id: int, kind: str) -> tuple[Notice, NoticeSubject] | None:
     """The notice of `kind` in force for a subject: its newest supplement."""
-    query = (
+    row = db.session.execute(*_newest(subject_id, kind)).first()
+    return (row[0], row[1]) if row else None
+
+
+@built_once
+def _newest(subject_id: int, kind: str) -> Select[Notice, NoticeSubject]:
+    return (
         select(Notice, NoticeSubject)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(NoticeSubject.subject_id == subject_id, Notice.kind == kind)
         .order_by(Notice.id.desc())
         .limit(1)
     )
-    row = db.session.execute(query).first()
-    return (row[0], row[1]) if row else None
 
 
 def next_number(owner_code: str, kind: str) -> int:
     """The how-many-eth notice of this kind the next one is, from 1."""
-    query = select(func.max(Notice.number)).where(Notice.owner_code == owner_code, Notice.kind == kind)
-    return (db.session.scalar(query) or 0) + 1
+    return (db.session.scalar(*_next_number(owner_code, kind)) or 0) + 1
+
+
+@built_once
+def _next_number(owner_code: str, kind: str) -> Select[int]:
+    return select(func.max(Notice.number)).where(Notice.owner_code == owner_code, Notice.kind == kind)
 
 
 def open_objections(subject_id: int, kind: str) -> int:
     """Objections not yet decided that hold a subject in a notice kind: against it, or against the procedure."""
-    query = (
+    return db.session.scalar(*_open_objections(subject_id, kind)) or 0
+
+
+@built_once
+def _open_objections(subject_id: int, kind: str) -> Select[int]:
+    return (
         select(func.count(func.distinct(Objection.id)))
         .join(Notice, Notice.id == Objection.notice_id)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(Notice.kind == kind, NoticeSubject.subject_id == subject_id, Objection.holds(subject_id))
     )
-    return db.session.scalar(query) or 0
 
 
 class Release(NamedTuple):
@@ -80,12 +92,17 @@ class Release(NamedTuple):
 
 def upheld(notice_id: int, subject_id: int) -> bool:
     """Whether an objection was upheld for a subject: this notice's gate never opens, another must be posted."""
+    return db.session.scalar(*_upheld(notice_id, subject_id)) is not None
+
+
+@built_once
+def _upheld(notice_id: int, subject_id: int) -> Select[int]:
     query = select(Objection.id).where(
         Objection.notice_id == notice_id,
         Objection.state == "upheld",
         Objection.concerns(subject_id),
     )
-    return db.session.scalar(query.limit(1)) is not None
+    return query.limit(1)
 
 
 def releasable(now: datetime) -> Sequence[Release]:
@@ -193,8 +210,12 @@ def was_disclosed(notice: Notice, kind: str) -> bool:
 
 def codes(ids: Sequence[int]) -> dict[int, str]:
     """Subjects' codes by id, one statement."""
-    query = select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids))
-    return {row[0]: row[1] for row in db.session.execute(query)}
+    return {row[0]: row[1] for row in db.session.execute(*_codes(ids))}
+
+
+@built_once
+def _codes(ids: Sequence[int]) -> Select[int, str]:
+    return select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids))
 
 
 def parts(entry: LogEntry) -> Sequence[ContentPart]:

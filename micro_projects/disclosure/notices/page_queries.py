@@ -187,6 +187,12 @@ class Listed(NamedTuple):
 
 def listed(path: str, now: datetime, after: tuple[int, int] | None, limit: int) -> Sequence[Listed]:
     """Notices below a path: running ones first, each newest first; after a (rank, id)."""
+    rows = db.session.execute(*_listed(path, now, *(after or (-1, 0)), limit))
+    return [Listed(row[0], row[1], row[2], row[3]) for row in rows]
+
+
+@built_once
+def _listed(path: str, now: datetime, last_rank: int, last_id: int, limit: int) -> Executable:
     rank = case((Notice.ends_at > now, 0), else_=1)
     open_ones = (
         select(func.count())
@@ -194,16 +200,14 @@ def listed(path: str, now: datetime, after: tuple[int, int] | None, limit: int) 
         .correlate(Notice)
         .scalar_subquery()
     )
-    query = (
+    return (
         select(Notice, LogEntry, rank, open_ones)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
         .where(Notice.place_id.in_(places.ids_below(path)))
+        .where(or_(rank > last_rank, (rank == last_rank) & (Notice.id < last_id)))
         .order_by(rank, Notice.id.desc())
         .limit(limit)
     )
-    if after:
-        query = query.where(or_(rank > after[0], (rank == after[0]) & (Notice.id < after[1])))
-    return [Listed(row[0], row[1], row[2], row[3]) for row in db.session.execute(query)]
 
 
 def logs() -> Sequence[Log]:

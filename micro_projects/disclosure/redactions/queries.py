@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import and_, exists, func, or_, select
+from sqlalchemy import Select, and_, exists, func, or_, select
 
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.log.rules import NO_ENTRY
@@ -15,7 +15,7 @@ from micro_projects.disclosure.redactions.rules import NO_REDACTION, SHOWN_STATE
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import in_or_below
+from micro_projects.statements import built_once, in_or_below
 
 
 class Case(NamedTuple):
@@ -80,13 +80,17 @@ class OfEntry(NamedTuple):
 
 def of_entry(log_id: int, index: int) -> Sequence[OfEntry]:
     """What everybody may know of an entry's redactions, a line per part: one statement."""
-    query = (
+    return [OfEntry(row[0], row[1]) for row in db.session.execute(*_of_entry(log_id, index))]
+
+
+@built_once
+def _of_entry(log_id: int, index: int) -> Select[Redaction, str]:
+    return (
         select(Redaction, RedactionPart.name)
         .join(RedactionPart, RedactionPart.redaction_id == Redaction.id)
         .where(Redaction.log_id == log_id, Redaction.index == index, Redaction.state.in_(SHOWN_STATES))
         .order_by(Redaction.id, RedactionPart.name)
     )
-    return [OfEntry(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def listed(before: int | None, limit: int) -> Sequence[Case]:

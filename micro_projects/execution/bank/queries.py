@@ -333,10 +333,11 @@ class InOrder(NamedTuple):
 
 def in_order(order_id: int) -> Sequence[InOrder]:
     """An order's payments and refunds: two statements."""
-    rows = [*db.session.execute(_payments_in(order_id)), *db.session.execute(_refunds_in(order_id))]
+    rows = [*db.session.execute(*_payments_in(order_id)), *db.session.execute(*_refunds_in(order_id))]
     return sorted((InOrder(*row) for row in rows), key=lambda line: line.ordered.id)
 
 
+@built_once
 def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
     back = exists().where(Posting.act == "reverse", Posting.voucher_id == OrderedPayment.payment_id)
     shown = exists().where(
@@ -368,6 +369,7 @@ def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
     )
 
 
+@built_once
 def _refunds_in(order_id: int) -> Select[*tuple[Any, ...]]:
     debit = aliased(LedgerAccount)
     return (

@@ -28,16 +28,23 @@ WAITING = ("on_ballot", "selected", "refused", "reconsidering")
 
 def account(owner_id: int, kind: str) -> LedgerAccount | None:
     """One account of a cycle or project, as it stands now."""
+    return db.session.scalars(*_account(owner_id, kind)).first()
+
+
+@built_once
+def _account(owner_id: int, kind: str) -> Select[LedgerAccount]:
     query = select(LedgerAccount).where(LedgerAccount.owner_id == owner_id, LedgerAccount.kind == kind)
-    return db.session.scalar(query.execution_options(populate_existing=True))
+    return query.execution_options(populate_existing=True)
 
 
 def balance(owner_id: int, kind: str) -> Money:
     """What an account holds now; nothing when it was never used."""
-    query = select(LedgerAccount.balance).where(
-        LedgerAccount.owner_id == owner_id, LedgerAccount.kind == kind
-    )
-    return db.session.scalar(query) or ZERO
+    return db.session.scalar(*_balance(owner_id, kind)) or ZERO
+
+
+@built_once
+def _balance(owner_id: int, kind: str) -> Select[Money]:
+    return select(LedgerAccount.balance).where(LedgerAccount.owner_id == owner_id, LedgerAccount.kind == kind)
 
 
 def allowance_left(cycle_id: int) -> Money:
@@ -144,13 +151,22 @@ def stretch(cycle_id: int) -> tuple[datetime, datetime] | None:
 
 def next_number(cycle_id: int) -> int:
     """The number of a cycle's next posting."""
-    return (db.session.scalar(select(func.max(Posting.number)).where(Posting.cycle_id == cycle_id)) or 0) + 1
+    return (db.session.scalar(*_next_number(cycle_id)) or 0) + 1
+
+
+@built_once
+def _next_number(cycle_id: int) -> Select[int]:
+    return select(func.max(Posting.number)).where(Posting.cycle_id == cycle_id)
 
 
 def total(subject_id: int, *acts: str) -> Money:
     """What acts moved for one subject in all."""
-    query = select(func.sum(Posting.amount)).where(Posting.subject_id == subject_id, Posting.act.in_(acts))
-    return Money(_fen(db.session.scalar(query) or 0))
+    return Money(_fen(db.session.scalar(*_total(subject_id, acts)) or 0))
+
+
+@built_once
+def _total(subject_id: int, acts: Sequence[str]) -> Select[Money]:
+    return select(func.sum(Posting.amount)).where(Posting.subject_id == subject_id, Posting.act.in_(acts))
 
 
 def disclosed_months() -> frozenset[str]:

@@ -109,16 +109,22 @@ def award(project_id: int) -> Award | None:
 
 def contract(project_id: int) -> Contract | None:
     """The contract in force."""
-    return db.session.scalar(
-        select(Contract).where(Contract.project_id == project_id, Contract.ended_at.is_(None))
-    )
+    return db.session.scalars(*_contract(project_id)).first()
+
+
+@built_once
+def _contract(project_id: int) -> Select[Contract]:
+    return select(Contract).where(Contract.project_id == project_id, Contract.ended_at.is_(None))
 
 
 def contracts(project_id: int) -> Sequence[Contract]:
     """Every contract of a project, oldest first."""
-    return db.session.scalars(
-        select(Contract).where(Contract.project_id == project_id).order_by(Contract.id)
-    ).all()
+    return db.session.scalars(*_contracts(project_id)).all()
+
+
+@built_once
+def _contracts(project_id: int) -> Select[Contract]:
+    return select(Contract).where(Contract.project_id == project_id).order_by(Contract.id)
 
 
 def contract_of(project_id: int, contractor_id: int) -> Contract | None:
@@ -231,12 +237,16 @@ def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> M
 
 def paid(contract_id: int, kind: str) -> Money:
     """What was released for a contract, by kind of request, retention included."""
-    query = select(func.sum(PaymentRequest.amount)).where(
+    return _money(db.session.scalar(*_paid(contract_id, kind)))
+
+
+@built_once
+def _paid(contract_id: int, kind: str) -> Select[Money]:
+    return select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract_id,
         PaymentRequest.kind == kind,
         PaymentRequest.state == "released",
     )
-    return _money(db.session.scalar(query))
 
 
 def open_payments(project_id: int) -> int:
@@ -276,8 +286,13 @@ def _money(value: object) -> Money:
 
 def acceptance(project_id: int) -> Acceptance | None:
     """The newest acceptance."""
+    return db.session.scalars(*_acceptance(project_id)).first()
+
+
+@built_once
+def _acceptance(project_id: int) -> Select[Acceptance]:
     query = select(Acceptance).where(Acceptance.project_id == project_id)
-    return db.session.scalar(query.order_by(Acceptance.number.desc()).limit(1))
+    return query.order_by(Acceptance.number.desc()).limit(1)
 
 
 def first_asked(project_id: int) -> datetime:
@@ -306,8 +321,13 @@ def settlement(project_id: int) -> Settlement | None:
 
 def termination(project_id: int) -> Termination | None:
     """The newest proposal to terminate."""
+    return db.session.scalars(*_termination(project_id)).first()
+
+
+@built_once
+def _termination(project_id: int) -> Select[Termination]:
     query = select(Termination).where(Termination.project_id == project_id)
-    return db.session.scalar(query.order_by(Termination.id.desc()).limit(1))
+    return query.order_by(Termination.id.desc()).limit(1)
 
 
 def next_number(model: type[Procurement | PaymentRequest | Variation | Acceptance], project_id: int) -> int:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.execution.funds.models import LedgerAccount, Posting
@@ -31,6 +31,7 @@ from micro_projects.execution.settlement import rules
 from micro_projects.execution.settlement.rules import Delay, Showing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 
@@ -73,6 +74,12 @@ def delay(contract: Contract, now: datetime) -> Delay:
 
 def _showings(project_id: int) -> list[Showing]:
     """When each acceptance was asked for, when its last fault was shown as mended, and whether one is left."""
+    rows: Any = db.session.execute(*_select_showings(project_id))
+    return [Showing(bool(r[0]), max(r[1], r[2] or r[1]), bool(r[3])) for r in rows]
+
+
+@built_once
+def _select_showings(project_id: int) -> Select[bool, datetime, datetime, bool]:
     mended = (
         select(func.max(CheckTurn.at))
         .join(CheckItem, CheckItem.id == CheckTurn.item_id)
@@ -87,10 +94,7 @@ def _showings(project_id: int) -> list[Showing]:
         .exists()
     )
     query = select(Acceptance.confirmed_at.is_not(None), Acceptance.requested_at, mended, failing)
-    rows: Any = db.session.execute(
-        query.where(Acceptance.project_id == project_id).order_by(Acceptance.number)
-    )
-    return [Showing(bool(r[0]), max(r[1], r[2] or r[1]), bool(r[3])) for r in rows]
+    return query.where(Acceptance.project_id == project_id).order_by(Acceptance.number)
 
 
 def is_accepted(project_id: int) -> bool:
@@ -117,12 +121,17 @@ def kept_for_penalty(project: Project, contract: Contract, now: datetime) -> Mon
 
 def _is_ending(project_id: int) -> bool:
     """Whether the council carried a project's termination: what was verified is paid whole."""
+    return db.session.scalar(*_select_is_ending(project_id)) is not None
+
+
+@built_once
+def _select_is_ending(project_id: int) -> Select[int]:
     query = select(Termination.id).where(
         Termination.project_id == project_id,
         Termination.carried.is_(True),
         Termination.contract_id.is_(None),
     )
-    return db.session.scalar(query.limit(1)) is not None
+    return query.limit(1)
 
 
 class Worked(NamedTuple):

@@ -198,7 +198,16 @@ def _in_year(at: Any) -> ColumnElement[bool]:
 
 def _days(cycle_ids: Sequence[int]) -> dict[int, list[int]]:
     """By cycle, the days from a proposal to its use."""
-    query = (
+    found: dict[int, list[int]] = {}
+    rows: Any = db.session.execute(*_select_days(cycle_ids))
+    for cycle_id, submitted_at, in_use_on in rows:
+        found.setdefault(cycle_id, []).append(_between(submitted_at, in_use_on))
+    return found
+
+
+@built_once
+def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, datetime | None, date | None]:
+    return (
         select(SubjectRow.cycle_id, Proposal.submitted_at, Project.in_use_on)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Proposal, Proposal.id == Project.proposal_id)
@@ -209,11 +218,6 @@ def _days(cycle_ids: Sequence[int]) -> dict[int, list[int]]:
         )
         .order_by(Project.id)
     )
-    found: dict[int, list[int]] = {}
-    rows: Any = db.session.execute(query)
-    for cycle_id, submitted_at, in_use_on in rows:
-        found.setdefault(cycle_id, []).append(_between(submitted_at, in_use_on))
-    return found
 
 
 def _between(submitted_at: datetime, in_use_on: date) -> int:

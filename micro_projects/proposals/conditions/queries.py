@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import select, union_all
+from sqlalchemy import Executable, select, union_all
 
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places import queries as places
@@ -21,7 +21,7 @@ from micro_projects.proposals.conditions.rows import Row
 from micro_projects.proposals.conditions.rules import Aspect, Line, Standing
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 
 
 def of(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
@@ -30,13 +30,17 @@ def of(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
     ids = [p.id for p in rows]
     known: dict[int, dict[str, Standing]] = defaultdict(dict)
     if ids:
-        rows_of = union_all(condition_rows.risks(ids), condition_rows.promises(ids))
-        for row in (Row(*one) for one in db.session.execute(rows_of)):
+        for row in (Row(*one) for one in db.session.execute(*_rows_of(ids))):
             known[row.proposal_id][row.kind] = condition_rows.standing(row)
         if calls.knows("legality", "proposal"):
             for one, standing in calls("legality", "proposal", ids).items():
                 known[one]["legality"] = standing
     return {p.id: condition_rules.lines(known[p.id], p.version) for p in rows}
+
+
+@built_once
+def _rows_of(ids: Sequence[int]) -> Executable:
+    return union_all(condition_rows.risks(ids), condition_rows.promises(ids))
 
 
 def unmet(proposal: Proposal) -> list[str]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
@@ -56,11 +57,17 @@ QUIET = (("draft", "withdraw"), ("draft", "lapse"), ("refused", "lapse"), ("deli
 
 def take(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
     """Take step `act` of the table and tell ``proposal_moved``. The caller has permitted it."""
-    before = proposal.state
-    journal.move(proposal, MACHINE, act, by=by, at=at, **facts)
-    if act in STEPPED and (before, act) not in QUIET:
-        _disclose(proposal, act, before, at)
-    calls.emit("proposal_moved", "proposal", proposal, act, at)
+    take_all([proposal], act, by=by, at=at, **facts)
+
+
+def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
+    """`take` for proposals that are in one state: all move, then each is told of."""
+    before = proposals[0].state if proposals else ""
+    journal.move_all(proposals, MACHINE, act, by=by, at=at, **facts)
+    for proposal in proposals:
+        if act in STEPPED and (before, act) not in QUIET:
+            _disclose(proposal, act, before, at)
+        calls.emit("proposal_moved", "proposal", proposal, act, at)
 
 
 def _disclose(proposal: Proposal, act: str, before: str, at: datetime) -> None:

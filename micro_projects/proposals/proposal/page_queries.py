@@ -56,9 +56,13 @@ def screenings(ids: Sequence[int]) -> dict[int, Screening]:
 
 def phase_start(cycle_id: int, name: str) -> datetime:
     """The earliest moment of a phase."""
-    return db.session.scalars(
-        select(Phase.starts_at).where(Phase.cycle_id == cycle_id, Phase.name == name)
-    ).one()
+    starts: datetime = db.session.scalars(*_phase_start(cycle_id, name)).one()
+    return starts
+
+
+@built_once
+def _phase_start(cycle_id: int, name: str) -> Select[datetime]:
+    return select(Phase.starts_at).where(Phase.cycle_id == cycle_id, Phase.name == name)
 
 
 def released_at(proposal_id: int, notice_id: int) -> datetime | None:

@@ -92,9 +92,14 @@ def _urgent(place_id: int) -> Executable:
 
 def states(cycle_id: int) -> set[str]:
     """The states a cycle's submitted proposals are in."""
+    return set(db.session.scalars(*_states(cycle_id)))
+
+
+@built_once
+def _states(cycle_id: int) -> Select[str]:
     query = select(Proposal.state).join(SubjectRow, SubjectRow.id == Proposal.id).distinct()
     query = query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "proposal")
-    return set(db.session.scalars(query.where(Proposal.submitted_at.is_not(None))))
+    return query.where(Proposal.submitted_at.is_not(None))
 
 
 def drafts_of(author_id: int, cycle_id: int) -> int:
@@ -132,9 +137,13 @@ def versions(ids: Sequence[int]) -> dict[int, ProposalVersion]:
     """The texts in force of several proposals, one statement."""
     if not ids:
         return {}
+    return {v.proposal_id: v for v in db.session.scalars(*_versions(ids))}
+
+
+@built_once
+def _versions(ids: Sequence[int]) -> Select[ProposalVersion]:
     query = select(ProposalVersion).join(Proposal, Proposal.id == ProposalVersion.proposal_id)
-    query = query.where(Proposal.id.in_(ids), ProposalVersion.number == Proposal.version)
-    return {v.proposal_id: v for v in db.session.scalars(query)}
+    return query.where(Proposal.id.in_(ids), ProposalVersion.number == Proposal.version)
 
 
 def text_of(version: ProposalVersion | ProposalDraft) -> rules.Text:
@@ -149,10 +158,15 @@ def text_hash(proposal_id: int, version_number: int) -> bytes:
 
 def hash_in_notice(proposal_id: int, kind: str) -> bytes | None:
     """The hash of the text that the notice of `kind` in force shows for a proposal."""
+    return db.session.scalars(*_hash_in_notice(proposal_id, kind)).first()
+
+
+@built_once
+def _hash_in_notice(proposal_id: int, kind: str) -> Select[bytes]:
     query = select(DisclosedText.text_hash).where(
         DisclosedText.proposal_id == proposal_id, DisclosedText.kind == kind
     )
-    return db.session.scalar(query.order_by(DisclosedText.notice_id.desc()).limit(1))
+    return query.order_by(DisclosedText.notice_id.desc()).limit(1)
 
 
 def has_seconded(proposal_id: int, entry_id: int) -> bool:
@@ -163,8 +177,13 @@ def has_seconded(proposal_id: int, entry_id: int) -> bool:
 
 def seconders(proposal_id: int) -> set[int]:
     """The persons who second a proposal, for letters."""
+    return set(db.session.scalars(*_seconders(proposal_id)))
+
+
+@built_once
+def _seconders(proposal_id: int) -> Select[int]:
     query = select(RollEntry.person_id).join(Second, Second.entry_id == RollEntry.id)
-    return set(db.session.scalars(query.where(Second.proposal_id == proposal_id)))
+    return query.where(Second.proposal_id == proposal_id)
 
 
 def entry(code: str, place_id: int) -> RollEntry:
@@ -243,8 +262,13 @@ def first_notice(cycle_id: int, kind: str) -> Notice | None:
 
 def pending_reruns(proposal_id: int) -> Sequence[Rerun]:
     """What upheld objections still ask for."""
+    return db.session.scalars(*_pending_reruns(proposal_id)).all()
+
+
+@built_once
+def _pending_reruns(proposal_id: int) -> Select[Rerun]:
     query = select(Rerun).where(Rerun.proposal_id == proposal_id, Rerun.settled_at.is_(None))
-    return db.session.scalars(query.order_by(Rerun.id)).all()
+    return query.order_by(Rerun.id)
 
 
 def rerun(rerun_id: int) -> Rerun:

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import (
     ColumnElement,
     ColumnExpressionArgument,
+    Executable,
     Select,
     and_,
     case,
@@ -25,7 +26,7 @@ from micro_projects.community.people.models import Account, Person, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
@@ -49,6 +50,11 @@ TO_PRINT = and_(~HAS_ACCOUNT, ~HAS_LETTER, ~ON_PAPER)
 
 def account(round_id: int, now: datetime | None = None) -> CodeAccount:
     """The figures of a round, in one statement. Without `now` (after closing) what was not used has lapsed."""
+    return CodeAccount(*db.session.execute(*_account(round_id, now, closed=now is None)).one())
+
+
+@built_once
+def _account(round_id: int, now: datetime | None, *, closed: bool) -> Executable:
     letters = (
         select(
             func.count().label("issued"),
@@ -64,14 +70,13 @@ def account(round_id: int, now: datetime | None = None) -> CodeAccount:
             func.count().label("given"),
             number_of(BoothCheckin.used).label("used"),
             number_of(
-                and_(~BoothCheckin.used, or_(gone, BoothCheckin.expires_at <= now) if now else true())
+                and_(~BoothCheckin.used, true() if closed else or_(gone, BoothCheckin.expires_at <= now))
             ).label("lapsed"),
         )
         .where(BoothCheckin.round_id == round_id)
         .subquery()
     )
-    both = select(*letters.c, *checkins.c).select_from(letters.join(checkins, true()))
-    return CodeAccount(*db.session.execute(both).one())
+    return select(*letters.c, *checkins.c).select_from(letters.join(checkins, true()))
 
 
 def disclosed(round_: Round) -> dict[str, dict[str, int]]:

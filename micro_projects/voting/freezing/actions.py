@@ -24,7 +24,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import take, take_all
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, frozen
 from micro_projects.voting.freezing.queries import Candidate
@@ -88,9 +88,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     enrolment.note(round_)
     db.session.flush()
     with followers_of([p.id for p in ready]), together():
-        for proposal in ready:
-            if proposal.state == "advanced":
-                take(proposal, "ballot", by=by, at=now, round=subject.code)
+        take_all([p for p in ready if p.state == "advanced"], "ballot", by=by, at=now, round=subject.code)
     journal.write(
         by,
         "round.freeze",

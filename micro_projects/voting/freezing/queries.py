@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from sqlalchemy import Select, and_, exists, func, select
 
@@ -17,7 +17,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import RUNNING, WAITING, Standing
 
@@ -82,6 +82,11 @@ def candidates(cycle_ids: Sequence[int]) -> dict[int, list[Candidate]]:
 
 def _with_d2(cycle_ids: Sequence[int]) -> Sequence[tuple[Proposal, datetime | None, datetime | None, int]]:
     """Proposals with their newest D2: posted when, let go when, how many open objections hold it."""
+    return [(row[0], row[1], row[2], row[3]) for row in db.session.execute(*_select_with_d2(cycle_ids))]
+
+
+@built_once
+def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     newest = (
         select(func.max(Notice.id))
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
@@ -103,7 +108,7 @@ def _with_d2(cycle_ids: Sequence[int]) -> Sequence[tuple[Proposal, datetime | No
         .correlate(Proposal)
         .scalar_subquery()
     )
-    query = (
+    return (
         select(Proposal, Notice.posted_at, NoticeSubject.released_at, held)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .outerjoin(Notice, Notice.id == newest)
@@ -114,11 +119,15 @@ def _with_d2(cycle_ids: Sequence[int]) -> Sequence[tuple[Proposal, datetime | No
         .where(SubjectRow.cycle_id.in_(cycle_ids), Proposal.state.in_((*WAITING, "advanced", "on_ballot")))
         .order_by(SubjectRow.code)
     )
-    return [(row[0], row[1], row[2], row[3]) for row in db.session.execute(query)]
 
 
 def _same_text(proposal_ids: Sequence[int]) -> set[int]:
     """Proposals whose version in force is the text of their newest D2, with nothing owed after an objection."""
+    return set(db.session.scalars(*_select_same_text(proposal_ids)))
+
+
+@built_once
+def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
     newest = (
         select(func.max(DisclosedText.notice_id))
         .where(DisclosedText.proposal_id == Proposal.id, DisclosedText.kind == "D2")
@@ -126,7 +135,7 @@ def _same_text(proposal_ids: Sequence[int]) -> set[int]:
         .scalar_subquery()
     )
     owed = exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None)).correlate(Proposal)
-    query = (
+    return (
         select(Proposal.id)
         .join(
             ProposalVersion,
@@ -137,14 +146,18 @@ def _same_text(proposal_ids: Sequence[int]) -> set[int]:
         )
         .where(Proposal.id.in_(proposal_ids), DisclosedText.text_hash == ProposalVersion.text_hash, ~owed)
     )
-    return set(db.session.scalars(query))
 
 
 def versions(proposal_ids: Sequence[int]) -> dict[int, ProposalVersion]:
     """The version in force of each proposal."""
+    rows = db.session.scalars(*_versions(proposal_ids))
+    return {row.proposal_id: row for row in rows}
+
+
+@built_once
+def _versions(proposal_ids: Sequence[int]) -> Select[ProposalVersion]:
     query = select(ProposalVersion).join(
         Proposal,
         and_(Proposal.id == ProposalVersion.proposal_id, Proposal.version == ProposalVersion.number),
     )
-    rows = db.session.scalars(query.where(Proposal.id.in_(proposal_ids)))
-    return {row.proposal_id: row for row in rows}
+    return query.where(Proposal.id.in_(proposal_ids))

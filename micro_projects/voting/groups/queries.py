@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from sqlalchemy import and_, func, select
+from sqlalchemy import Select, and_, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once
 from micro_projects.voting.groups.models import ExclusiveGroup, ExclusiveMember
 from micro_projects.voting.groups.rules import NO_GROUP
 from micro_projects.voting.rounds.models import Round
@@ -31,17 +32,21 @@ class Group:
 
 def standing(cycle_id: int) -> list[Group]:
     """A cycle's groups that were not ended, oldest first. One statement."""
-    query = (
+    groups: dict[int, Group] = {}
+    for group, proposal in db.session.execute(*_standing(cycle_id)):
+        groups.setdefault(group.number, Group(group.number, group.reason)).members.append(proposal)
+    return list(groups.values())
+
+
+@built_once
+def _standing(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
+    return (
         select(ExclusiveGroup, Proposal)
         .join(ExclusiveMember, ExclusiveMember.group_id == ExclusiveGroup.id)
         .join(Proposal, Proposal.id == ExclusiveMember.proposal_id)
         .where(ExclusiveGroup.cycle_id == cycle_id, ExclusiveGroup.ended_at.is_(None))
         .order_by(ExclusiveGroup.number, Proposal.id)
     )
-    groups: dict[int, Group] = {}
-    for group, proposal in db.session.execute(query):
-        groups.setdefault(group.number, Group(group.number, group.reason)).members.append(proposal)
-    return list(groups.values())
 
 
 def free(cycle_id: int) -> Sequence[Proposal]:

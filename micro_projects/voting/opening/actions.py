@@ -25,7 +25,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import take_all
 from micro_projects.voting.counting import Count, Explanation, explain
 from micro_projects.voting.opening import explaining, progress
 from micro_projects.voting.opening import queries as count_queries
@@ -202,8 +202,9 @@ def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) 
         line.proposal_id: line.code in counted.winners for line in lines if line.proposal_id is not None
     }
     with followers_of(funded), together():
-        for proposal in queries.proposals_of(round_.id):
-            resolve(by, proposal.id, funded[proposal.id], round_, now)
+        proposals = queries.proposals_of(round_.id)
+        for wins in (True, False):
+            _resolve(by, [one for one in proposals if funded[one.id] == wins], wins, round_, now)
     disclose_step(
         round_,
         "round.counted",
@@ -262,10 +263,14 @@ def check(round_: Round, ahead: Mapping[str, int] | None = None) -> None:
 
 def resolve(by: Actor, proposal_id: int, funded: bool, round_: Round, now: datetime) -> None:
     """P11: what the rule found moves the proposal; its author is told."""
-    proposal = db.session.get_one(Proposal, proposal_id)
+    _resolve(by, [db.session.get_one(Proposal, proposal_id)], funded, round_, now)
+
+
+def _resolve(by: Actor, proposals: Sequence[Proposal], funded: bool, round_: Round, now: datetime) -> None:
     act = "select" if funded else "not_fund"
-    take(proposal, act, by=by, at=now, holder=rules.COUNT, round=round_.code)
-    letters.resolved(proposal, round_, now)
+    take_all(proposals, act, by=by, at=now, holder=rules.COUNT, round=round_.code)
+    for proposal in proposals:
+        letters.resolved(proposal, round_, now)
 
 
 def as_disclosed(counted: Count) -> dict[str, Any]:

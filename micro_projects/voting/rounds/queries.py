@@ -119,9 +119,14 @@ def of_cycle(cycle_id: int) -> Sequence[Round]:
 
 def of_place(place_id: int, *states: str) -> Sequence[Round]:
     """A community's rounds in these states, newest first."""
+    return db.session.scalars(*_of_place(place_id, states)).all()
+
+
+@built_once
+def _of_place(place_id: int, states: Sequence[str]) -> Select[Round]:
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(SubjectRow.place_id == place_id, Round.state.in_(states), Round.imported.is_(False))
-    return db.session.scalars(query.order_by(Round.id.desc())).all()
+    return query.order_by(Round.id.desc())
 
 
 def unfinished(cycle_id: int) -> bool:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 
 
 def without_quorum() -> Sequence[CouncilSession]:
@@ -22,9 +23,14 @@ def without_quorum() -> Sequence[CouncilSession]:
 
 def running_in(place_id: int) -> Sequence[CouncilSession]:
     """A community's sessions that people watch now."""
+    return db.session.scalars(*_running_in(place_id)).all()
+
+
+@built_once
+def _running_in(place_id: int) -> Select[CouncilSession]:
     query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
     query = query.where(SubjectRow.place_id == place_id, CouncilSession.state.in_(("checking_in", "open")))
-    return db.session.scalars(query.order_by(CouncilSession.id)).all()
+    return query.order_by(CouncilSession.id)
 
 
 def unseen() -> Sequence[CouncilSession]:

@@ -61,7 +61,7 @@ class StoodMotion:
 def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     """The program drafts the minutes when a session that was opened has ended; those who came are told."""
     hall = halls.hall(session)
-    paragraphs: list[Any] = [*drafting.draft(drafting_record.read(session))]
+    paragraphs: list[Any] = [*drafting.draft(drafting_record.read(session, hall))]
     minutes = Minutes(
         session_id=session.id,
         paragraphs=canonical.dump(paragraphs).decode(),
@@ -248,8 +248,9 @@ def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
 def _all_signed(session: CouncilSession, minutes: Minutes, text_hash: bytes) -> bool:
     lines = [s for s in queries.sign_lines(session.id) if s.round == minutes.round]
     drawn = sum(line.part == "member" for line in lines)
-    expected = min(rules.SIGNERS, len(_drawable(halls.hall(session), minutes)))
-    return drawn >= expected and all(line.text_hash == text_hash for line in lines)
+    return all(line.text_hash == text_hash for line in lines) and (
+        drawn >= rules.SIGNERS or drawn >= len(_drawable(halls.hall(session), minutes))
+    )
 
 
 def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:

@@ -52,11 +52,11 @@ class Record:
     """How many had a seat as observers; who they were stays at the door."""
 
 
-def read(session: CouncilSession) -> Record:
-    """Everything about a session."""
+def read(session: CouncilSession, hall: halls.Hall | None = None) -> Record:
+    """Everything about a session; its `hall`, where that was just read."""
     places = observer_queries.observers(session)
     return Record(
-        hall=halls.hall(session),
+        hall=hall or halls.hall(session),
         place=db.session.get_one(Place, session.place_id).name,
         chair=queries.name(session.chair_id),
         checks=queries.checks(session.id),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from functools import cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import Select, or_, select
@@ -15,6 +16,7 @@ from micro_projects.deliberation.council.recusals.rules import NO_CHALLENGE
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 
 class OpenChallenge(NamedTuple):
@@ -33,6 +35,7 @@ class OpenChallenge(NamedTuple):
     at: datetime
 
 
+@cache
 def _challenges() -> Select[*tuple[Any, ...]]:
     target, by = aliased(Person), aliased(Person)
     return (
@@ -57,11 +60,15 @@ def _challenges() -> Select[*tuple[Any, ...]]:
 
 def open_challenges(item_id: int) -> list[OpenChallenge]:
     """What is put to the vote when an item opens: one for each member meant, the first that was filed."""
-    query = _challenges().where(Challenge.item_id == item_id, Challenge.state == "open")
     once: dict[int, OpenChallenge] = {}
-    for row in db.session.execute(query):
+    for row in db.session.execute(*_open_challenges(item_id)):
         once.setdefault(row[3], OpenChallenge(*row))
     return list(once.values())
+
+
+@built_once
+def _open_challenges(item_id: int) -> Select[*tuple[Any, ...]]:
+    return _challenges().where(Challenge.item_id == item_id, Challenge.state == "open")
 
 
 def challenges_in(session_id: int) -> list[OpenChallenge]:

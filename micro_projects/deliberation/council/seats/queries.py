@@ -43,8 +43,12 @@ def seat(place_id: int, number: int) -> CouncilSeat:
 
 def number_taken(place_id: int, number: int) -> bool:
     """Whether the council has, or had, a seat of that number."""
-    query = select(CouncilSeat.id).where(CouncilSeat.place_id == place_id, CouncilSeat.number == number)
-    return db.session.scalar(query) is not None
+    return db.session.scalar(*_number_taken(place_id, number)) is not None
+
+
+@built_once
+def _number_taken(place_id: int, number: int) -> Select[int]:
+    return select(CouncilSeat.id).where(CouncilSeat.place_id == place_id, CouncilSeat.number == number)
 
 
 def sits(seat_id: int, from_on: date, until_on: date | None) -> bool:
@@ -97,7 +101,12 @@ def terms(seat_id: int) -> list[Term]:
 
 def open_vacancy(seat_id: int) -> Vacancy | None:
     """The vacancy of a seat that nobody has filled."""
-    return db.session.scalar(select(Vacancy).where(Vacancy.seat_id == seat_id, Vacancy.filled_at.is_(None)))
+    return db.session.scalars(*_open_vacancy(seat_id)).first()
+
+
+@built_once
+def _open_vacancy(seat_id: int) -> Select[Vacancy]:
+    return select(Vacancy).where(Vacancy.seat_id == seat_id, Vacancy.filled_at.is_(None))
 
 
 def vacancies(place_id: int) -> dict[int, Vacancy]:

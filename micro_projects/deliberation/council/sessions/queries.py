@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
@@ -31,6 +31,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 LIVE = ("convened", "checking_in", "open")
@@ -134,8 +135,13 @@ def item(session_id: int, number: int) -> AgendaItem:
 
 def motion(session_id: int, number: int) -> Motion:
     """A motion of a session; refused (404) when there is none."""
-    query = select(Motion).where(Motion.session_id == session_id, Motion.number == number)
-    return found(db.session.scalar(query), NO_ITEM)
+    row: Motion | None = db.session.scalar(*_motion(session_id, number))
+    return found(row, NO_ITEM)
+
+
+@built_once
+def _motion(session_id: int, number: int) -> Select[Motion]:
+    return select(Motion).where(Motion.session_id == session_id, Motion.number == number)
 
 
 def people_of(tokens: Collection[str]) -> dict[str, int]:

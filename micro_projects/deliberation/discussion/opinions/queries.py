@@ -22,7 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
-from micro_projects.statements import in_or_below
+from micro_projects.statements import built_once, in_or_below
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,16 +60,20 @@ class InForce:
 
 def in_force(ids: Sequence[int]) -> dict[int, InForce]:
     """The opinions on the version in force of each of several proposals that has one: one statement."""
-    query = (
+    found: dict[int, InForce] = {}
+    for row in db.session.scalars(*_in_force(ids)):
+        found.setdefault(row.proposal_id, InForce(row.version)).of[row.kind] = row
+    return found
+
+
+@built_once
+def _in_force(ids: Sequence[int]) -> Select[Opinion]:
+    return (
         select(Opinion)
         .join(Proposal, (Proposal.id == Opinion.proposal_id) & (Proposal.version == Opinion.version))
         .where(Opinion.proposal_id.in_(ids))
         .order_by(Opinion.id)
     )
-    found: dict[int, InForce] = {}
-    for row in db.session.scalars(query):
-        found.setdefault(row.proposal_id, InForce(row.version)).of[row.kind] = row
-    return found
 
 
 def price(proposal_id: int) -> Money | None:
@@ -156,8 +160,16 @@ class Due(NamedTuple):
 
 def before_council(place_id: int) -> list[Due]:
     """Deliberating and deferred proposals of a community that are assessed: two statements."""
+    rows = db.session.execute(*_before_council(place_id)).all()
+    known = in_force([row[0].id for row in rows])
+    found = ((p, c, known[p.id].assessed if p.id in known else None, text) for p, c, text in rows)
+    return [Due(p, c, assessed, text) for p, c, assessed, text in found if assessed is not None]
+
+
+@built_once
+def _before_council(place_id: int) -> Select[Proposal, Cycle, bytes]:
     owed = select(Rerun.proposal_id).where(Rerun.settled_at.is_(None))
-    query = (
+    return (
         select(Proposal, Cycle, ProposalVersion.text_hash)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
@@ -169,10 +181,6 @@ def before_council(place_id: int) -> list[Due]:
         .where(Proposal.state.in_(("deliberating", "deferred")), Proposal.id.not_in(owed))
         .order_by(Proposal.number, Proposal.id)
     )
-    rows = db.session.execute(query).all()
-    known = in_force([row[0].id for row in rows])
-    found = ((p, c, known[p.id].assessed if p.id in known else None, text) for p, c, text in rows)
-    return [Due(p, c, assessed, text) for p, c, assessed, text in found if assessed is not None]
 
 
 class Awaited(NamedTuple):

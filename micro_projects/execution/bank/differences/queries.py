@@ -16,7 +16,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.execution.bank.differences.rules import Comparison, Foreign, compare
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
 from micro_projects.execution.bank.rules import SENT_BACK
-from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements.rules import Covered, gap_after
 from micro_projects.execution.funds.models import Posting
 from micro_projects.extensions import db
@@ -26,9 +26,9 @@ from micro_projects.web.show import ZONE
 
 def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
     """A cycle's ledger beside the bank, up to now or to an instant: two statements."""
-    rows = [row for row in statement_queries.of_cycle(cycle.id) if until is None or row.at < until]
+    rows = [row for row in ledger_queries.of_cycle(cycle.id) if until is None or row.at < until]
     shown = [row.amount for row in rows if row.shown]
-    open_ = statement_queries.grouped([row for row in rows if not row.shown], {}, {})
+    open_ = ledger_queries.grouped([row for row in rows if not row.shown], {}, {})
     return compare(shown, open_, _foreign(cycle, rows[0].at, until) if rows else [])
 
 

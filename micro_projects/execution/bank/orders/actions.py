@@ -7,6 +7,7 @@ from datetime import datetime
 
 from sqlalchemy import update
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.letters import actions as inbox
@@ -47,19 +48,16 @@ def make_order(by: Actor, place: Place, chosen: Collection[str], now: datetime) 
     )
     db.session.add(order)
     db.session.flush()
-    for line in lines:
-        assert line.account_id is not None
-        db.session.add(
-            OrderedPayment(
-                order_id=order.id,
-                payment_id=None if line.is_refund else line.id,
-                refund_id=line.id if line.is_refund else None,
-                account_id=line.account_id,
-                amount=line.amount,
-                dropped_at=None,
-            )
+    rows = [
+        (
+            order.id,
+            *((None, line.id) if line.is_refund else (line.id, None)),
+            line.account_id,
+            line.amount.fen,
         )
-    db.session.flush()
+        for line in lines
+    ]
+    bulk.put(OrderedPayment, "order_id payment_id refund_id account_id amount", rows)
     ref = Subject(ORDER.kind, order.id)
     journal.write(by, "bank.order", ref, now, payments=[line.code for line in lines], fen=order.total.fen)
     return order

@@ -15,7 +15,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import letters, queries, refusals
 from micro_projects.execution.bank.models import BankLine, BankStatement, PayingAccount
-from micro_projects.execution.bank.statements import known_queries, match_actions
+from micro_projects.execution.bank.statements import known_queries, ledger_queries, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.file import Ready
 from micro_projects.execution.project import queries as projects
@@ -126,7 +126,7 @@ def _came_back(place: Place, back: Sequence[Columns], now: datetime) -> dict[byt
     if not back:
         return {}
     sent = statement_queries.sent_out(place.path, {line["amount"] for line in back})
-    names = statement_queries.names({payment.project_id for payment in sent})
+    names = ledger_queries.names({payment.project_id for payment in sent})
     found = {}
     for line in back:
         same = [payment for payment in sent if payment.amount == line["amount"]]

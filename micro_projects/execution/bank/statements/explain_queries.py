@@ -14,6 +14,7 @@ from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.seals import Words
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule, PayeeAccount
 from micro_projects.execution.bank.refusals import NO_SUCH
+from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.project.models import Contract, Contractor
 from micro_projects.extensions import db
@@ -47,8 +48,8 @@ def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
     rows = statement_queries.undecided_of(ids, only=only)
     if not rows:
         return []
-    single = statement_queries.movements(place.path)
-    whole = [order for one in ids for order in statement_queries.whole_orders(one, single)]
+    single = ledger_queries.movements(place.path)
+    whole = [order for one in ids for order in ledger_queries.whole_orders(one, single)]
     sums = {movement.amount for movement in single + whole}
     firms = _firms(place.path)
     read = {wrapped: seals.reader(wrapped) for wrapped in {row.wrapped for row in rows}}

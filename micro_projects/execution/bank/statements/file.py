@@ -14,7 +14,7 @@ from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.seals import Words
 from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.statements import csv as csv_statement
-from micro_projects.execution.bank.statements import queries
+from micro_projects.execution.bank.statements import ledger_queries, queries
 from micro_projects.execution.bank.statements import xml as xml_statement
 from micro_projects.execution.bank.statements.rules import Line, Read, Statement, is_of, marks
 from micro_projects.kernel.money import Money
@@ -50,7 +50,9 @@ def read(
 def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> list[Ready]:
     """Seal what was read; refused when it is of another account."""
     is_own(account, found)
-    queries.whole_orders(account.id, queries.movements(account.path))  # put together now, not under the lock
+    ledger_queries.whole_orders(
+        account.id, ledger_queries.movements(account.path)
+    )  # put together now, not under the lock
     made = []
     for n, one in enumerate(found):
         wrapped = people.vault().new_key()

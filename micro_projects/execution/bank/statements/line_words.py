@@ -13,6 +13,7 @@ from flask_babel import gettext as _
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.rules import Movement, Shown
+from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.back_queries import RefundOut
 from micro_projects.execution.bank.statements.queries import BankRow, Matched
@@ -79,7 +80,7 @@ def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
     """Each line with what it is; undecided ones with whether the ledger has anything like it."""
     matches = statement_queries.matches([row.line.id for row in rows])
     waiting = [row for row in rows if row.line.id not in matches]
-    open_ = statement_queries.movements(path) if waiting else []
+    open_ = ledger_queries.movements(path) if waiting else []
     back = statement_queries.payment_codes([row.line.returned_id for row in waiting if row.line.returned_id])
     return [_told(row, matches.get(row.line.id, []), open_, back, clear) for row in rows]
 

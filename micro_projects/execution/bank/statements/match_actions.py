@@ -13,7 +13,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import letters, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAccount
 from micro_projects.execution.bank.rules import Movement
-from micro_projects.execution.bank.statements import back_queries, explain_actions
+from micro_projects.execution.bank.statements import back_queries, explain_actions, ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -33,8 +33,8 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
     """
     permit(by, "bank.match", place.id, place.path)
     accounts = [one.id for one in queries.accounts(place.id)]
-    single = statement_queries.movements(account.path)
-    whole = [order for one in accounts for order in statement_queries.whole_orders(one, single)]
+    single = ledger_queries.movements(account.path)
+    whole = [order for one in accounts for order in ledger_queries.whole_orders(one, single)]
     of = {movement.amount for movement in single + whole}
     rows = {row.line.id: row.line for row in statement_queries.undecided_of(accounts, of=of)}
     lines = [statement_queries.compared(line) for line in rows.values()]
@@ -47,8 +47,8 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
 
 def open_movements(account: PayingAccount) -> list[Movement]:
     """What a line of the account may be: single movements, and orders that the bank booked as one sum."""
-    single = statement_queries.movements(account.path)
-    return single + statement_queries.whole_orders(account.id, single)
+    single = ledger_queries.movements(account.path)
+    return single + ledger_queries.whole_orders(account.id, single)
 
 
 def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: datetime) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, func, select
+from sqlalchemy import ColumnElement, Executable, Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
@@ -53,8 +53,13 @@ def in_force(*owner_ids: Any) -> ColumnElement[bool]:
 
 def over(*owner_ids: int) -> Sequence[MoneyFreeze]:
     """What stops the money of any of these owners now."""
+    return db.session.scalars(*_over(owner_ids)).all()
+
+
+@built_once
+def _over(owner_ids: Sequence[int]) -> Select[MoneyFreeze]:
     query = select(MoneyFreeze).where(MoneyFreeze.owner_id.in_(owner_ids), MoneyFreeze.state.in_(IN_FORCE))
-    return db.session.scalars(query.order_by(MoneyFreeze.id)).all()
+    return query.order_by(MoneyFreeze.id)
 
 
 def is_known(owner_id: int, document: str) -> bool:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.queries import vault
@@ -15,6 +15,7 @@ from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.points import queries as point_queries
+from micro_projects.statements import built_once
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.queries import PURPOSE
 from micro_projects.supervision.oversight.supervisors.seat_rules import Standing
@@ -62,22 +63,31 @@ class Drawn(NamedTuple):
 
 def drawn(project_id: int) -> dict[int, Drawn]:
     """Everybody ever drawn for a project, by person, in the order drawn: one statement."""
-    query = (
+    return {
+        one.person_id: Drawn(code, Standing(one.person_id, one.tier, one.near, one.household))
+        for code, one in db.session.execute(*_drawn(project_id))
+    }
+
+
+@built_once
+def _drawn(project_id: int) -> Select[str, Candidate]:
+    return (
         select(LotPlace.code, Candidate)
         .join(Lot, Lot.id == LotPlace.lot_id)
         .join(Candidate, (Candidate.lot_id == Lot.id) & (Candidate.person_id == LotPlace.member_id))
         .where(Lot.subject_id == project_id, Lot.purpose == PURPOSE, Lot.drawn_at.is_not(None))
         .order_by(Lot.id, LotPlace.rank)
     )
-    return {
-        one.person_id: Drawn(code, Standing(one.person_id, one.tier, one.near, one.household))
-        for code, one in db.session.execute(query)
-    }
 
 
 def full(people: Collection[int], most: int) -> set[int]:
     """Who of `people` supervises `most` open projects already, wherever they are."""
-    query = (
+    return set(db.session.scalars(*_full(list(people), most)))
+
+
+@built_once
+def _full(people: Sequence[int], most: int) -> Select[int]:
+    return (
         select(Supervisor.person_id)
         .join(Project, Project.id == Supervisor.project_id)
         .where(
@@ -88,4 +98,3 @@ def full(people: Collection[int], most: int) -> set[int]:
         .group_by(Supervisor.person_id)
         .having(func.count() >= most)
     )
-    return set(db.session.scalars(query))
