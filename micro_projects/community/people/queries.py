@@ -310,7 +310,6 @@ def terms_in(place_id: int, now: datetime) -> list[RoleTerm]:
         .where(RoleHolding.place_id == place_id)
         .where(or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today))
         .order_by(RoleHolding.role, RoleHolding.id)
-        .limit(500)
     )
     return [RoleTerm(*row) for row in db.session.execute(query)]
 

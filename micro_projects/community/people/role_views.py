@@ -32,9 +32,9 @@ LEAST_DIGITS = 5
 @bp.get("/people")
 @allow("people.give_role")
 def administration() -> Any:
-    """The places one administers."""
+    """The places one administers; a community's page leads on to its grids."""
     paths = [h.path for h in me().holdings if h.role == "admin"]
-    return render_template("community/people/administration.html", places=places.below(paths))
+    return render_template("community/people/administration.html", places=places.below(paths, grids=False))
 
 
 @bp.get("/people/<place>")
@@ -52,6 +52,7 @@ def _page(place: Place, **forms: Any) -> str:
     return render_template(
         "community/people/place_roles.html",
         place=place,
+        grids=places.grids(place.id),
         terms=terms,
         roles=rules.ROLES,
         extra=forms.get("extra", {}),

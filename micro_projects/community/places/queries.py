@@ -122,12 +122,14 @@ def ids_below(path: str) -> Select[int]:
     return select(Place.id).where(starts_with(Place.path, path)).correlate(None)
 
 
-def below(paths: Sequence[str]) -> Sequence[Place]:
-    """Every place in or below any of these paths, in the order of the tree."""
+def below(paths: Sequence[str], *, grids: bool = True) -> Sequence[Place]:
+    """Every place in or below any of these paths, in the order of the tree; without `grids` only those among them."""
     if not paths:
         return []
-    inside = in_or_below(Place.path, paths)
-    return db.session.scalars(select(Place).where(inside).order_by(Place.path).limit(2000)).all()
+    query = select(Place).where(in_or_below(Place.path, paths))
+    if not grids:
+        query = query.where((Place.level != "grid") | Place.path.in_(paths))
+    return db.session.scalars(query.order_by(Place.path)).all()
 
 
 def grids(community_id: int) -> Sequence[Place]:

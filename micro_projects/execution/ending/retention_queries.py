@@ -63,7 +63,7 @@ def other_firms(project_id: int) -> Sequence[Contractor]:
     own = select(Contract.contractor_id).where(Contract.project_id == project_id)
     others = select(Contract.contractor_id).where(Contract.project_id != project_id)
     query = select(Contractor).where(Contractor.id.not_in(own), Contractor.id.in_(others))
-    return db.session.scalars(query.order_by(Contractor.name).limit(200)).all()
+    return db.session.scalars(query.order_by(Contractor.name)).all()
 
 
 def asked(mending_id: int) -> Money:

@@ -198,3 +198,9 @@ def test_an_e_mail_names_no_code_in_its_subject(client, app, residents, provider
     (mail,) = provider.mails
     assert mail["Subject"] == "社区微实事：开通账号的码"
     assert "/activate#" in mail.get_content()
+
+
+def test_the_administrator_sends_a_code_from_the_page_of_roles(client, founded, provider):
+    sign_in(client, "admin")
+    [address, *_] = re.findall(r'href="(/people/FT-LH/codes/[^"]+)">发送开通码', client.get(AT).text)
+    assert client.get(address).status_code == 200

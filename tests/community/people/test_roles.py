@@ -3,7 +3,12 @@
 from __future__ import annotations
 
 import pytest
+from sqlalchemy import insert
 
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -159,3 +164,28 @@ def test_somebody_on_the_roll_gets_an_office_and_stays_one_person(client, app, f
         assert queries.person_with("national_id", "NEW0000001") == person
         assert queries.actor(person, clock.now()).roles == {"worker"}
         assert db.session.query(queries.Person).filter_by(public_name="何在册").count() == 1
+
+
+def test_among_thousands_of_grids_every_place_is_reached(client, inside, founded):
+    above = places.place("FT-LH")
+    grids = [
+        {
+            "parent_id": above.id,
+            "level": "grid",
+            "code": f"G{n}",
+            "name": f"网格{n}",
+            "name_en": "",
+            "address": "",
+        }
+        | {"phone": "", "path": f"{above.path}G{n}/"}
+        for n in range(2_100)
+    ]
+    with act():
+        db.session.execute(insert(Place), grids)
+    assert {"FT-XM", "G2099"} <= {place.code for place in places.below([""])}
+    sign_in(client, "admin")
+    listed = client.get("/people").text
+    assert 'href="/people/FT-XM"' in listed
+    assert "G2099" not in listed
+    assert 'href="/people/G2099"' in client.get(AT).text
+    assert client.get("/people/G2099").status_code == 200

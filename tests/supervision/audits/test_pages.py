@@ -19,6 +19,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.supervision.audits.flags import desk_reading
+from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.statements import counted
@@ -106,8 +107,34 @@ def test_an_auditor_of_another_place_sees_nothing_of_it(works: Watched, client) 
     page = text(client.get("/audit/journal"))
     assert works.code not in page
     assert "<span>登录</span>" not in page
+    assert client.get("/audit?place=FT-LH").status_code == client.get("/audit?place=FT").status_code == 403
     assert client.get(f"/audit/journal/{row}").status_code == 404
     assert client.post(f"/audit/journal/{row}", data={"reason": "x"}).status_code == 404
+
+
+@pytest.mark.unhung
+def test_a_desk_that_is_not_everything_says_so_and_leads_down(works: Watched, client, monkeypatch) -> None:
+    works.drawn()
+    works.pass_days(10)
+    signed_in(client, "auditor")
+    assert "这一页不是全部" not in text(client.get("/audit"))
+    monkeypatch.setattr(flag_rules, "MOST", 1)
+
+    def offered(address: str) -> list[str]:
+        page = text(client.get(address))
+        assert "只查了最新的1次提案征集" in page
+        assert "这项检查只列出1处" in page
+        return re.findall(r'href="/audit\?place=([\w-]+)"', page)
+
+    assert offered("/audit") == ["FT"]
+    assert offered("/audit?place=FT") == ["FT-LH", "FT-XM"]
+    assert offered("/audit?place=FT-LH") == []
+    assert "固定的15项检查没有疑点" in text(client.get("/audit?place=FT-XM"))
+    assert client.get("/audit?place=nowhere").status_code == 404
+
+
+def test_of_several_places_audited_each_is_read_once() -> None:
+    assert desk_reading.outermost(["Q/A/", "Q/A/1/", "Q/B/2/"]) == ["Q/A/", "Q/B/2/"]
 
 
 def test_the_journal_is_filtered_and_paged(works: Watched, client) -> None:

@@ -10,7 +10,7 @@ Columns = tuple[tuple[str, str, str], ...]
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """What is looked for, in words. Its rows are found by `found`, under the same code."""
+    """What is looked for, in words. Its rows are found by `shown.looked`, under the same code."""
 
     code: str
     name: str

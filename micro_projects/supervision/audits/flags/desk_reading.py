@@ -11,6 +11,7 @@ from sqlalchemy import ColumnElement, func, or_, select
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person
+from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -27,6 +28,18 @@ FEW = 1000
 def audited(by: Actor) -> list[str]:
     """The paths of the places somebody audits."""
     return sorted({h.path for h in by.holdings if h.role == "auditor"})
+
+
+def outermost(paths: Sequence[str]) -> list[str]:
+    """Those that lie below no other of them."""
+    return [path for path in paths if not any(path != other and path.startswith(other) for other in paths)]
+
+
+def narrower(paths: Sequence[str]) -> list[Place]:
+    """What one can look at instead of all these: each of several; of one, the places next below it, but no grid."""
+    every = places.below(paths, grids=False)
+    own = [place for place in every if place.path in paths]
+    return own if len(own) > 1 else [place for place in every if own and place.parent_id == own[0].id]
 
 
 def place_audited(by: Actor) -> Place:

@@ -9,6 +9,7 @@ from flask import make_response, render_template, request
 from flask_babel import gettext as _
 
 from micro_projects.community.files.views import sent
+from micro_projects.community.places import queries as places
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.supervision.audits import forms, queries, rules
@@ -21,30 +22,42 @@ from micro_projects.supervision.oversight import rules as oversight
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.web import paging
-from micro_projects.web.access import allow
+from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import act, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import line, lines
 from micro_projects.web.show import ZONE
 
+MOST_OPEN = 20
+"""Running audits, and open findings, that the desk lists of a place."""
+
 
 @bp.get("/audit")
 @allow("audit.read")
 def desk() -> Any:
-    """Where to look first, with the figures behind it."""
-    paths = desk_reading.audited(me())
-    widest = min(paths, key=len)
-    found_flags = flags.found(paths, now())
+    """Where to look first, with the figures behind it; with ``place``, in that part of what one audits."""
+    paths, chosen = desk_reading.outermost(desk_reading.audited(me())), None
+    if code := request.args.get("place"):
+        chosen = places.place(code)
+        permit(me(), "audit.read", chosen.id, chosen.path)
+        paths = [chosen.path]
+    looked = flags.looked(paths, now())
+    findings = [one for path in paths for one in finding_queries.below(path, MOST_OPEN, open_only=True)]
+    in_part = looked.only_newest or len(findings) >= MOST_OPEN or any(flag.is_full for flag in looked.flags)
     return render_template(
         "supervision/audits/flags/desk.html",
-        flags=found_flags,
-        quiet=[_(flag.check.name) for flag in found_flags if not flag.rows],
+        chosen=chosen,
+        only_newest=[_(words, n=most) for words, most in looked.only_newest],
+        narrower=desk_reading.narrower(paths) if in_part else [],
+        flags=looked.flags,
+        quiet=[_(flag.check.name) for flag in looked.flags if not flag.rows],
         headed={c.code: [(key, _(head), kind) for key, head, kind in c.columns] for c in flags.CHECKS},
         subject=flags.subject,
-        audits=queries.listed(widest, 0, 20, running=True),
+        audits=[one for path in paths for one in queries.listed(path, 0, MOST_OPEN, running=True)],
         audit_states=STATES,
         audit_tones=TONES,
-        findings=finding_queries.below(widest, 20, open_only=True),
+        findings=findings,
+        more_findings=len(findings) >= MOST_OPEN,
         states=FINDING_STATES,
         tones=FINDING_TONES,
         rules=oversight,

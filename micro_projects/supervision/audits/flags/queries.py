@@ -218,9 +218,19 @@ def late_postings(paths: Sequence[str], now: datetime) -> list[LatePosting]:
 
 def postings(paths: Sequence[str], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
     """Notices that hung late, and those that hung only just before the step they guard: one statement."""
+    return late_and_hung(posted(paths), now)
+
+
+def posted(paths: Sequence[str]) -> Sequence[Any]:
+    """The newest notices, with when each hung and when it was let go."""
+    return db.session.execute(*_postings(paths)).all()
+
+
+def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
+    """What `postings` says of those that were `posted`."""
     calendar = places.calendar()
     late, hung = [], []
-    for code, owner, posted_at, on_board_at, released_at in db.session.execute(*_postings(paths)):
+    for code, owner, posted_at, on_board_at, released_at in notices:
         due = add_working_days(posted_at, flag_rules.POSTING_DAYS, calendar)
         if (on_board_at or now) > due:
             late.append(LatePosting(code, f"/notices/{code}", posted_at, due, on_board_at, owner))

@@ -141,7 +141,7 @@ CHECKS = (
         (PROJECT, ("answers", N_("回答"), "number"), ("percent", N_("认为已解决的百分比"), "number")),
     ),
 )
-"""Every red flag. A new one is a line here, and one in `found`."""
+"""Every red flag. A new one is a line here, and one in `looked`."""
 LEFT = ("bank", "hasty")
 """Flags over money that is no longer there."""
 
@@ -153,14 +153,33 @@ class Flag:
     check: Check
     rows: Sequence[Any]
 
+    @property
+    def is_full(self) -> bool:
+        """Whether there may be more rows than are shown."""
+        return len(self.rows) >= flag_rules.MOST
+
+
+@dataclass(frozen=True, slots=True)
+class Looked:
+    """The flags, and of what only the newest were looked at: words for so many, and how many."""
+
+    flags: list[Flag]
+    only_newest: list[tuple[str, int]]
+
 
 def found(paths: Sequence[str], now: datetime) -> list[Flag]:
-    """Every flag over the places audited, money that left first: eight statements, whatever the number of rows."""
+    """Every flag over the places audited, money that left first."""
+    return looked(paths, now).flags
+
+
+def looked(paths: Sequence[str], now: datetime) -> Looked:
+    """The same, and how far back it goes: eight statements, whatever the number of rows."""
     packs, windows = flag_queries.cycles(paths)
     projects = flag_queries.projects(paths, packs)
     money = money_queries.money(paths, now)
     channels, last_minute = flag_queries.counts(paths, windows)
-    late, hung = flag_queries.postings(paths, now)
+    notices = flag_queries.posted(paths)
+    late, hung = flag_queries.late_and_hung(notices, now)
     rows: dict[str, Sequence[Any]] = {
         "bank": money.lines,
         "hasty": money_rules.hasty(money.payments),
@@ -178,7 +197,18 @@ def found(paths: Sequence[str], now: datetime) -> list[Flag]:
         "same_origin": flag_queries.same_origin(paths, now),
         "apart": flag_rules.apart(projects),
     }
-    return sorted((Flag(check, rows[check.code][: flag_rules.MOST]) for check in CHECKS), key=_most_left)
+    flags = (Flag(check, rows[check.code][: flag_rules.MOST]) for check in CHECKS)
+    read = (
+        (N_("%(n)d个项目"), projects, flag_queries.LOOKED_AT),
+        (N_("%(n)d笔付款"), money.payments, money_queries.LOOKED_AT),
+        (N_("%(n)d份报价"), money.bids, money_queries.LOOKED_AT),
+        (N_("%(n)d份公示"), notices, flag_queries.LOOKED_AT),
+        (N_("%(n)d轮投票"), channels, flag_queries.ROUNDS),
+        (N_("%(n)d次提案征集"), windows, flag_rules.MOST),
+    )
+    return Looked(
+        sorted(flags, key=_most_left), [(words, most) for words, those, most in read if len(those) >= most]
+    )
 
 
 def _most_left(flag: Flag) -> int:
