@@ -21,7 +21,7 @@ from support.founded import PASSWORD
 from support.routes import addresses
 from support.serving import PATIENCE, Served
 
-ROUNDS = 3
+ROUNDS = 4
 REQUESTS, AT_ONCE = int(sys.argv[1]) if sys.argv[1:] else 10_000, 8
 USUAL = (*PAGES.values(), *ENDED.values(), "/desk", "/search?q=路灯")
 """What residents ask for, by turns and several at once."""
@@ -48,6 +48,11 @@ def browse(served: Served, pages: int, number: int) -> None:
         Visitor(client, f"resident{number + 1:02d}").sign_in(PASSWORD)
         for path in islice(cycle(USUAL), number, number + pages):
             client.get(path).raise_for_status()
+
+
+def opens(clients: list[httpx.Client], path: str) -> bool:
+    """Whether any of them may read it."""
+    return any(client.get(path).status_code == 200 for client in clients)
 
 
 def main() -> None:
@@ -79,8 +84,10 @@ def main() -> None:
             for client, login in zip(clients, STAFF, strict=True):
                 Visitor(client, login).sign_in(PASSWORD)
             for number in range(1, ROUNDS + 1):
-                opened = sum(any(client.get(path).status_code == 200 for client in clients) for path in paths)
-                rows.append([f"every kind, round {number}", str(opened), *held(served)])
+                with ThreadPoolExecutor(AT_ONCE if number > 1 else 1) as staff:
+                    opened = sum(staff.map(partial(opens, clients), paths))
+                how = f"{AT_ONCE} at once" if number > 1 else "one by one"
+                rows.append([f"every kind, {how}", str(opened), *held(served)])
         finally:
             served.stop()
     finally:

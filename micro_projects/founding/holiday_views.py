@@ -136,6 +136,7 @@ def _taken_over(
             would=previewing.shown(unseen.would),
             changed=unseen.changed,
             fields=fields,
+            token=dict(fields).get("token", ""),
             seen=(SEEN, unseen.digest),
             brought=brought,
         )

@@ -11,12 +11,14 @@ from makers.proposals import Story
 from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RollEntry
 from micro_projects.counter import rules
 from micro_projects.counter.rules import Scanned
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.statements import counted
 
@@ -81,6 +83,17 @@ def test_a_worker_searches_opens_and_seconds_in_three_presses(client, story):
     assert (row.on_behalf_of, row.person_id) == (entry.person_id, story.as_("worker1").id)
     again = client.post(f"{opened.headers['Location']}/second", data={"proposal": proposal.code})
     assert "已经附议过" in again.get_data(as_text=True)
+
+
+def test_several_found_or_nobody_is_said(client, story):
+    sign_in(client)
+    entry, _name = of(200)
+    with act():
+        db.session.get_one(RollEntry, of(201)[0].id).household = entry.household
+    tick(story.app)
+    assert f"{COUNTER}/{entry.code}" in client.post(COUNTER, data={"q": entry.household}).text
+    assert "输入的太短" in client.post(COUNTER, data={"q": "z"}).text
+    assert "列入名册" in client.post(COUNTER, data={"q": "查无此人"}).text
 
 
 def test_a_proposals_code_or_square_leads_to_its_sheet(client, story):

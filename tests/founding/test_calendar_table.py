@@ -82,6 +82,21 @@ def test_faults_and_unknown_columns_are_said(inside: Flask, admin: Client) -> No
     assert special() == before | {date(2026, 10, 8): False}
 
 
+def test_columns_can_be_told_anew_and_whole_years_stay_whole(inside: Flask, admin: Client) -> None:
+    admin.confirms = False
+
+    def asking(page: Any) -> str:
+        return page.text.partition("这些列是什么")[2].partition("</form>")[0]
+
+    first = asking(bring(admin, "哪一天,上班,来源\n2026-10-08,放假,通知\n", whole="y"))
+    token = first.partition('name="token" value="')[2].partition('"')[0]
+    told = {"token": token, "heading": "哪一天", "column": "date", "whole": "1"}
+    again = asking(admin.post("/people/holidays/table", data=told))
+    assert 'name="whole"' in first
+    assert 'name="whole"' in again
+    assert token in again
+
+
 def test_rows_copied_out_of_a_spreadsheet(inside: Flask, admin: Client) -> None:
     before = special()
     rows = "日期\t上班\t来源\n2026/10/8\t放假\t通知\n"

@@ -123,6 +123,8 @@ def test_nobody_else_reads_what_one_typed(open_round: Story, client, sign_in) ->
         sign_in(login)
         for page in (f"{PAPER}/differences", PAPER, f"{PAPER}/entry"):
             assert "1 3" not in client.get(page).text
+    named = f"我的账号：</span>{open_round.actor('officer').name}</a>"
+    assert named in client.get(f"{PAPER}/differences").text
     assert client.get(f"{PAPER}/differences/{serials[0]}").status_code == 409
     for login, status in (("auditor", 200), ("resident01", 403), ("worker9", 403), ("finance", 403)):
         sign_in(login)

@@ -138,7 +138,7 @@ def paper_differences(code: str) -> Any:
         once=paper_entry_queries.read_once(round_.id),
         until=paper_entry_queries.deadline(round_),
         finish=paper_queries.finish(round_.id),
-        me=me().id,
+        reader=me().id,
         may_finish=mine("paper.finish", round_),
     )
 

@@ -39,6 +39,7 @@ from micro_projects.kernel.due import Due
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.acting import act
+from support.statements import counted
 
 pytestmark = pytest.mark.founded
 
@@ -134,6 +135,29 @@ def test_at_the_counter(talk: Talk) -> None:
     assert queries.mine(talk.row.id, entry.id).answered == {
         queries.statement(talk.row.id, n).id for n in (1, 3)
     }
+
+
+@pytest.mark.each_database
+def test_many_answers_at_once_are_counted_by_a_few_statements(talk: Talk) -> None:
+    entry = proposals.entry_typed("DEMO00000004", talk.founded.place().id)
+    worker, asked = talk.as_("worker1"), []
+    refused(
+        rules.NO_STATEMENT.code,
+        lambda now: actions.answer_for(worker, talk.row, entry, {1: "agree", 99: "agree"}, now),
+    )
+    for answers in (
+        {1: "agree"},
+        {1: "pass", 2: "agree"},
+        {1: "agree", 2: "agree", 3: "pass", 4: "pass", 5: "pass", 6: "pass"},
+    ):
+        with act() as now, counted() as statements:
+            actions.answer_for(worker, talk.row, entry, answers, now)
+        asked.append(len(statements))
+    counts = [(one.agree, one.disagree, one.passed) for one in queries.statements(talk.row.id)]
+    assert counts == [(1, 0, 0)] * 2 + [(0, 0, 1)] * 4 + [(0, 0, 0)] * (len(SEEDS) - 6)
+    assert (talk.row.answers, db.session.get_one(Participant, (talk.row.id, entry.id)).answers) == (8, 6)
+    assert asked[2] == asked[1]
+    assert list(checks.counters()) == []
 
 
 def test_one_s_own_statements(talk: Talk) -> None:

@@ -276,6 +276,8 @@ def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
     assert sorted(places.values()) == list(range(1, 3001))
     assert population.of_lot(made.id) == before
     assert population.waiting(made.id) == {}
+    if db.engine.dialect.name == "postgresql":  # what follows the lot is planned for so many places
+        assert db.session.scalar(text("SELECT reltuples FROM pg_class WHERE relname = 'lot_place'")) >= 3000
     assert "本页刚才重算过，结果一致" in client.get(f"/lots/{made.code}").text
     entry = f"/disclosures/QH/{page_queries.lot_entries(made)[-1].index}"
     page, last = client.get(entry).text, max(places, key=places.get)
