@@ -50,7 +50,7 @@ class PassedOn(NamedTuple):
 def _proposal(code: str, now: datetime) -> PassedOn:
     sheet = proposal_pages.sheet(code)
     one = sheet.proposal
-    require(one.state != "draft", proposal_rules.NO_PROPOSAL)
+    require(one.number is not None, proposal_rules.NO_PROPOSAL)
     until, life = proposal_showing.deadline(sheet), proposal_showing.life(one)
     said = proposal_showing.first_sentence(sheet, until, now, life)
     if sheet.version:

@@ -29,6 +29,15 @@ from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
 
+@bp.before_app_request
+def only_its_authors() -> None:
+    """No office reads what was never submitted, on whatever page; a worker does, who may have typed it."""
+    code = str((request.view_args or {}).get("code", ""))
+    actor = me_or_none() if code.startswith("draft-") and request.method == "GET" else None
+    if actor is not None and actor.holdings and (draft := queries.find(code)) is not None:
+        require(draft.author_id == actor.person_id or is_worker(actor, draft.path), rules.NO_PROPOSAL)
+
+
 @bp.before_request
 def submitted_meanwhile() -> Any:
     """A draft's old address, by the back button or from a second tab: what was submitted, not "no such page"."""

@@ -51,7 +51,7 @@ def moved(proposal: Any, act: str, now: datetime) -> None:
 
 def follow_part(proposal: Any, actor: Actor | None, now: datetime) -> str:
     """The button on a proposal's page, for whoever is signed in: one statement."""
-    if actor is None or actor.person_id is None or proposal.state == "draft":
+    if actor is None or actor.person_id is None or proposal.number is None:
         return Markup()
     following = queries.follows(actor.id, proposal.id)
     return Markup(  # nosec B704 - a template of ours, escaped there

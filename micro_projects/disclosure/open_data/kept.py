@@ -20,7 +20,7 @@ from micro_projects.disclosure.open_data.tables import dictionary_file, tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.dictionary import FILE
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import found, require
 from micro_projects.web.seats import seat
 
 
@@ -92,7 +92,7 @@ FEEDS: dict[str, Callable[[Dataset], bytes]] = {
 
 
 def feed(place: Place, name: str) -> File:
-    """One of a place's feeds; refused (404) while nothing was posted there."""
+    """One of a place's feeds; while nothing was posted there a calendar is empty, and Atom refused (404)."""
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, place.code, queries.place_state(place.path))
     return _feed(key, _Where(place), name)
@@ -119,9 +119,11 @@ def _of_place(key: tuple[object, ...], where: _Where) -> Dataset | None:
 @lru_cache(maxsize=256)
 def _feed(key: tuple[object, ...], where: _Where, name: str) -> File:
     with seat():
-        data = found(_of_place(key, where), NO_FILE)
+        told = _of_place(key, where)
+        require(told is not None or name.endswith(".ics"), NO_FILE)
+        data = told or Dataset(producing.where(where.place, 0), [])
         body = found(FEEDS[name](data) if name in FEEDS else calendars.session(data, name), NO_FILE)
-    return File(body, hashlib.sha256(body).hexdigest(), data.newest)
+    return File(body, hashlib.sha256(body).hexdigest(), told.newest if told else catalogs.BEFORE)
 
 
 def firms(district: Place, ending: str) -> File:

@@ -11,6 +11,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.open_data import queries
+from micro_projects.disclosure.open_data.feeds import calendars
 from micro_projects.disclosure.open_data.making import MAKERS, Make, make, names
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.disclosed import Where
@@ -43,14 +44,14 @@ def dataset(place: Place, year: int, upto: Mapping[str, int] | None = None, only
 
 
 NOTICES = (*(f"notice.{kind}" for kind in KINDS), "notice.extended", "notice.released")
-SESSIONS = ("session.called", "session.adjourned", "session.cancelled", "session.minutes")
+SESSIONS = (*calendars.TOLD_BY["session"], "session.minutes", *calendars.TOLD_BY["forum"])
 MOST_PAID = 500_000
 NEWEST = 600
 """How many entries of the log a place's feeds go back."""
 
 
 def of_place(place: Place) -> Dataset | None:
-    """A place's newest notices and sessions, of whatever cycle; None while there are none."""
+    """A place's newest notices, sessions and forums, of whatever cycle; None while there are none."""
     told = queries.of_place(place.path, (*NOTICES, *SESSIONS), NEWEST)
     return Dataset(where(place, 0), told) if told else None
 

@@ -17,6 +17,7 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.exchange import forms, need_actions, queries, rules
 from micro_projects.neighbourhood.exchange.models import Need, Partner
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import adding, me, me_or_none
 from micro_projects.web.answering import handle_form
@@ -80,7 +81,7 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
         own=own,
         words=queries.words(row) if own or staff or (does and row.state == "taken") else "",
         course=queries.turns(row.id),
-        proposal=_proposal(row, inside=own or staff),
+        proposal=_proposal(row, inside=own or (who is not None and is_worker(who, row.path))),
         rules=rules,
         extra=lines(refused),
         told=next(iter(sent), ""),
@@ -94,9 +95,9 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
 
 
 def _proposal(row: Need, *, inside: bool) -> Proposal | None:
-    """What it became; a draft is its author's."""
+    """What it became; what was never submitted is its author's, and the workers'."""
     made = db.session.get(Proposal, row.proposal_id) if row.proposal_id else None
-    return made if made is not None and (inside or made.state != "draft") else None
+    return made if made is not None and (inside or made.number is not None) else None
 
 
 def _forms(row: Need, sent: dict[str, Any], *, staff: bool, does: bool, replies: bool) -> dict[str, Any]:

@@ -33,8 +33,7 @@ def line(matter: Matter) -> list[dict[str, Any]]:
     if not before:
         return []  # the project's own page tells its life
     proposal = proposals.by_id(proposal_id)
-    drafted = proposal.state == "draft" or proposal.number is None
-    return [*before, *([] if drafted else _proposed(proposal)), *after]
+    return [*before, *([] if proposal.number is None else _proposed(proposal)), *after]
 
 
 def _proposal_of(matter: Matter) -> int | None:

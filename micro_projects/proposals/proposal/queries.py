@@ -34,9 +34,13 @@ from micro_projects.statements import built_once
 
 def by_code(code: str) -> Proposal:
     """The proposal people call `code`; refused (404) when there is none."""
+    return found(find(code), rules.NO_PROPOSAL)
+
+
+def find(code: str) -> Proposal | None:
+    """The same, if there is one."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
-    row = db.session.scalar(query.where(SubjectRow.kind == "proposal", SubjectRow.code == code))
-    return found(row, rules.NO_PROPOSAL)
+    return db.session.scalar(query.where(SubjectRow.kind == "proposal", SubjectRow.code == code))
 
 
 def by_id(proposal_id: int) -> Proposal:

@@ -257,6 +257,17 @@ def test_what_nobody_opens_is_over(hall: Hall) -> None:
     assert hall.kinds() == ["forum.called", "forum.cancelled"]
 
 
+def test_it_stands_in_calendars_until_it_is_cancelled(hall: Hall, client) -> None:
+    hall.call()
+    addresses = (f"/forums/{hall.code}.ics", "/c/FT-LH/sessions.ics")
+    assert addresses[0] in client.get(f"/forums/{hall.code}").text
+    for address in addresses:
+        assert f"/forums/{hall.code}\r\nSTATUS:CONFIRMED" in client.get(address).text
+    done(actions.cancel, hall.as_("moderator"), hall.forum, "会议室停电")
+    for address in addresses:
+        assert "STATUS:CANCELLED" in client.get(address).text
+
+
 def test_drawn_by_lot_asked_and_replaced(hall: Hall) -> None:
     hall.call(days=10, chosen="lot", places=6, dimensions=("age", "sex"))
     source = "体彩排列五第26001期"

@@ -97,6 +97,10 @@ def test_what_is_not_there_is_a_page_that_says_so(client: Client) -> None:
     assert client.get("/open-data/NOWHERE/2026").status_code == 404
     assert client.get("/open-data/FT-LH/1999/payments.csv").status_code == 404
     assert client.get("/c/FT-XM/notices.atom").status_code == 404, "nothing was posted there yet"
+    for name in ("notices", "sessions"):
+        assert client.get(f"/c/FT-XM/{name}.ics").text.endswith("PT6H\r\nEND:VCALENDAR\r\n"), (
+            "to subscribe to"
+        )
 
 
 def test_few_statements_first_and_fewer_after(client: Client) -> None:

@@ -95,6 +95,18 @@ def test_what_nobody_takes_becomes_a_proposal_with_its_words_and_course(visits: 
         assert words in page
     assert "写成了提案" in visits.sees("", at)
     assert draft.split("/")[-2] not in visits.browser("").get(at).get_data(as_text=True)  # its author's
+    code = draft.split("/")[-2]
+
+    def linked() -> list[str]:
+        return [
+            who
+            for who in ("", "resident05", "worker1", "committee")
+            if code in visits.browser(who).get(at).text
+        ]
+
+    assert linked() == ["resident05", "worker1"]
+    visits.sends("resident05", f"/proposals/{code}/withdraw")
+    assert linked() == ["resident05", "worker1"]
 
 
 def test_given_up_late_or_not_done_it_is_on_the_list_again(visits: Visits) -> None:

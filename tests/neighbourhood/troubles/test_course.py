@@ -108,7 +108,7 @@ def test_two_levels_handle_it_together(here: Neighbourhood) -> None:
 
 
 @pytest.mark.each_database
-def test_neighbours_join_with_one_press_and_each_has_a_word(here: Neighbourhood) -> None:
+def test_neighbours_join_with_one_press_and_each_has_a_word(here: Neighbourhood, client) -> None:
     matter = here.trouble()
     with act() as now:
         actions.join_in(here.as_("resident06"), matter, now)
@@ -123,6 +123,7 @@ def test_neighbours_join_with_one_press_and_each_has_a_word(here: Neighbourhood)
             here.answer(matter, "officer" if matter.office == "officer" else "district"), False
         )
     assert matter.state == "failed"
+    assert '<a href="/c/FT-LH">可以写成提案' in client.get(f"/matters/{matter.code}").text
     with refused("matter_not_open"), act() as now:
         actions.join_in(here.as_("resident07"), matter, now)
 

@@ -124,7 +124,7 @@ def _parts(code: str, chosen: str) -> list[tuple[str, str, bool]]:
 
 def _open_sheet(code: str) -> Sheet:
     sheet = proposal_pages.sheet(code)
-    require(sheet.proposal.state != "draft", proposal_rules.NO_PROPOSAL)
+    require(sheet.proposal.number is not None, proposal_rules.NO_PROPOSAL)
     return sheet
 
 

@@ -38,7 +38,7 @@ def visits(code: str) -> Any:
     """Every visit of a proposal: who goes when, what was found."""
     actor, sheet = me_or_none(), proposal_pages.sheet(code)
     p = sheet.proposal
-    require(p.state != "draft", proposal_rules.NO_PROPOSAL)
+    require(p.number is not None, proposal_rules.NO_PROPOSAL)
     rows = queries.of_proposal(p.id, paging.after_id(), paging.SIZE + 1)
     planner = actor is not None and queries.may_plan(actor, p)
     return render_template(

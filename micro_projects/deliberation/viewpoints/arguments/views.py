@@ -60,7 +60,7 @@ def write(code: str) -> Any:
 def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
     actor, sheet = me_or_none(), proposal_pages.sheet(code)
     p = sheet.proposal
-    require(p.state != "draft", proposal_rules.NO_PROPOSAL)
+    require(p.number is not None, proposal_rules.NO_PROPOSAL)
     entry = actor.roll_entry(p.place_id) if actor else None
     rows = argument_queries.ranked([p.id], entry)
     convener = actor is not None and actor.holds(frozenset({"moderator"}), p.path)

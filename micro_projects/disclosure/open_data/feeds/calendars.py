@@ -14,6 +14,11 @@ from micro_projects.disclosure.open_data.tables.writing import local_day
 OCTETS = 75
 """The longest line, without its line break."""
 _ESCAPES = str.maketrans({"\\": "\\\\", ";": "\\;", ",": "\\,", "\n": "\\n", "\r": None})
+TOLD_BY = {
+    "session": ("session.called", "session.supplemented", "session.adjourned", "session.cancelled"),
+    "forum": ("forum.called", "forum.cancelled"),
+}
+"""The disclosures that make and change an event."""
 Lines = Iterator[tuple[str, str]]
 
 
@@ -67,8 +72,7 @@ def _notice(data: Dataset, told: Disclosure) -> Lines:
 
 def _meeting(data: Dataset, told: Disclosure) -> Lines:
     kind = told.kind.partition(".")[0]
-    told_of_it = (f"{kind}.called", "session.supplemented", "session.adjourned", f"{kind}.cancelled")
-    after = [d for d in data.of(*dict.fromkeys(told_of_it)) if d.about == told.about]
+    after = [d for d in data.of(*TOLD_BY[kind]) if d.about == told.about]
     last = after[-1]
     items = [i for d in after[after.index(told) :] for i in d.facts.get("agenda", ())]
     agenda = [f"{item.get('number')}. {item.get('text') or ''}" for item in items]

@@ -1,0 +1,38 @@
+"""What was never submitted is its author's, also when it was withdrawn or its time ran out."""
+
+from dataclasses import replace
+
+import pytest
+
+from makers.proposals import TEXT
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.proposals.proposal import actions
+from micro_projects.web.acting import act
+from support.founded import PASSWORD
+
+pytestmark = pytest.mark.founded
+OTHERS = ("nobody", "resident02", "council01", "moderator", "committee", "affairs", "officer", "district")
+TITLE = "没有交出去的想法"
+
+
+@pytest.mark.parametrize("end", [None, actions.withdraw, actions.lapse])
+def test_no_page_shows_it_to_others(story, client, end):
+    draft = story.draft(replace(TEXT, title=TITLE))
+    if end:
+        with act() as now:
+            end(CLOCK_ACTOR if end is actions.lapse else story.as_("resident01"), draft, now)
+    given = {"code": draft.code, "kind": "proposal", "number": 1}
+    addresses = [
+        rule.build({name: given[name] for name in rule.arguments})[1]
+        for rule in story.app.url_map.iter_rules()
+        if "GET" in rule.methods and "code" in rule.arguments and rule.arguments <= set(given)
+        if "proposal" in rule.rule or "kind" in rule.arguments
+    ]
+
+    def showing(login):
+        client.post("/sign-out")
+        client.post("/sign-in", data={"login": login, "password": PASSWORD})
+        return [address for address in addresses if TITLE.encode() in client.get(address).data]
+
+    assert f"/proposals/{draft.code}" in showing("resident01")
+    assert [(other, address) for other in OTHERS for address in showing(other)] == []
