@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date, datetime
-from functools import cache
+from functools import lru_cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, case, func, or_, select
@@ -58,22 +58,24 @@ class Year(NamedTuple):
 
 def of_years(*conditions: ColumnElement[bool]) -> Sequence[Year]:
     """Every community and year that `conditions` let through, by code, the newest year first: two statements."""
-    return _read(db.session.execute(_select(*conditions)).all())
+    return _read(db.session.execute(_select(YEARS, *conditions)).all())
 
 
 def of_year(year: int, also_before: str = "") -> Sequence[Year]:
     """The same of one year, and of the year before of the community with this code."""
-    return _read(db.session.execute(*_of_year(year, also_before)).all())
+    return _read(db.session.execute(*_of_year(also_before, year=year)).all())
 
 
 @built_once
-def _of_year(year: int, code: str) -> Executable:
-    return _select((Cycle.year == year) | ((Cycle.year + 1 == year) & (Place.code == code)))
+def _of_year(code: str, *, year: int) -> Executable:
+    """Each year that the statement knows is a dozen values to bind."""
+    known = range(year - 1, year + 2) if year in YEARS else YEARS
+    return _select(known, (Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == code)))
 
 
-def _select(*conditions: ColumnElement[bool]) -> Executable:
+def _select(years_: range, *conditions: ColumnElement[bool]) -> Executable:
     return (
-        select(Cycle.id, Place.code, Place.name, Place.name_en, Cycle.year, *_counts().values())
+        select(Cycle.id, Place.code, Place.name, Place.name_en, Cycle.year, *_counts(years_).values())
         .join(_HERE, _HERE.id == Cycle.id)
         .join(Place, Place.id == _HERE.place_id)
         .where(Cycle.pack_hash.is_not(None), *conditions)
@@ -89,7 +91,9 @@ def _read(rows: Sequence[Any]) -> Sequence[Year]:
             row[2],
             row[3],
             row[4],
-            Figures(enough(dict(zip(_counts(), map(_number, row[5:]), strict=True))), days.get(row[0], [])),
+            Figures(
+                enough(dict(zip(_counts(YEARS), map(_number, row[5:]), strict=True))), days.get(row[0], [])
+            ),
         )
         for row in rows
     ]
@@ -114,8 +118,8 @@ _HERE = aliased(SubjectRow)
 """The cycle's own row."""
 
 
-@cache
-def _counts() -> dict[str, ScalarSelect[Any]]:
+@lru_cache(maxsize=4)
+def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
     """What is counted, as questions about the cycle at hand."""
     period = and_(Notice.cycle_id == Cycle.id, Notice.ends_at.is_not(None))
     unhung = select(NoticeExtension.id).where(
@@ -124,8 +128,8 @@ def _counts() -> dict[str, ScalarSelect[Any]]:
     decided = and_(Notice.cycle_id == Cycle.id, Objection.state.in_(("upheld", "settled")))
     delivered = and_(Wait.what == "deliver", or_(Wait.met_at.is_not(None), Wait.overdue_at.is_not(None)))
     judged = and_(Evaluation.number == 1, Evaluation.solved.is_not(None))
-    reported = and_(_in_year(Matter.reported_at), Matter.joined_id.is_(None))
-    rated = _newest_word()
+    reported = and_(_in_year(Matter.reported_at, years_), Matter.joined_id.is_(None))
+    rated = _newest_word(years_)
     voted = select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id)
     newest = voted.where(SubjectRow.cycle_id == Cycle.id, Round.state != "void").correlate(Cycle)
     whole = and_(TurnoutCell.round_id == newest.scalar_subquery(), TurnoutCell.part == "all")
@@ -176,12 +180,12 @@ def _of_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     return query.where(at.place_id == _HERE.place_id, *where).correlate(Cycle, _HERE).scalar_subquery()
 
 
-def _newest_word() -> ColumnElement[bool]:
+def _newest_word(years_: range) -> ColumnElement[bool]:
     """Whoever rates a service anew in a year counts once."""
     later = aliased(ServiceRating)
     same = and_(later.code == ServiceRating.code, later.person_id == ServiceRating.person_id)
-    newer = select(later.id).where(same, later.id > ServiceRating.id, _in_year(later.at))
-    return and_(_in_year(ServiceRating.at), ~newer.correlate(ServiceRating, Cycle).exists())
+    newer = select(later.id).where(same, later.id > ServiceRating.id, _in_year(later.at, years_))
+    return and_(_in_year(ServiceRating.at, years_), ~newer.correlate(ServiceRating, Cycle).exists())
 
 
 def _money(kinds: Sequence[str]) -> ScalarSelect[Any]:
@@ -190,9 +194,9 @@ def _money(kinds: Sequence[str]) -> ScalarSelect[Any]:
     return _asked(select(signed).where(LedgerAccount.cycle_id == Cycle.id, LedgerAccount.kind.in_(kinds)))
 
 
-def _in_year(at: Any) -> ColumnElement[bool]:
-    first = {year: datetime(year, 1, 1, tzinfo=ZONE) for year in YEARS}
-    following = {year: first[year + 1] for year in YEARS[:-1]}
+def _in_year(at: Any, years_: range) -> ColumnElement[bool]:
+    first = {year: datetime(year, 1, 1, tzinfo=ZONE) for year in years_}
+    following = {year: first[year + 1] for year in years_[:-1]}
     return and_(at >= case(first, value=Cycle.year), at < case(following, value=Cycle.year))
 
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import and_, false, or_, select
+from sqlalchemy import Executable, and_, false, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.pack import Pack
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 from micro_projects.supervision.audits.flags import rules
 from micro_projects.supervision.audits.flags.scope import within
 
@@ -35,28 +35,8 @@ class NearCap(NamedTuple):
 def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
     """Estimates from 97 % of their kind's cap, where the same cycle has others alike: one statement."""
     caps = {(kind, cap) for pack in by_cycle.values() for kind, cap in pack.caps.items()}
-    near = [
-        and_(
-            Proposal.kind == kind,
-            Proposal.estimate >= Money(cap * rules.NEAR_CAP // 100),
-            Proposal.estimate <= Money(cap),
-        )
-        for kind, cap in sorted(caps)
-    ]
-    dear = select(Proposal.id).where(or_(false(), *near))  # these first, else every pair of a cycle is read
-    other, its = another(Proposal, "other"), another(SubjectRow, "its")
-    same = and_(its.cycle_id == SubjectRow.cycle_id, its.id != SubjectRow.id)
-    query = (
-        select(Proposal, its.code, other.title)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .join(its, same)
-        .join(other, and_(other.id == its.id, other.kind == Proposal.kind, other.number.is_not(None)))
-        .where(within(SubjectRow.path, paths), Proposal.number.is_not(None), Proposal.id.in_(dear))
-        .order_by(Proposal.id.desc(), other.id)
-        .limit(LOOKED_AT)
-    )
     found: dict[str, NearCap] = {}
-    for p, code, title in db.session.execute(query):
+    for p, code, title in db.session.execute(*_pairs(paths, caps=tuple(sorted(caps)))):
         if p.cycle_id not in by_cycle or not rules.titles_alike(p.title, title):
             continue
         cap = by_cycle[p.cycle_id].cap(p.kind)
@@ -67,3 +47,27 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
                 p.code, p.title, url, p.estimate, cap, rules.percent(p.estimate, cap), others
             )
     return list(found.values())[: rules.MOST]
+
+
+@built_once
+def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...]) -> Executable:
+    near = [
+        and_(
+            Proposal.kind == kind,
+            Proposal.estimate >= Money(cap * rules.NEAR_CAP // 100),
+            Proposal.estimate <= Money(cap),
+        )
+        for kind, cap in caps
+    ]
+    dear = select(Proposal.id).where(or_(false(), *near))  # these first, else every pair of a cycle is read
+    other, its = another(Proposal, "other"), another(SubjectRow, "its")
+    same = and_(its.cycle_id == SubjectRow.cycle_id, its.id != SubjectRow.id)
+    return (
+        select(Proposal, its.code, other.title)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .join(its, same)
+        .join(other, and_(other.id == its.id, other.kind == Proposal.kind, other.number.is_not(None)))
+        .where(within(SubjectRow.path, below), Proposal.number.is_not(None), Proposal.id.in_(dear))
+        .order_by(Proposal.id.desc(), other.id)
+        .limit(LOOKED_AT)
+    )

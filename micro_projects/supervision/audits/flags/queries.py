@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import (
     ColumnElement,
+    Executable,
     Select,
     String,
     and_,
@@ -175,10 +176,9 @@ def counts(
     paths: Sequence[str], windows: Sequence[Window]
 ) -> tuple[dict[str, dict[str, int]], list[LastMinute]]:
     """Votes by channel of each closed round, and steps in the last hour of the proposing windows: one statement."""
-    both = union_all(select(_channels(paths).subquery()), _last_minute(windows))
     votes: dict[str, dict[str, int]] = {}
     steps: dict[str, int] = {}
-    for code, channel, number in db.session.execute(both):
+    for code, channel, number in db.session.execute(*_counts(paths, windows=tuple(windows))):
         if channel:
             votes.setdefault(code, {})[channel] = number
         else:
@@ -186,6 +186,11 @@ def counts(
     return votes, [
         LastMinute(w.code, w.ends_at, steps[str(w.cycle_id)]) for w in windows if str(w.cycle_id) in steps
     ]
+
+
+@built_once
+def _counts(below: Sequence[str], *, windows: tuple[Window, ...]) -> Executable:
+    return union_all(select(_channels(below).subquery()), _last_minute(windows))
 
 
 def channels(paths: Sequence[str]) -> dict[str, dict[str, int]]:
