@@ -1,5 +1,6 @@
 """What was never submitted is its author's, also when it was withdrawn or its time ran out."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -35,4 +36,6 @@ def test_no_page_shows_it_to_others(story, client, end):
         return [address for address in addresses if TITLE.encode() in client.get(address).data]
 
     assert f"/proposals/{draft.code}" in showing("resident01")
+    links = re.findall(r'href="(/proposals/[^"#]*)', client.get(f"/proposals/{draft.code}").text)
+    assert [link for link in links if client.get(link).status_code >= 400] == []
     assert [(other, address) for other in OTHERS for address in showing(other)] == []

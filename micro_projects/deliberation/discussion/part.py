@@ -18,13 +18,13 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import may
 
-_QUIET = ("draft", "submitted", "seconded", "not_seconded", "screened_in", "screened_out")
+_QUIET = ("submitted", "seconded", "not_seconded", "screened_in", "screened_out")
 _WITH_CONDITIONS = (*condition_rules.OPEN, "on_ballot")
 
 
 def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     """Opinion, questions, comments, what the author may do; nothing before deliberation began."""
-    if proposal.state in _QUIET:
+    if proposal.number is None or proposal.state in _QUIET:
         return Markup("")
     own = actor is not None and (actor.person_id == proposal.author_id or is_worker(actor, proposal.path))
     speaking = rules.may_speak(proposal.state)

@@ -16,13 +16,13 @@ from micro_projects.deliberation.viewpoints.groups.representing import FEWEST
 from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.proposal.models import Proposal
 
-_QUIET = ("draft", "submitted", "seconded", "not_seconded", "screened_in", "screened_out", "approved")
+_QUIET = ("submitted", "seconded", "not_seconded", "screened_in", "screened_out", "approved")
 """Before deliberation, and once a project goes on from there."""
 
 
 def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     """As many arguments on each side, the others one press away; nothing before anybody gave one."""
-    if proposal.state in _QUIET:
+    if proposal.number is None or proposal.state in _QUIET:
         return Markup("")
     rows, conversation = argument_queries.on_page(proposal.id)
     speaking = deliberation.may_speak(proposal.state)

@@ -50,9 +50,8 @@ def read(
 def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> list[Ready]:
     """Seal what was read; refused when it is of another account."""
     is_own(account, found)
-    ledger_queries.whole_orders(
-        account.id, ledger_queries.movements(account.path)
-    )  # put together now, not under the lock
+    open_ = ledger_queries.movements(account.path)  # these statements are compiled now, not under the lock
+    ledger_queries.whole_orders(account.id, open_)
     made = []
     for n, one in enumerate(found):
         wrapped = people.vault().new_key()
