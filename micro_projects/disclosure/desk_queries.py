@@ -15,6 +15,7 @@ from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject, Pos
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.desk import MOST
 from micro_projects.statements import built_once, in_or_below
 
 ENTER_NUMBERS = ("moderator", "worker", "affairs", "officer")
@@ -47,7 +48,7 @@ def _at_board(actor: Actor, now: datetime) -> Executable:
         select(Notice, case((to_look, "look"), (to_post, "post"), (to_renew, "new"), else_="box"))
         .where(Notice.place_id.in_(theirs), or_(to_look, to_post, to_renew, to_empty))
         .order_by(Notice.ends_at, Notice.id)
-        .limit(200)
+        .limit(MOST)
     )
 
 
@@ -74,4 +75,4 @@ def _lots_without_number(actor: Actor) -> Executable:
         Lot.second_entered_by.is_(None),
         or_(Lot.first_entered_by.is_(None), Lot.first_entered_by != actor.person_id),
     )
-    return query.order_by(Lot.number_due_at, Lot.id).limit(200)
+    return query.order_by(Lot.number_due_at, Lot.id)

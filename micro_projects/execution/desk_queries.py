@@ -24,6 +24,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.desk import MOST
 from micro_projects.statements import built_once, in_or_below, starts_with
 
 OFFICES = frozenset({"worker", "officer", "finance"})
@@ -39,7 +40,7 @@ class Row(NamedTuple):
     project: str
 
 
-def waiting_for(actor: Actor, limit: int = 100) -> Sequence[Row]:
+def waiting_for(actor: Actor, limit: int = MOST) -> Sequence[Row]:
     """What waits for a person: for their office in its places, for their firm, for them as drawn supervisor."""
     supervises = "supervisor" in actor.roles and calls.knows("supervised_by", "project")
     if not (supervises or actor.roles & {*OFFICES, "contractor"}):
@@ -72,6 +73,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
         .where(
             Wait.met_at.is_(None),
             or_(false(), *mine),
+            Wait.what != "draw_evaluation",  # it stands there as a lot
             or_(Wait.what != "request_acceptance", ~unfinished),
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
         )
@@ -152,6 +154,6 @@ def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
             in_or_below(SubjectRow.path, actor.paths("contractor")),
         )
         .order_by(Procurement.opens_at)
-        .limit(50)
+        .limit(MOST)
     )
     return [Row(*row) for row in db.session.execute(query)]

@@ -15,7 +15,7 @@ from micro_projects.front.links import link
 from micro_projects.front.progress import progress
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal.life import TONES
 from micro_projects.proposals.proposal.machine import STATES as PROPOSAL_STATES
@@ -37,6 +37,7 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
     return {
         "lines": lines,
         "others": [_line(item, now) | {"late": False, "today": False} for item in known if item.waits],
+        "most": MOST if len(known) >= MOST else 0,
         "late": sum(line["late"] for line in lines),
         "today": sum(line["today"] for line in lines),
         "roles": sorted({_(ROLES[h.role]) for h in who.holdings if h.role in ROLES}),

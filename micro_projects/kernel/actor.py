@@ -48,6 +48,10 @@ class Actor:
         """Whether one of `roles` is held in the place of `path` or above it."""
         return any(h.role in roles and path.startswith(h.path) for h in self.holdings)
 
+    def roles_in(self, path: str) -> set[str]:
+        """Those held in the place of `path` or above it."""
+        return {h.role for h in self.holdings if path.startswith(h.path)}
+
     def paths(self, *roles: str) -> list[str]:
         """Of the places where one of `roles` is held."""
         return [h.path for h in self.holdings if h.role in roles]

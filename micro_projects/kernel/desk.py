@@ -7,6 +7,9 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+MOST = 100
+"""Of one kind of work a desk lists so many, the most urgent: cut only after all that is not theirs is left out."""
+
 
 @dataclass(frozen=True, slots=True)
 class DeskItem:

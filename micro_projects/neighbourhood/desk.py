@@ -10,7 +10,7 @@ from sqlalchemy import Executable, Select, literal, select, union_all
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.exchange import desk as exchange
@@ -19,7 +19,6 @@ from micro_projects.neighbourhood.mediation import sealing
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.statements import built_once
 
-MOST = 50
 LOOK = N_("“%(title)s”：没有登录的人反映了问题，看一眼能不能公开")
 ANSWER = {
     "concern": N_("“%(title)s”：答复居民反映的问题"),
@@ -72,4 +71,5 @@ def _others(actor: Actor) -> list[DeskItem]:
 
 @built_once
 def _waits(actor: Actor, own: bytes) -> Executable:
-    return union_all(_to_confirm(actor), *exchange.waits(actor), *mediation.waits(actor, own)).limit(3 * MOST)
+    waits = union_all(_to_confirm(actor), *exchange.waits(actor), *mediation.waits(actor, own))
+    return waits.order_by(waits.selected_columns[3].nulls_last()).limit(MOST)

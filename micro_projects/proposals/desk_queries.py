@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from sqlalchemy import Executable, case, func, or_, select
+from sqlalchemy import Executable, Subquery, case, exists, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
@@ -15,14 +15,14 @@ from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NAMES
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal, Rerun, Screening, ScreeningAppeal
-from micro_projects.statements import built_once, in_or_below
+from micro_projects.statements import built_once, in_or_below, starts_with
 
 PREPARE = N_("准备初审：%(title)s")
 SCREEN = N_("初审：%(title)s")
@@ -36,7 +36,7 @@ HEAR = N_("召集议事会决定申诉：%(title)s")
 AMEND = N_("异议成立，请修改文本：%(title)s")
 UNTITLED = N_("未命名")
 _ROLES = frozenset({"worker", "officer", "district"})
-MOST = 200
+_OWN = ("draft", "screened_out", "screened_in", "deliberating", "advanced")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
@@ -60,20 +60,21 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     for proposal, cycle, screening, rerun, appeal, ends_at in rows:
         if proposal.author_id == actor.person_id:
             items += _own(proposal, rerun, appeal, ends_at, now) or _owed(proposal, lacking.get(proposal.id))
-        for role in _ROLES:
+        lines: list[DeskItem] = []
+        for role in sorted(_ROLES):
             if actor.holds(frozenset({role}), proposal.path):
                 days = {"seconded": cycle.pack.screening_days, "selected": cycle.pack.approval_days}
                 wait = days.get(proposal.state)
                 until = add_working_days(proposal.state_since, wait, working_days) if wait else None
-                items += _office(role, proposal, screening, until, lacking.get(proposal.id), now)
+                line = _office(role, proposal, screening, until, lacking.get(proposal.id), now)
+                lines += [one for one in line if one not in lines]
+        items += lines
     return items
 
 
 @built_once
 def _waiting(actor: Actor) -> Executable:
-    mine = Proposal.author_id == actor.person_id
-    office = Proposal.state.in_(("seconded", "selected", "reconsidering", "advanced"))
-    own = Proposal.state.in_(("draft", "screened_out", "screened_in", "deliberating", "advanced"))
+    theirs = _theirs(actor)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     window = select(Phase.ends_at).where(Phase.cycle_id == Cycle.id, Phase.name == "proposing")
     ends = case(
@@ -82,17 +83,40 @@ def _waiting(actor: Actor) -> Executable:
     )
     return (
         select(Proposal, Cycle, Screening, Rerun, ScreeningAppeal, ends)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
+        .select_from(theirs)
+        .join(Proposal, Proposal.id == theirs.c.id)
+        .join(Cycle, Cycle.id == theirs.c.cycle_id)
         .outerjoin(Screening, Screening.proposal_id == Proposal.id)
         .outerjoin(Rerun, (Rerun.proposal_id == Proposal.id) & Rerun.settled_at.is_(None))
         .outerjoin(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
         .where(
-            or_(mine & own, office & in_or_below(SubjectRow.path, actor.paths(*_ROLES))),
-            Cycle.state == "open",
-        )
+            or_(theirs.c.turn <= MOST, Proposal.state == "advanced")
+        )  # which lack something is known later
         .order_by(Proposal.state_since, Proposal.id)
-        .limit(MOST)
+    )
+
+
+def _theirs(actor: Actor) -> Subquery:
+    """What may be somebody's to do, each with its turn among those in the same state."""
+    own = (Proposal.author_id == actor.person_id) & Proposal.state.in_(_OWN)
+    prepared = exists().where(Screening.proposal_id == Proposal.id, Screening.prepared_by.is_not(None))
+    by_role = {
+        "worker": ((Proposal.state == "seconded") & ~prepared) | (Proposal.state == "advanced"),
+        "officer": Proposal.state.in_(("seconded", "selected", "advanced")),
+        "district": Proposal.state.in_(("seconded", "selected", "reconsidering")),
+    }
+    office = (
+        by_role[h.role] & starts_with(SubjectRow.path, h.path) for h in actor.holdings if h.role in by_role
+    )
+    turn = func.row_number().over(
+        partition_by=Proposal.state, order_by=(own.desc(), Proposal.state_since, Proposal.id)
+    )
+    return (
+        select(Proposal.id, SubjectRow.cycle_id, turn.label("turn"))
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
+        .where(or_(own, *office), Cycle.state == "open")
+        .subquery()
     )
 
 

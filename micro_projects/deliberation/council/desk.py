@@ -29,20 +29,21 @@ OFFICE = N_("会议%(session)s交街道决定的一项：请决定")
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """What waits for `actor` in the councils of their places."""
-    roles = {h.role for h in actor.holdings}
+    roles = actor.roles
     if not roles & {"moderator", "council_member", "officer", "district", "worker", "affairs"}:
         return []
     items = [
         item
         for line in desk_queries.sessions(actor, now.astimezone(ZONE).date())
-        for item in _of_session(line, roles)
+        for item in _of_session(line, actor.roles_in(line.path))
     ]
     for line in desk_queries.requirements(actor):
-        if line.state == "reached" and roles & {"moderator", "officer"}:
+        there = actor.roles_in(line.path)
+        if line.state == "reached" and there & {"moderator", "officer"}:
             asked = REQUIRED if line.by == "members" else REQUIRED_BY_RESIDENTS
             where, what = {"place": line.place}, {"topic": line.topic}
             items.append(DeskItem(asked, "council.convene", where, line.due_at, what))
-        elif line.state == "open" and line.by == "members" and "council_member" in roles and not line.signed:
+        elif line.state == "open" and line.by == "members" and "council_member" in there and not line.signed:
             items.append(
                 DeskItem(SUPPORT, "council.sessions", {"place": line.place}, None, {"topic": line.topic})
             )

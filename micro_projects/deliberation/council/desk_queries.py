@@ -44,6 +44,7 @@ class SessionLine(NamedTuple):
     quorum: int = 0
     members: int = 0
     apologies: int = 0
+    path: str = ""
 
     @property
     def too_few(self) -> bool:
@@ -103,6 +104,7 @@ def _sessions(actor: Actor, on: date) -> Executable:
             CouncilSession.quorum,
             _members(on),
             _apologies(),
+            SubjectRow.path,
         )
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .outerjoin(Minutes, Minutes.session_id == CouncilSession.id)
@@ -147,6 +149,7 @@ class RequirementLine(NamedTuple):
     due_at: datetime | None
     by: str
     signed: bool
+    path: str = ""
 
 
 def requirements(actor: Actor) -> Sequence[RequirementLine]:
@@ -161,7 +164,15 @@ def _requirements(actor: Actor) -> Executable:
         RequirementSignature.person_id == actor.person_id,
     )
     return (
-        select(Place.code, Requirement.topic, Requirement.state, Requirement.due_at, Requirement.by, signed)
+        select(
+            Place.code,
+            Requirement.topic,
+            Requirement.state,
+            Requirement.due_at,
+            Requirement.by,
+            signed,
+            Requirement.path,
+        )
         .join(Place, Place.id == Requirement.place_id)
         .where(
             Requirement.state.in_(("open", "reached")),
@@ -188,6 +199,6 @@ def _passed_on(actor: Actor) -> Executable:
     return (
         select(SubjectRow.code, Motion.due_at)
         .join(SubjectRow, SubjectRow.id == Motion.session_id)
-        .where(Motion.state == "to_office", _mine(SubjectRow.path, actor))
+        .where(Motion.state == "to_office", in_or_below(SubjectRow.path, actor.paths("officer", "district")))
         .order_by(Motion.id)
     )

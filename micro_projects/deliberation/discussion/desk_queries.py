@@ -15,7 +15,7 @@ from micro_projects.deliberation.discussion.questions.rules import days_late
 from micro_projects.deliberation.discussion.visits import queries as visit_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
 
@@ -26,7 +26,6 @@ QUOTE = N_("专业意见逾期，可委托报价：%(title)s")
 MERGE = N_("是否同意合并：%(title)s")
 REPORT = N_("写踏勘情况：%(title)s")
 REPORT_LATE = N_("写踏勘情况，逾期%(days)d天：%(title)s")
-MOST = 200
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
@@ -64,7 +63,9 @@ def _visits(actor: Actor, now: datetime) -> list[DeskItem]:
 def _opinions(actor: Actor, now: datetime) -> list[DeskItem]:
     working_days = calendar()
     items = []
-    for proposal, since, cycle, lacking in opinion_queries.awaited_below([h.path for h in actor.holdings]):
+    awaited = opinion_queries.awaited_below(actor.paths("officer", "moderator"))
+    awaited += opinion_queries.awaited_of_counsel(actor.paths("counsel"))
+    for proposal, since, cycle, lacking in {one.proposal.id: one for one in awaited}.values():
         until = add_working_days(since, cycle.pack.opinion_days, working_days)
         counsels = "legality" in lacking and actor.holds(frozenset({"counsel"}), proposal.path)
         if counsels or actor.holds(frozenset({"officer"}), proposal.path):

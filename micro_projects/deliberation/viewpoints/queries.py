@@ -217,6 +217,5 @@ def _waiting_for(entries: Sequence[int], now: datetime) -> Executable:
         .where(RollEntry.id.in_(entries), Conversation.state == "open")
         .where(Conversation.opens_at <= now, Conversation.closes_at > now)
         .order_by(Conversation.closes_at, Conversation.id)
-        .limit(20)
     )
     return query

@@ -22,6 +22,7 @@ from micro_projects.disclosure.objections.models import (
 )
 from micro_projects.disclosure.objections.rules import NO_OBJECTION, OPEN
 from micro_projects.extensions import db
+from micro_projects.kernel import desk
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
 from micro_projects.statements import another, built_once
@@ -371,7 +372,7 @@ def _on_desk(person_id: int) -> Select[Objection, str]:
         .outerjoin(voter, asked)
         .where(or_(handles, votes, own))
         .order_by(Objection.due_at, Objection.id)
-        .limit(200)
+        .limit(desk.MOST)
     )
 
 

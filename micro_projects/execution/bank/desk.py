@@ -33,7 +33,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             DeskItem(DECIDE, "bank.undecided", {"place": w.code}, None, {"place": w.place, "count": w.size})
             for w in desk_queries.to_decide(actor)
         ]
-    elif actor.roles & {"officer", "worker"}:
+    if actor.roles & {"officer", "worker"}:
         items += [
             DeskItem(
                 BACK,
@@ -44,6 +44,6 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             )
             for one in desk_queries.to_enter(actor)
         ]
-    elif "contractor" in actor.roles and desk_queries.lacks_account(actor):
+    if "contractor" in actor.roles and desk_queries.lacks_account(actor):
         items.append(DeskItem(ENTER, "bank.firm_account", {}))
     return items

@@ -27,10 +27,9 @@ from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.desk import MOST
 from micro_projects.statements import built_once, in_or_below, starts_with
 from micro_projects.web.show import ZONE
-
-MOST = 50
 
 
 class ToCheck(NamedTuple):

@@ -257,6 +257,7 @@ def pledge_of(refund_id: int | None) -> Pledge:
 
 
 MOST_IN_ORDER = 200
+"""So many are offered for one order."""
 
 
 def to_order(path: str) -> Sequence[ToOrder]:
@@ -267,12 +268,12 @@ def to_order(path: str) -> Sequence[ToOrder]:
 
 @built_once
 def _to_pay(path: str) -> Executable:
-    return left_to_order().where(starts_with(SubjectRow.path, path)).limit(MOST_IN_ORDER)
+    return left_to_order().where(starts_with(SubjectRow.path, path))
 
 
 @built_once
 def _to_refund(path: str) -> Executable:
-    return refunds_to_order().where(starts_with(SubjectRow.path, path)).limit(MOST_IN_ORDER)
+    return refunds_to_order().where(starts_with(SubjectRow.path, path))
 
 
 def next_number(model: type[PaymentOrder | BankStatement], place_id: int) -> int:

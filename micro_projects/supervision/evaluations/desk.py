@@ -12,7 +12,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.evaluations.models import EvaluationAsked, EvaluationMark
@@ -74,7 +74,7 @@ def _silent(now: datetime) -> Select[str, str, datetime, int]:
         .where(EvaluationAsked.declined_at.is_(None))
         .group_by(SubjectRow.code, Project.title, Evaluation.closes_at)
         .order_by(Evaluation.closes_at, SubjectRow.code)
-        .limit(50)
+        .limit(MOST)
     )
 
 

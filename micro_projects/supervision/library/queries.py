@@ -15,6 +15,7 @@ from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.execution.project.models import Acceptance, Contract, Evaluation, Project, Settlement
 from micro_projects.extensions import db
+from micro_projects.kernel import desk
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.similar import queries as similar_queries
@@ -207,4 +208,4 @@ def _without_lesson(below: Sequence[str]) -> Select[str, str]:
         SubjectRow, SubjectRow.id == PastProject.project_id
     )
     query = query.where(in_or_below(PastProject.path, below), PastProject.asked, PastProject.lesson == "")
-    return query.order_by(PastProject.project_id).limit(20)
+    return query.order_by(PastProject.project_id).limit(desk.MOST)

@@ -13,10 +13,9 @@ from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Contract, Contractor, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.desk import MOST
 from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
-
-MOST = 50
 
 
 class OfProject(NamedTuple):

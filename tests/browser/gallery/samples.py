@@ -122,14 +122,12 @@ DESK = [
     {
         "what": "答复异议 D1-003",
         "url": "#",
-        "where": "莲花社区",
         "deadline": datetime(2026, 11, 20, tzinfo=UTC),
         "late": True,
     },
     {
         "what": "拨付第一笔进度款 ¥25,290.00",
         "url": "#",
-        "where": "楼道加装扶手",
         "deadline": datetime(2026, 11, 25, tzinfo=UTC),
         "today": True,
         "blocked": ["居民监督员还没有核实第一节点", "发票还没有上传"],

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Select, and_, select
+from sqlalchemy import Exists, Select, and_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
@@ -19,6 +19,7 @@ from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionFile, OpinionItem
 from micro_projects.extensions import db
+from micro_projects.kernel.desk import MOST
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
@@ -198,11 +199,18 @@ def awaited() -> list[Awaited]:
 
 
 def awaited_below(paths: Sequence[str]) -> list[Awaited]:
-    """The same below some places, for the desk."""
-    if not paths:
-        return []
-    below = in_or_below(SubjectRow.path, paths)
-    return _awaited(unassessed().where(below).limit(200))
+    """The same below some places, for an officer's and a moderator's desk."""
+    return _awaited(unassessed().where(in_or_below(SubjectRow.path, paths))) if paths else []
+
+
+def awaited_of_counsel(paths: Sequence[str]) -> list[Awaited]:
+    """Those that lack the opinion on legality, longest waiting first: a counsel may serve a whole district."""
+    query = unassessed().where(in_or_below(SubjectRow.path, paths), ~_given("legality"))
+    return (
+        _awaited(query.order_by(None).order_by(Proposal.state_since, Proposal.id).limit(MOST))
+        if paths
+        else []
+    )
 
 
 def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:
@@ -218,15 +226,13 @@ def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:
     return found
 
 
+def _given(kind: str) -> Exists:
+    there = (Opinion.proposal_id == Proposal.id, Opinion.version == Proposal.version, Opinion.kind == kind)
+    return select(Opinion.id).where(*there).correlate(Proposal).exists()
+
+
 def unassessed() -> Select[Proposal, datetime, Cycle]:
     """Deliberating proposals without an opinion of every kind on their text; an infeasible one has no price."""
-    there = (
-        select(Opinion.id)
-        .where(Opinion.proposal_id == Proposal.id, Opinion.version == Proposal.version, Opinion.kind == kind)
-        .correlate(Proposal)
-        .exists()
-        for kind in opinion_rules.KINDS
-    )
     return (
         select(Proposal, ProposalVersion.made_at, Cycle)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -235,6 +241,6 @@ def unassessed() -> Select[Proposal, datetime, Cycle]:
             ProposalVersion,
             (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),
         )
-        .where(Proposal.state == "deliberating", ~and_(*there))
+        .where(Proposal.state == "deliberating", ~and_(*map(_given, opinion_rules.KINDS)))
         .order_by(Proposal.id)
     )

@@ -68,7 +68,8 @@ def new_order(place: str) -> Any:
     here = mine(place, "bank.order")
     require(queries.paying_account(here.id), refusals.NO_PAYING_ACCOUNT)
     left = queries.to_order(here.path)
-    ready = {one.code: one for one in left if one.is_ready}
+    payable = [one for one in left if one.is_ready]
+    ready = {one.code: one for one in payable[: queries.MOST_IN_ORDER]}
     form = ChoosePayments(payments=list(ready))
     form.payments.choices = [SelectChoice(code, _said(one)) for code, one in ready.items()]
     made: list[int] = []
@@ -80,6 +81,7 @@ def new_order(place: str) -> Any:
         place=here,
         ready=list(ready.values()),
         sum=Money.sum(one.amount for one in ready.values()),
+        later=len(payable) - len(ready),
         blocked=[one for one in left if not one.is_ready],
     )
 

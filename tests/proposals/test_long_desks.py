@@ -1,0 +1,60 @@
+"""A desk that is longer than it lists says so, and what others have to do takes no place on it."""
+
+from dataclasses import replace
+
+import pytest
+
+from makers import conditions
+from makers.proposals import TEXT
+from micro_projects.deliberation.discussion import desk_queries as discussion
+from micro_projects.kernel.actor import Holding
+from micro_projects.kernel.desk import MOST
+from micro_projects.proposals import desk_queries
+from micro_projects.proposals.screening import actions as screening
+from micro_projects.web.acting import act
+from support.founded import PASSWORD
+
+pytestmark = pytest.mark.founded
+
+
+def test_the_last_of_many_reaches_every_desk(story, client):
+    many = [
+        story.seconded(replace(TEXT, title=f"第{n}处的休息座椅"), f"resident{20 + n % 40}")
+        for n in range(MOST + 1)
+    ]
+    *first, last = many
+    worker, officer = story.as_("worker1"), story.as_("officer")
+
+    def listed(desk, actor):
+        return [item.args["code"] for item in desk(actor, story.now)]
+
+    client.post("/sign-in", data={"login": "officer", "password": PASSWORD})
+    page = client.get("/desk").text
+    assert f"至少有 {MOST} 件" in page
+    assert f"只列最急的 {MOST} 件" in page
+    assert listed(desk_queries.desk, officer) == [one.code for one in first]
+
+    with act() as now:
+        for one in first:
+            screening.prepare_screening(worker, one, None, "没有发现问题。", now)
+    assert listed(desk_queries.desk, worker) == [last.code]
+
+    with act() as now:
+        for one in many:
+            screening.screen(officer, one, True, None, "形式要件齐备。", now)
+    assert "至少有" not in client.get("/desk").text
+    story.pass_until(last, "deliberating")
+    with act() as now:
+        for one in first:
+            conditions.lawful(officer, one, now)
+    counsel = replace(officer, holdings=(Holding("counsel", 0, last.path),))
+    assert listed(discussion.desk, counsel) == [last.code]
+    assert len(listed(discussion.desk, officer)) == len(many)
+
+
+def test_two_roles_make_one_line(story):
+    proposal = story.advanced()
+    both = replace(
+        story.as_("worker1"), holdings=story.as_("worker1").holdings + story.as_("officer").holdings
+    )
+    assert [item.args["code"] for item in desk_queries.desk(both, story.now)] == [proposal.code]
