@@ -15,13 +15,14 @@ from micro_projects.execution.project import queries, refusals
 from micro_projects.execution.project.models import Contractor, FirmMark
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import require
-from micro_projects.web.access import permit
+from micro_projects.kernel.refusal import found, require
+from micro_projects.web.access import NOT_ALLOWED, permit
 
 
 def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
     """A contractor's account names its firm; everybody can read it, but for who holds a part of it."""
-    permit(by, "project.register_contractor", by.holdings[0].place_id, by.holdings[0].path)
+    office = found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
+    permit(by, "project.register_contractor", office.place_id, office.path)
     require(firm_rules.is_credit_code(said.credit_code), refusals.WRONG_CREDIT_CODE)
     taken = db.session.scalar(select(Contractor.person_id).where(Contractor.credit_code == said.credit_code))
     require(taken in (None, by.id), refusals.CODE_TAKEN)
