@@ -10,7 +10,12 @@ from typing import Any
 import pytest
 from flask import Flask
 
+from micro_projects.community.people.actions import hold
+from micro_projects.community.people.rules import ROLES
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.access import GUARDED, TABLE
+from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
 from support.founded import PASSWORD
 from support.routes import addresses
 from support.statements import SIGNED_IN, VISITOR, counted
@@ -99,8 +104,8 @@ def _actor(app: Flask, login: str):  # type: ignore[no-untyped-def]
         return queries.actor(account.person_id, app.extensions["clock"].now())
 
 
-def _may_somewhere(who, act: str) -> bool:  # type: ignore[no-untyped-def]
-    allowed = TABLE[act]
+def _may_somewhere(who, name: str) -> bool:  # type: ignore[no-untyped-def]
+    allowed = TABLE[name]
     if allowed.who == "anyone":
         return True
     if who is None or allowed.who == "clock":
@@ -110,6 +115,28 @@ def _may_somewhere(who, act: str) -> bool:  # type: ignore[no-untyped-def]
     if allowed.who == "role":
         return bool(who.roles & allowed.roles)
     return bool(who.rolls) or bool(who.roles & allowed.roles)
+
+
+TELL_NOTHING = {"neighbourhood.phone_answer", "people.roll_sample", "voting.simulation_sample"}
+"""Pages of another community that an office may open: sample files, and one that says it is not theirs."""
+
+
+def test_every_office_of_another_community_opens_no_more_than_a_resident(app: Flask, founded) -> None:
+    general = {rule.rule for rule in app.url_map.iter_rules()}
+    here = [(endpoint, path) for endpoint, path in addresses(app) if path and path not in general]
+
+    def opened() -> set[str]:
+        client = app.test_client()
+        client.post("/sign-in", data={"login": "resident50", "password": PASSWORD, "next": ""})
+        return {endpoint for endpoint, path in here if client.get(path).status_code == 200}
+
+    before = opened()
+    with app.app_context(), act() as now:
+        person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
+        for role in ROLES:
+            hold(CLOCK_ACTOR, founded.other, person, role, since, None, now)
+    assert len(before) > 80
+    assert opened() - before == TELL_NOTHING
 
 
 @pytest.mark.parametrize("path", ["/c/FT-LH/roll", "/c/FT-LH/cycles/new", "/c/FT-LH/sessions/new"])

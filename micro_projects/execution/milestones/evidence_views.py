@@ -13,10 +13,10 @@ from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
 from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.answering import answer
+from micro_projects.execution.project.answering import answer, require_theirs
 from micro_projects.execution.project.forms import Deliver, EvidenceForm
-from micro_projects.kernel.refusal import Refused, require
-from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.access import allow
 from micro_projects.web.acting import act, adding, me
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
@@ -51,7 +51,7 @@ def add_file(code: str, number: int) -> Any:
     """One photo or document more."""
     project, form = queries.project(code), EvidenceForm()
     one = queries.milestone(project.id, number)
-    require(may(me(), "project.deliver", project.place_id, project.path), NOT_ALLOWED)
+    require_theirs(project, "project.deliver")
 
     def page(refused: Refused | None) -> str:
         return render_template(

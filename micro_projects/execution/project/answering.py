@@ -10,6 +10,7 @@ from flask import render_template, url_for
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.preparing import Prepared
+from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.machine import WRONG_STATE
@@ -20,6 +21,19 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+
+_OF_ITS_FIRM = {"deliver", "request_acceptance", "mend_item", "reply_account", "say_its_side"}
+_OF_ITS_SUPERVISORS = {"inspect", "cosign"}
+
+
+def require_theirs(project: Project, name: str) -> None:
+    """An act's page is for those who may do it in this very project: not for another firm, nor another's supervisor."""
+    require(may(me(), name, project.place_id, project.path), NOT_ALLOWED)
+    act = name.removeprefix("project.")
+    if act in _OF_ITS_FIRM:
+        parties.require_contractor(me(), project)
+    elif act in _OF_ITS_SUPERVISORS:
+        parties.require_supervisor(me(), project)
 
 
 def answer(
@@ -40,7 +54,7 @@ def answer(
     `step` is the machine's step the act takes, `states` those it needs: out of turn, the page says so at once.
     """
     code = project.code
-    require(may(me(), name, project.place_id, project.path), NOT_ALLOWED)
+    require_theirs(project, name)
     require(not step or MACHINE.can(project.state, step), WRONG_STATE)
     require(not states or project.state in states, WRONG_STATE)
 

@@ -7,6 +7,7 @@ from datetime import datetime
 from flask import render_template, url_for
 from flask_babel import gettext as _
 
+from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.kernel.actor import Actor
 from micro_projects.neighbourhood import disclosing, queries, rules
 from micro_projects.neighbourhood.dispatching import handles
@@ -40,15 +41,17 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
 
 
 def page(matter: Matter, who: Actor) -> str:
-    """The form that the phone keeps, with what was reported."""
-    turns = [one for one in queries.turns(matter.id) if one.act in ("report", "deny") and one.text]
+    """The form that the phone keeps; what was reported only for whoever answers it, and nothing that is hidden."""
+    theirs = matter.state == "dispatched" and handles(who, matter)
+    turns = [one for one in queries.turns(matter.id) if theirs and one.act in ("report", "deny") and one.text]
+    hidden = conduct.hidden("matter", [one.id for one in turns]) if turns else {}
     return render_template(
         "neighbourhood/troubles/phone.html",
         matter=matter,
-        turns=turns,
+        turns=[one for one in turns if one.id not in hidden],
         form=Answer(formdata=None),
         rules=rules,
-        handles=matter.state == "dispatched" and handles(who, matter),
+        handles=theirs,
         sentence=for_phone(disclosing.ANSWERED, matter=matter.code),
         **phone(),
     )

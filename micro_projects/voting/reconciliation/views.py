@@ -15,7 +15,7 @@ from micro_projects.voting.reconciliation.forms import ExplainForm
 from micro_projects.voting.reconciliation.rules import PILES
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.access import allow, may
+from micro_projects.web.access import allow, may, permit
 from micro_projects.web.acting import me, me_or_none
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
@@ -67,6 +67,7 @@ def explain(code: str) -> Any:
 def recount(code: str) -> Any:
     """Counted anew from the stored records, beside what was kept and published."""
     round_ = queries.round_or_404(code)
+    permit(me(), "round.recount", round_.place_id, round_.path)
     return render_template(
         "voting/recount.html",
         round=round_,

@@ -63,6 +63,8 @@ def test_evidence_is_gathered_and_handed_in_together(works: Works, client: Clien
     page = people.get(f"{base}/deliver")
     assert "已经添加3个" in page
     assert "多余的" not in page
+    assert "扶手：现场" not in people.as_("contractor2").get(f"{base}/deliver", 403)
+    assert "扶手：现场" not in people.post(f"{base}/deliver", 403)
     assert "扶手：现场" not in people.nobody().get(base)
     assert client.get(f"/files/{gathered[0].file.token}/480").status_code == 404
     people.as_("contractor1").post(f"{base}/deliver", text="做完了")

@@ -11,6 +11,7 @@ from makers.troubles import Neighbourhood
 from micro_projects.community.places import map_queries
 from micro_projects.extensions import db
 from micro_projects.neighbourhood import queries
+from micro_projects.neighbourhood.actions import Stranger
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -18,6 +19,13 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.founded
 KEY = "0123456789abcdef" * 2
+
+
+def test_a_phone_shows_what_nobody_looked_at_only_to_whoever_answers(here: Neighbourhood, client) -> None:
+    matter = here.trouble("垃圾没人收", "", stranger=Stranger())
+    for login, reads in (("resident40", True), ("worker9", False), ("contractor1", False)):
+        signed_in(client, login)
+        assert ("垃圾没人收" in text(client.get(f"/supervise/matters/{matter.code}"))) is reads, login
 
 
 def test_what_a_phone_sends_twice_is_one_answer(here: Neighbourhood, client) -> None:

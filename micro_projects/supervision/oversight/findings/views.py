@@ -22,7 +22,7 @@ from micro_projects.supervision.oversight.findings import queries as findings
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.web import paging
-from micro_projects.web.access import allow
+from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
@@ -39,6 +39,7 @@ def raise_form(kind: str, code: str) -> Any:
 
 def _raise_form(about: SubjectRow) -> forms.Raise:
     who = me()
+    permit(who, "finding.raise", about.place_id, about.path)
     if who.holds(frozenset({"auditor"}), about.path):
         return forms.Raise(severities=("note", "defect", "serious"), holds=False)
     if who.holds(frozenset({"affairs"}), about.path):

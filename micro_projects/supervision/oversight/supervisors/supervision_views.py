@@ -21,7 +21,7 @@ from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.supervisors import supervision_actions as actions
 from micro_projects.supervision.oversight.visits import actions as inspection_actions
 from micro_projects.supervision.oversight.visits import guide_words, report_queries
-from micro_projects.web.access import allow, may
+from micro_projects.web.access import allow, may, permit
 from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
@@ -133,6 +133,7 @@ def withdraw(code: str) -> Any:
 def lot(code: str) -> Any:
     """Prepare the lot: name the public number."""
     about, form = projects.project(code), forms.PrepareLot()
+    permit(me(), "supervision.prepare_lot", about.place_id, about.path)
 
     def prepare(at: datetime) -> str:
         due = forms.local(form.number_due_at.data, ZONE)

@@ -1,0 +1,84 @@
+"""Words that were hidden stand on no page and in no file, of whatever kind they are and whoever asks."""
+
+import zipfile
+from io import BytesIO
+
+import pytest
+from sqlalchemy import select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people.rules import ROLES
+from micro_projects.deliberation.conduct import queries, review_actions, review_queries
+from micro_projects.deliberation.conduct.models import Contribution
+from micro_projects.deliberation.conduct.rules import KINDS
+from micro_projects.disclosure.log.models import ContentPart
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
+from support.founded import PASSWORD
+from support.routes import addresses
+
+pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
+
+
+def hide_all(founded):
+    """What was said, by its words; all of it reported and hidden."""
+    told = {}
+    for n, words in enumerate(db.session.scalars(select(Contribution)).all()):
+        said = review_queries.said(words.kind, words.said_id)
+        told[said.text] = words.kind, said.url
+        if queries.hidden(words.kind, [words.said_id]):
+            continue
+        with act() as now:
+            reporter = founded.actor(f"resident{51 + n % 10}", now)
+            if reporter.id == said.author_id:
+                reporter = founded.actor("resident49", now)
+            review = review_queries.by_id(
+                review_actions.report(reporter, words, "personal", "有电话", now).review_id
+            )
+            offices = (
+                founded.actor(login, now) for login in ("moderator", "moderator2", "affairs", "officer")
+            )
+            by = next(one for one in offices if review_actions.may_decide(one, review, now))
+            review_actions.decide(by, review, True, "personal", "写了别人的电话。", now)
+    return told
+
+
+def unpacked(body):
+    if not body.startswith(b"PK"):
+        return body
+    with zipfile.ZipFile(BytesIO(body)) as packed:
+        return b"".join(unpacked(packed.read(name)) for name in packed.namelist())
+
+
+def test_whoever_holds_every_office_finds_them_nowhere(app, founded):
+    with app.app_context():
+        told = hide_all(founded)
+        with act() as now:
+            person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
+            for role in ROLES:
+                people_actions.hold(CLOCK_ACTOR, founded.district, person, role, since, None, now)
+        logged = b"".join(db.session.scalars(select(ContentPart.body).where(ContentPart.body.is_not(None))))
+        about = {url.split("#")[0].split("/")[2] for _, url in told.values()}
+        codes = db.session.scalars(select(SubjectRow.code).where(SubjectRow.code.in_(about))).all()
+    assert {kind for kind, _ in told.values()} == set(KINDS)
+    paths = {one.path for one in addresses(app) if one.path} | {url for _, url in told.values()}
+    paths |= {
+        rule.build({"code": code})[1]
+        for rule in app.url_map.iter_rules()
+        if "GET" in rule.methods and rule.arguments == {"code"}
+        for code in codes
+    }
+    client = app.test_client()
+    client.inspect = False
+    client.post("/sign-in", data={"login": "resident50", "password": PASSWORD, "next": ""})
+    found = []
+    for path in sorted(paths):
+        body = unpacked(client.get(path).data)
+        found += [
+            (path, kind, words) for words, (kind, _) in told.items() if words and words.encode() in body
+        ]
+    # What a notice quoted before stands in the signed log, and leaves it by a redaction only.
+    assert [one for one in found if not (one[0].startswith("/evidence/") and one[2].encode() in logged)] == []
