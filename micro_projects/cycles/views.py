@@ -15,6 +15,7 @@ from micro_projects.cycles.forms import OpenCycle, PlanCycle, starting
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, now
+from micro_projects.web.forms import YEARS
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
@@ -42,7 +43,7 @@ def _begun(community: Place) -> PlanCycle:
 
 
 def _form(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
-    before = queries.before(community.id, form.year.data) if form.year.data else None
+    before = queries.before(community.id, form.year.data) if form.year.data in YEARS else None
     return render_template(
         "cycles/plan.html",
         form=form,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, datetime
 from decimal import Decimal
 from functools import cache
 from typing import Any
@@ -22,6 +22,7 @@ from wtforms.widgets.core import clean_key
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.web import show
 from micro_projects.web.language import LOCALES, language
 from micro_projects.web.templating import as_text
 
@@ -131,6 +132,18 @@ def chosen(message: Any = None) -> InputRequired:
 def at_most(n: int) -> Length:
     """At most `n` characters."""
     return Length(max=n, message=_l("最多 %(max)d 个字。"))
+
+
+def between(field: Field, first: datetime, last: datetime) -> None:
+    """The day in `field` is one on which something happened: a wrong year would stand in the public log for good."""
+    since, until = (at.astimezone(show.ZONE).date() for at in (first, last))
+
+    def check(_form: Any, typed: Field) -> None:
+        if typed.data and not since <= typed.data <= until:
+            days = {"first": show.day(since, weekday=False), "last": show.day(until, weekday=False)}
+            raise ValidationError(_l("请核对日期：应当在%(first)s到%(last)s之间。", **days))
+
+    field.validators = [*field.validators, check]
 
 
 class MoneyField(Field):  # type: ignore[misc]  # the library has no types

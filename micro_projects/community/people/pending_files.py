@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import secrets
 import time
 from pathlib import Path
@@ -16,6 +17,7 @@ from micro_projects.community.people.roll.rules import PENDING_GONE
 from micro_projects.kernel.refusal import Refused
 
 KEPT_SECONDS = 3600
+_TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
 
 
 def keep(data: str, purpose: str) -> str:
@@ -35,8 +37,8 @@ def take(token: str, purpose: str) -> str:
     """The file of a token; refused when it is gone or was kept for something else."""
     from cryptography.exceptions import InvalidTag
 
-    path = _folder() / Path(token).name
-    if not token or not path.is_file():
+    path = _folder() / token
+    if not _TOKEN.fullmatch(token) or not path.is_file():
         raise Refused(PENDING_GONE)
     kept = path.read_bytes()
     size = int.from_bytes(kept[:2], "big")
@@ -57,7 +59,8 @@ def brought(field: FileField, purpose: str) -> tuple[bytes, str]:
 
 def drop(token: str) -> None:
     """Take a file away once it is used."""
-    (_folder() / Path(token).name).unlink(missing_ok=True)
+    if _TOKEN.fullmatch(token):
+        (_folder() / token).unlink(missing_ok=True)
 
 
 def _folder() -> Path:

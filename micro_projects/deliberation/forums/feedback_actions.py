@@ -21,6 +21,7 @@ FEEDBACK = N_(
     "协商会%(forum)s的反馈：意见%(points)d条，采纳%(taken_up)d条，部分采纳%(partly)d条，没有采纳%(refused)d条，理由逐条公开。"
 )
 OVERDUE = N_("协商会%(forum)s的反馈应在%(until)s前公开，已经逾期，由%(who)s负责。")
+LONGEST_WHY = 400
 
 
 def note(by: Actor, forum: Forum, text: str, voice: str, name: str, now: datetime) -> ForumPoint:
@@ -56,6 +57,7 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
     for point in points:
         outcome, why = answers.get(point.number, ("", ""))
         require(outcome in rules.OUTCOMES and why.strip(), refusals.UNANSWERED, number=point.number)
+        require(len(why) <= LONGEST_WHY, refusals.WHY_TOO_LONG, number=point.number, most=LONGEST_WHY)
         point.outcome, point.why = outcome, why.strip()
     db.session.flush()
     forum.answered_at = now

@@ -54,6 +54,9 @@ NO_TEXT = Refusal("forum_no_text", N_("没有写意见的内容。"), N_("请用
 NOT_RESPONSIBLE = Refusal(
     "forum_not_responsible", N_("这场协商会的反馈由%(who)s负责。"), N_("请由负责的一方办理。"), 403
 )
+WHY_TOO_LONG = Refusal(
+    "why_too_long", N_("第%(number)d条的答复超过了%(most)d个字。"), N_("请写短一些再提交。"), 422
+)
 UNANSWERED = Refusal(
     "forum_unanswered",
     N_("第%(number)d条意见还没有写处理结果和理由。"),

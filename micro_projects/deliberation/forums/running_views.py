@@ -20,6 +20,7 @@ from micro_projects.deliberation.forums.blueprint import bp
 from micro_projects.deliberation.forums.forms import NameNumber, Note, Reason
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.text import prose
 from micro_projects.web import paper
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, now
@@ -177,7 +178,7 @@ def feedback_post(code: str) -> Any:
     typed = request.form
     numbers = [whole(k.removeprefix("why-")) for k in typed if k.startswith("why-")]
     answers = {
-        n: (typed.get(f"outcome-{n}", ""), typed.get(f"why-{n}", "")[:400]) for n in numbers if n is not None
+        n: (typed.get(f"outcome-{n}", ""), prose(typed.get(f"why-{n}", ""))) for n in numbers if n is not None
     }
     return handle_form(
         None,

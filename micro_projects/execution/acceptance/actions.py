@@ -112,7 +112,7 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     parties.require_apart(by, project)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     parties.require_going_on(project)
-    require(hand_over.signed_on <= hand_over.in_use_on, refusals.WRONG_DATES)
+    require(hand_over.signed_on <= hand_over.in_use_on, acceptance_rules.SIGNED_WHEN)
     # the retention is kept from that day on
     asked = queries.first_asked(project.id)
     first, today = (at.astimezone(ZONE).date() for at in (asked, now))

@@ -98,6 +98,9 @@ LONGEST_IMPRESSION, LONGEST_ANSWER = 200, 500
 HEARD = ("acceptance", "rectifying", "accepted")
 """States in which residents say how it works in use: asked for until the notice of the acceptance is over."""
 
+SIGNED_WHEN = Refusal(
+    "wrong_dates", N_("签收日期晚于启用日期。"), N_("先签收，再启用；请照移交单核对这两个日期。"), 422
+)
 IN_USE_WHEN = Refusal(
     "in_use_when",
     N_("启用日期要在申请验收（%(asked)s）以后，不能是将来。"),

@@ -35,6 +35,7 @@ from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me, me_or_none, now
+from micro_projects.web.forms import between
 from micro_projects.web.show import ZONE
 
 
@@ -225,6 +226,8 @@ def accept(code: str) -> Any:
     form = Accept(
         maintainer=condition_queries.maintainer(project.proposal_id), signed_on=today, in_use_on=today
     )
+    if (contract := queries.contract(project.id)) is not None:
+        between(form.signed_on, contract.at, now())
 
     def do(at: Any) -> None:
         hand_over = HandOver(

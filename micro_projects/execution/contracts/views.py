@@ -23,6 +23,7 @@ from micro_projects.kernel.refusal import found, require
 from micro_projects.web import paper
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, now
+from micro_projects.web.forms import between
 from micro_projects.web.show import ZONE
 
 
@@ -33,6 +34,8 @@ def contract(code: str) -> Any:
     project = queries.project(code)
     basis, pack = contract_queries.basis(project), pack_of(project)
     form = _form(project, basis)
+    if basis is not None:
+        between(form.signed_on, basis.award.at, now())
     return answer(
         project,
         "project.contract",

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from datetime import date, datetime
 
 from micro_projects.kernel.clock import midnight
+from micro_projects.web.forms import YEARS
 from micro_projects.web.show import ZONE
 
 CYCLES = 4096
@@ -22,9 +23,10 @@ def of(local: datetime) -> tuple[datetime, datetime]:
 def named(typed: str) -> tuple[datetime, datetime] | None:
     """The month written ``2026-04``; None for anything else."""
     try:
-        return of(midnight(date.fromisoformat(f"{typed}-01"), ZONE)) if len(typed) == 7 else None
+        first = date.fromisoformat(f"{typed}-01")
     except ValueError:
         return None
+    return of(midnight(first, ZONE)) if len(typed) == 7 and first.year in YEARS else None
 
 
 def between(first: datetime, last: datetime) -> Iterator[tuple[datetime, datetime]]:

@@ -19,6 +19,7 @@ from micro_projects.execution.settlement.page import account_of
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me, me_or_none, now
+from micro_projects.web.forms import between
 
 
 @bp.get("/projects/<code>/account")
@@ -137,6 +138,7 @@ def decide(code: str) -> Any:
     """Somebody who took no part ends it."""
     project, form = queries.project(code), forms.Decide()
     draft, points = settlement_queries.drafted(project.id)
+    between(form.met_on, project.state_since, now())
 
     def do(at: Any) -> None:
         met = form.met_on.data if form.how.data == "meeting" else None

@@ -9,10 +9,12 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from wtforms import DateField, HiddenField, RadioField, SelectField, StringField, TextAreaField
 from wtforms.fields import SelectChoice
+from wtforms.validators import NumberRange, Optional
 
 from micro_projects.neighbourhood.exchange import rules
 from micro_projects.neighbourhood.exchange.queries import Offered
 from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.numbers import LARGEST
 
 
 def _categories() -> list[SelectChoice]:
@@ -70,7 +72,9 @@ class Listing(Form):
         description=_l("一句话说清楚办什么。会公开，不写是谁、住哪里。"),
     )
     category = SelectField(_l("哪一类"), choices=_categories())
-    offer = SelectField(_l("对得上的资源"), coerce=int, validate_choice=False)
+    offer = SelectField(
+        _l("对得上的资源"), [Optional(), NumberRange(0, LARGEST)], coerce=int, validate_choice=False
+    )
 
     def __init__(self, *args: Any, offers: Sequence[Offered], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -18,8 +18,9 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me
+from micro_projects.web.acting import act, me, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.forms import between
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -93,6 +94,7 @@ def decision(code: str) -> Any:
 def decide(code: str) -> Any:
     """Approve or refuse what was resolved (P14)."""
     form, proposal = DecisionForm(), queries.by_code(code)
+    between(form.meeting_on, proposal.submitted_at or proposal.state_since, now())
     final = proposal.state == "reconsidering"
     take = decision_actions.decide_finally if final else decision_actions.decide
 

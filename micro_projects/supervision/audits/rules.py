@@ -81,6 +81,7 @@ OPEN_ITEM = Refusal(
 FOLLOW_DATE = Refusal("follow_date", N_("后续检查的日期要在将来。"), N_("请填一个以后的日期。"), 422)
 FOLLOWED = Refusal("followed", N_("这次后续检查已经做过了。"), N_("需要再查的，请另定日期。"))
 FOLLOW_EARLY = Refusal("follow_early", N_("后续检查的日期还没有到。"), N_("请在%(due)s当天或以后再查。"))
+REASON_TOO_LONG = Refusal("reason_too_long", N_("理由太长了。"), N_("请写短一些再提交。"), 422)
 NO_REASON = Refusal("no_reason", N_("还没有写查看的理由。"), N_("请写明与哪项审计有关。"), 422)
 NO_PERSON = Refusal("no_person", N_("这一行没有可以查看的人员。"), N_("请从操作日志里另选一行。"), 404)
 

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.community.files.views import sent
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.supervision.audits import forms, queries, rules
 from micro_projects.supervision.audits.acts import words as acts
 from micro_projects.supervision.audits.blueprint import bp
@@ -160,9 +160,11 @@ def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
 @allow("audit.unmask")
 def open_file(token: str) -> Any:
     """One of them, counted."""
+    form = forms.Unmask()
     try:
+        require(not form.reason.data or form.reason.validate(form), rules.REASON_TOO_LONG)
         with act() as at:
-            row = unmask_actions.unmask_file(me(), token, forms.Unmask().reason.data or "", at)
+            row = unmask_actions.unmask_file(me(), token, form.reason.data or "", at)
     except Refused as refused:
         if refused.refusal.status == 404:
             raise
