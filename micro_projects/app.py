@@ -22,7 +22,18 @@ from micro_projects.kernel.steady import Steady
 from micro_projects.layout import top
 from micro_projects.settings import Settings, from_environment
 from micro_projects.statements import Compiled
-from micro_projects.web import access, language, numbers, once, preview, refusals, security, show, templating
+from micro_projects.web import (
+    access,
+    language,
+    numbers,
+    once,
+    preview,
+    receiving,
+    refusals,
+    security,
+    show,
+    templating,
+)
 from micro_projects.web.acting import leapt, me_or_none
 from micro_projects.web.routing import Application
 
@@ -75,6 +86,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     db.init_app(app)
     app.before_request(_limit_text)  # before anything reads the form
     CSRFProtect(app)
+    receiving.init(app)
     language.init(app)
     templating.init(app)
     show.init(app)

@@ -27,7 +27,7 @@ def nonce() -> str:
 
 def same_site(target: str | None, default: str) -> str:
     """`target` when it is a path on this server, else `default`: open redirects are impossible."""
-    if target and target.startswith("/") and not target.startswith(("//", "/\\")) and "\n" not in target:
+    if target and target.startswith("/") and not target.startswith(("//", "/\\")) and target.isprintable():
         parts = urlsplit(target)
         if not parts.scheme and not parts.netloc:
             return target

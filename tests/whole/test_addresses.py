@@ -58,6 +58,30 @@ def test_a_number_too_large_for_any_table_is_a_missing_page(app: Flask, number: 
         assert client.get(path).status_code == 404, path
 
 
+@pytest.mark.each_database
+@pytest.mark.parametrize(
+    ("path", "status"),
+    [
+        ("/proposals/%00", 404),
+        ("/c/FT%00LH", 404),
+        ("/audit/journal?act=%00", 200),
+        ("/audit?place=FT-LH%00", 200),
+        ("/c/FT-LH/2026/money/postings?month=0001-01&project=%00", 200),
+        ("/log/FT-LH/checkpoint?size=2147483648", 404),
+    ],
+)
+def test_what_a_database_cannot_hold_is_no_fault(app: Flask, path: str, status: int) -> None:
+    client = app.test_client()
+    client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
+    assert client.get(path).status_code == status
+
+
+def test_a_kept_file_under_no_token_is_gone(app: Flask) -> None:
+    client = app.test_client()
+    client.post("/sign-in", data={"login": "admin", "password": PASSWORD, "next": ""})
+    assert client.post("/people/add/confirm", data={"token": "长" * 300}).status_code == 409
+
+
 def test_another_host_is_refused(app: Flask) -> None:
     answer = app.test_client().get("/", base_url="http://elsewhere.example")
     assert answer.status_code == 400

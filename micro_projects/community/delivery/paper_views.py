@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import UTC, datetime
 from typing import Any
 
 from flask import Response, render_template, request
@@ -57,8 +57,8 @@ def _announcement(where: Place) -> Announcement:
 
 def _moment(typed: str) -> datetime:
     try:
-        return datetime.fromisoformat(typed)
-    except ValueError:
+        return datetime.fromisoformat(typed).astimezone(UTC)
+    except (ValueError, OverflowError):
         raise Refused(rules.NO_SUCH_OCCASION) from None
 
 

@@ -19,6 +19,7 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.tlog import merkle, note, tiles
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act
+from micro_projects.web.numbers import whole
 
 FOR_EVER = "public, max-age=31536000, immutable"
 FRESH = "public, no-cache"
@@ -135,7 +136,7 @@ def _number(name: str, default: int = -1) -> int:
     typed = request.args.get(name, "")
     if not typed:
         return default
-    return int(typed) if typed.isascii() and typed.isdigit() and len(typed) < 11 else -1
+    return -1 if (number := whole(typed)) is None else number
 
 
 def _readable(data: bytes, media: str, caching: str) -> Response:

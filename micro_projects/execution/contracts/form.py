@@ -8,20 +8,24 @@ from typing import Any
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from wtforms import DateField, FieldList, Form, FormField, IntegerField, StringField
+from wtforms import DateField, FieldList, FormField, IntegerField, StringField
 from wtforms.validators import NumberRange, Optional
 
 from micro_projects.execution.contracts.template import Part, Terms
 from micro_projects.kernel.money import ZERO
-from micro_projects.web.forms import Form as OurForm
-from micro_projects.web.forms import MoneyField, at_most, required
+from micro_projects.web.forms import Form, MoneyField, at_most, required
 
 ROWS = 12
 """As many milestones as there is room for."""
 
 
-class MilestoneRow(Form):  # type: ignore[misc]
+class MilestoneRow(Form):
     """One milestone."""
+
+    class Meta(Form.Meta):
+        """A part of a form brings no token of its own."""
+
+        csrf = False
 
     title = StringField(_l("节点名称"), [Optional(), at_most(60)])
     evidence = StringField(_l("完成时要出示什么"), [Optional(), at_most(200)])
@@ -47,7 +51,7 @@ def _values(of: Part | Terms) -> dict[str, Any]:
     return {field.name: getattr(of, field.name) for field in fields(of)}
 
 
-class ContractForm(OurForm):
+class ContractForm(Form):
     """What was signed."""
 
     number = StringField(_l("合同编号"), [required(), at_most(60)])

@@ -105,7 +105,15 @@ def test_the_decision_page(story: Story, client: Client) -> None:
     assert client.get(f"{here}/decision").status_code == 302
     sign_in(client, "officer")
     assert client.get(f"{here}/decision").status_code == 200
-    filled = {"approved": "no", "meeting_number": "12号", "meeting_on": "2026-06-01", "reason": "写下的理由"}
+    filled = {
+        "approved": "no",
+        "meeting_number": "12号",
+        "meeting_on": f"{story.now:%Y-%m-%d}",
+        "reason": "写下的理由",
+    }
+    for day in ("2025-05-01", "2027-05-01"):
+        wrong = client.post(f"{here}/decision", data={**filled, "ground": "law", "meeting_on": day})
+        assert (wrong.status_code, "请核对日期" in wrong.text) == (422, True)
     refused = client.post(f"{here}/decision", data=filled)
     assert refused.status_code == 422
     assert "写下的理由" in refused.text

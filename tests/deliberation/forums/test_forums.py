@@ -170,6 +170,10 @@ def test_from_sign_up_to_feedback(hall: Hall) -> None:
         done(feedback_actions.feedback, hall.as_("worker1"), hall.forum, answers)
     with refused("forum_unanswered"):
         done(feedback_actions.feedback, hall.as_("committee"), hall.forum, {1: answers[1], 2: ("not", " ")})
+    with refused("why_too_long"):
+        done(
+            feedback_actions.feedback, hall.as_("committee"), hall.forum, {**answers, 2: ("not", "长" * 401)}
+        )
     done(feedback_actions.feedback, hall.as_("committee"), hall.forum, answers)
     assert hall.forum.state == "answered"
     assert hall.kinds() == ["forum.called", "forum.held", "forum.feedback"]

@@ -77,7 +77,9 @@ def test_a_list_with_one_fault(works: Works, client: Client) -> None:
     assert "1条" in people.get(f"{base}/accept")
     people.get(f"{base}/reject")
     today = works.today().isoformat()
-    people.post(f"{base}/accept", maintainer="莲花物业", signed_by="陈主任", signed_on=today, in_use_on=today)
+    typed = {"maintainer": "莲花物业", "signed_by": "陈主任", "in_use_on": today}
+    assert "请核对日期" in people.post(f"{base}/accept", 422, signed_on="2025-04-01", **typed)
+    people.post(f"{base}/accept", signed_on=today, **typed)
     assert "莲花物业" in people.get(base)
 
 

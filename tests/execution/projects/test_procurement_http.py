@@ -164,9 +164,12 @@ def test_a_contract_begins_filled_in_and_is_printed_before_it_is_signed(works: W
     assert printed.data.startswith(b"%PDF")
     assert "还没有填完整" in post(client, f"{base}/contract/text", 422, number="HT-1")
     assert queries.contract(works.project.id) is None
-    post(client, f"{base}/contract", **typed, **rows)
+    for wrong in ("2025-06-01", "2026-11-01"):  # two contracts far enough apart would not look split
+        assert "请核对日期" in post(client, f"{base}/contract", 422, **typed | {"signed_on": wrong}, **rows)
+    post(client, f"{base}/contract", **typed, **rows | {"milestones-0-title": " 全部\u202e完成\x1b"})
     signed = queries.contract(works.project.id)
     assert signed is not None
+    assert [one.title for one in queries.milestones(signed.id)] == ["全部完成"]
     assert (signed.penalty, signed.penalty_most, signed.retention) == (5, 500, 300)
     assert "每迟一天扣合同金额的0.05%，最多扣5%" in page(client, f"{base}/plan")
 

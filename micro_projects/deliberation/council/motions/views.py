@@ -18,6 +18,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
 from micro_projects.web.answering import handle_form
+from micro_projects.web.numbers import whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -33,7 +34,7 @@ def move(code: str, number: int) -> Any:
     if kind in ("main", "amendment") and not form.validate():
         return (seat_page if own else chair_page)(code, form), 422
     mover = people[0] if people else None
-    amends = request.form.get("amends", type=int)
+    amends = whole(request.form.get("amends", ""))
     return handle_form(
         None,
         lambda at: motion_actions.move_motion(

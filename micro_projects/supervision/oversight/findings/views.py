@@ -25,6 +25,7 @@ from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.numbers import whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -84,7 +85,7 @@ def _raise(about: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
         inspection=seen if seen and seen.project_id == about.id else None,
         photo=form.photo.prepared,
         alt=form.alt.data or "",
-        payment=request.args.get("payment", type=int),
+        payment=whole(request.args.get("payment", "")),
     )
     if "hold" in form and form.hold.data:
         actions.hold_payments(me(), made, at)
