@@ -32,7 +32,7 @@ class MacroContext(Context):
 
 @pass_eval_context
 def _gettext(evaluated: EvalContext, message: str, /, **values: Any) -> str:
-    found = message if language() == "zh" else catalogue().gettext(message)
+    found = message if not message or language() == "zh" else catalogue().gettext(message)
     return _filled(evaluated, found, values)
 
 
@@ -44,11 +44,15 @@ def _ngettext(evaluated: EvalContext, one: str, many: str, num: int, /, **values
 
 def _filled(evaluated: EvalContext, found: str, values: dict[str, Any]) -> str:
     text = _safe(found) if evaluated.autoescape else found
-    return text % values if "%" in found else text
+    if "%" not in found:
+        return text
+    return text % values if values else text.replace("%%", "%")
 
 
-_safe = lru_cache(maxsize=4096)(Markup)
-"""Messages are ours; the values that fill them are escaped."""
+@lru_cache(maxsize=4096)
+def _safe(message: str) -> Markup:
+    """A message is text: where a field holds our words or somebody's own, theirs come this way too."""
+    return Markup(str(escape(message)).replace("&#39;", "'"))  # nosec B704 - attributes stand in double quotes
 
 
 _MEANS_SOMETHING = re.compile("[&<>\"']").search

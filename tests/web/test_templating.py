@@ -7,7 +7,7 @@ import pytest
 from flask import Flask
 from hypothesis import given
 from hypothesis import strategies as st
-from markupsafe import Markup
+from markupsafe import Markup, escape
 from wtforms.widgets import html_params
 
 from micro_projects.web.forms import attributes
@@ -75,3 +75,11 @@ def test_every_value_is_written_as_jinja_writes_it(value):
 )
 def test_a_fields_attributes_are_written_as_wtforms_writes_them(named):
     assert attributes(**named) == html_params(**named)
+
+
+@pytest.mark.parametrize("cookie", ["", "lang=en"])
+@pytest.mark.parametrize("typed", ['<a href="x">点这里</a> & 别的', "持股30%", "%(name)s %s", ""])
+def test_somebodys_words_in_the_place_of_a_message_stay_text(app, cookie, typed):
+    """A reason or a check's item is one of ours, to be translated, or what somebody typed."""
+    with app.test_request_context("/", headers={"Cookie": cookie}):
+        assert app.jinja_env.from_string("{{ _(typed) }}").render(typed=typed) == escape(typed)
