@@ -105,7 +105,10 @@ def move_all(
     """`move` for rows of one table that are in one state, by one statement."""
     if not rows:
         return
-    source = rows[0].state
+    with (
+        db.session.no_autoflush
+    ):  # what the act has set for this step is not written before the step is allowed
+        source = rows[0].state
     target = machine.target(source, act)
     _flush_more_than_journal()
     keys = [cast(Any, row).id for row in rows]

@@ -111,3 +111,10 @@ def test_a_month_reads_as_prose(works: Works) -> None:
     works.pass_days(31)
     assert "这个月没有节点做完" in reports(works)[-1]
     assert "承接单位这个月没有报送新进展。" in reports(works)[-1]
+
+
+def test_handed_in_again_from_an_old_page_it_is_refused(works: Works, client: Client) -> None:
+    works.to_execution().verified(1)
+    people = People(client).as_("contractor1")
+    people.post(f"/projects/{works.code}/milestones/1/deliver", 409, text="做完了")
+    assert queries.milestone(works.project.id, 1).inspected_by is not None
