@@ -324,6 +324,15 @@ def test_many_answers_are_cut_by_many_acts_and_disclosed_after_the_last(talk: Ta
     assert not [found for check in checks.CHECKS for found in check()]
 
 
+def test_one_that_nobody_answered_closes_too(talk: Talk, client) -> None:
+    talk.clock.forward(timedelta(days=60))
+    tick(talk.app)
+    db.session.rollback()
+    assert talk.row.state == "closed"
+    assert client.get(f"/conversations/{talk.row.code}").status_code == 200
+    assert db.session.scalar(sa.select(sa.func.count()).where(LogEntry.kind == "conversation.closed")) == 1
+
+
 def test_too_few_publish_no_counts(talk: Talk) -> None:
     talk.two_camps(4)
     talk.pass_time(days=11)

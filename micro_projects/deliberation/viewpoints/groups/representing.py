@@ -53,10 +53,8 @@ def counts(matrix: Matrix, of: Labels, groups: int) -> Counts:
     from micro_projects.deliberation.viewpoints.groups.grouping import AGREE, DISAGREE, PASS
 
     answers = (AGREE, DISAGREE, PASS)
-    return np.array(
-        [[(matrix[of == group] == answer).sum(axis=0) for answer in answers] for group in range(groups)],
-        dtype=np.int64,
-    ).transpose(0, 2, 1)
+    each = [[(matrix[of == group] == answer).sum(axis=0) for answer in answers] for group in range(groups)]
+    return np.array(each, dtype=np.int64).reshape(groups, len(answers), matrix.shape[1]).transpose(0, 2, 1)
 
 
 def share(n: int, answers: int) -> float:

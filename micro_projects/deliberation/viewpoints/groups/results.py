@@ -36,14 +36,10 @@ class Result:
 
 def figure(matrix: Matrix, numbers: Sequence[int]) -> tuple[Result, Labels]:
     """Find the groups; the result, and each participant's group (which goes to that participant only)."""
-    import numpy as np
-
     from micro_projects.deliberation.viewpoints.groups import grouping
 
     groups = grouping.find(matrix)
     table = representing.counts(matrix, groups.of, len(groups.sizes))
-    if not len(groups.sizes):
-        table = np.zeros((0, len(numbers), 3), dtype=np.int64)
     left_out = int((groups.of < 0).sum())
     return Result(tuple(numbers), groups.sizes, left_out, table), groups.of
 
