@@ -74,6 +74,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 @built_once
 def _waiting(actor: Actor) -> Executable:
+    """The advanced are not cut: which of them lack something is known only afterwards."""
     theirs = _theirs(actor)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     window = select(Phase.ends_at).where(Phase.cycle_id == Cycle.id, Phase.name == "proposing")
@@ -89,9 +90,7 @@ def _waiting(actor: Actor) -> Executable:
         .outerjoin(Screening, Screening.proposal_id == Proposal.id)
         .outerjoin(Rerun, (Rerun.proposal_id == Proposal.id) & Rerun.settled_at.is_(None))
         .outerjoin(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
-        .where(
-            or_(theirs.c.turn <= MOST, Proposal.state == "advanced")
-        )  # which lack something is known later
+        .where(or_(theirs.c.turn <= MOST, Proposal.state == "advanced"))
         .order_by(Proposal.state_since, Proposal.id)
     )
 

@@ -105,9 +105,7 @@ def move_all(
     """`move` for rows of one table that are in one state, by one statement."""
     if not rows:
         return
-    with (
-        db.session.no_autoflush
-    ):  # what the act has set for this step is not written before the step is allowed
+    with db.session.no_autoflush:  # what was set for the step is not written before it is allowed
         source = rows[0].state
     target = machine.target(source, act)
     _flush_more_than_journal()

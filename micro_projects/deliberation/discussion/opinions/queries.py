@@ -205,12 +205,10 @@ def awaited_below(paths: Sequence[str]) -> list[Awaited]:
 
 def awaited_of_counsel(paths: Sequence[str]) -> list[Awaited]:
     """Those that lack the opinion on legality, longest waiting first: a counsel may serve a whole district."""
+    if not paths:
+        return []
     query = unassessed().where(in_or_below(SubjectRow.path, paths), ~_given("legality"))
-    return (
-        _awaited(query.order_by(None).order_by(Proposal.state_since, Proposal.id).limit(MOST))
-        if paths
-        else []
-    )
+    return _awaited(query.order_by(None).order_by(Proposal.state_since, Proposal.id).limit(MOST))
 
 
 def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:
