@@ -228,6 +228,7 @@ def test_by_elections_recusals_and_the_committee_over_http(
     get("moderator", f"{base}/committee/draft")
     drafted = {"members": tokens(council, 1, 2, 3, 4, 5), "limit": "50000", "until_on": "2027-01-01"}
     post("moderator", f"{base}/committee/draft", 422, **drafted)
+    post("moderator", f"{base}/committee/draft", 422, **{**drafted, "members": ["", "nobody"]})
     post("moderator", f"{base}/committee/draft", purposes=["project.vary"], **drafted)
     assert "草案" in get("", f"{base}/committee")
     post("moderator", f"{base}/committee/withdraw")

@@ -58,7 +58,7 @@ def draft_committee(place: str) -> Any:
         lambda at: committee_actions.draft(
             me(),
             community,
-            [listed[token].person_id for token in form.members.data or () if token],
+            [listed[token].person_id for token in form.members.data or ()],
             form.purposes.data or (),
             Money(int(form.limit.data * 100)),
             form.until_on.data,

@@ -159,10 +159,9 @@ class ChallengeForm(Form):
 class DraftCommittee(Form):
     """Who, what, up to how much, until when: the council votes on it."""
 
-    members = Ticks(_l("成员（五至九位）"), [Optional()])
+    members = Ticks(_l("成员（五至九位）"))
     purposes = Ticks(
         _l("可以决定什么"),
-        [Optional()],
         choices=[SelectChoice(k, _l(v)) for k, v in committee_rules.MAY.items()],
     )
     limit = DecimalField(
