@@ -130,7 +130,7 @@ def open_to(
 ) -> Open | None:
     """What is open to somebody in a community now: the most pressing act, the others small beside it."""
     visitor = rules.Visitor(
-        frozenset(h.role for h in who.holdings if place.path.startswith(h.path)) if who else frozenset(),
+        frozenset(who.roles_in(place.path)) if who else frozenset(),
         who is not None and who.roll_entry(place.id) is not None,
         who is not None,
         voted,
