@@ -143,7 +143,7 @@ def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
 
 def _do(job: Job, due: Due) -> bool:
     try:
-        while job.piece and _one_piece(job.piece, due):
+        while _one_piece(job, due):
             pass
         found = [job.ahead(due)] if job.ahead else []
         with act(first=job.first(due, *found) if job.first else None) as at:
@@ -163,9 +163,11 @@ def _do(job: Job, due: Due) -> bool:
     return True
 
 
-def _one_piece(piece: Callable[[Due, datetime], bool], due: Due) -> bool:
-    with act() as at:
-        return piece(due, at)
+def _one_piece(job: Job, due: Due) -> bool:
+    if job.piece is None:
+        return False
+    with act(first=job.piece_first(due) if job.piece_first else None) as at:
+        return job.piece(due, at)
 
 
 class _Claimed(Exception):  # noqa: N818 - an answer, not an error

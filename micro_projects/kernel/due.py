@@ -26,7 +26,8 @@ class Job:
     the many rows that `run` is going to write (`act(first=…)`).
 
     `piece` does a short part of what is too much for one act, and says whether there was one. Each is an act of its
-    own, before `ahead` and `run`; none is claimed, so each must find for itself what is left.
+    own, before `ahead` and `run`; none is claimed, so each must find for itself what is left. `piece_first`
+    is to it what `first` is to `run`.
 
     `among` is a condition that holds for a row whenever anything is due, or a function that says it once every package
     is connected; its times are those of `community.journal.waiting`. The clock asks for all kinds of work at once
@@ -40,3 +41,4 @@ class Job:
     among: Any = None
     piece: Callable[[Due, datetime], bool] | None = None
     first: Callable[[Due, Any], Any] | None = None
+    piece_first: Callable[[Due], Any] | None = None

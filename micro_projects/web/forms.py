@@ -135,7 +135,7 @@ def at_most(n: int) -> Length:
 
 
 def between(field: Field, first: datetime, last: datetime) -> None:
-    """The day in `field` is one on which something happened: a wrong year would stand in the public log for good."""
+    """The day in `field` lies between what is known: a wrong year would stand in the public log for good."""
     since, until = (at.astimezone(show.ZONE).date() for at in (first, last))
 
     def check(_form: Any, typed: Field) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import errno
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -17,7 +17,7 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.web.acting import ACTED
 from micro_projects.web.once import DONE_BEFORE, SentBefore, where_it_led
 from micro_projects.web.seats import AGAIN_SECONDS
-from micro_projects.web.show import last_minute, moment
+from micro_projects.web.show import day, last_minute, moment
 
 NOT_FOUND = Refusal(
     "not_found", N_("没有这个页面，或者它不对外公开。"), N_("请检查网址，或从首页、搜索重新查找。"), 404
@@ -102,6 +102,8 @@ def _shown(name: str, value: Any) -> Any:
         return str(value)
     if isinstance(value, datetime):
         return moment(value) if name in _BEGINNINGS else last_minute(value)
+    if isinstance(value, date):
+        return day(value, weekday=False)
     return _(value) if isinstance(value, str) and value else value
 
 

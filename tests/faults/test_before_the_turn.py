@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import contextmanager
+from collections.abc import Callable
 from functools import partial
-from threading import get_ident
 
 import pytest
-from flask import current_app
-from sqlalchemy import event, text
+from sqlalchemy import text
 
 from makers.bank import Bank, Entry, csv_of
 from makers.rolls import lines_of
 from micro_projects.clockwork import tick
-from micro_projects.community.people.roll import renewal_actions, renewing
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.roll import renewal_actions, renewing, resident_actions, search
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.execution.bank.statements import actions as statement_actions
 from micro_projects.execution.bank.statements import file as statement_file
@@ -32,56 +28,10 @@ from micro_projects.voting.rounds.rules import GROUNDS
 from micro_projects.web.acting import act
 from support import papers
 from support.crowd import PATIENCE, forget
+from support.meanwhile import ASKS_FOR_TURN, ASKS_WHO_WAITS, meanwhile, rows, rows_in_an_act, somebody_waits
 from support.voting import Story
 
 pytestmark = [pytest.mark.founded, pytest.mark.postgres]
-ASKS_WHO_WAITS, ASKS_FOR_TURN = "pg_blocking_pids", "pg_advisory_xact_lock("
-
-
-@contextmanager
-def meanwhile(
-    other: Callable[[], object], at: str = ASKS_WHO_WAITS, *, until: Callable[[], object] | None = None
-) -> Iterator[list[Future]]:
-    """When an act has written its rows, somebody else does `other`: to its end, or `until` that holds."""
-    app, mine, begun = current_app._get_current_object(), get_ident(), []
-
-    def inside():
-        with app.app_context():
-            return other()
-
-    def hear(connection, cursor, statement, *more):
-        if at in statement and not begun and get_ident() == mine:
-            begun.append(pool.submit(inside))
-            patience = time.monotonic() + PATIENCE
-            while until and not until():
-                assert time.monotonic() < patience
-            if not until:
-                begun[0].result(PATIENCE)
-
-    event.listen(db.engine, "before_cursor_execute", hear)
-    try:
-        with ThreadPoolExecutor(1) as pool:
-            yield begun
-    finally:
-        event.remove(db.engine, "before_cursor_execute", hear)
-    assert begun, "nothing was written before the turn"
-
-
-def rows(of: str) -> int:
-    with db.engine.connect() as connection:
-        return connection.scalar(text(f"SELECT count(*) FROM {of}"))
-
-
-def rows_in_an_act(of: str) -> Callable[[], int]:
-    def read() -> int:
-        with act():
-            return rows(of)
-
-    return read
-
-
-def somebody_waits() -> int:
-    return rows("pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")
 
 
 def test_a_roll_comes_in_force(inside, founded) -> None:
@@ -91,6 +41,36 @@ def test_a_roll_comes_in_force(inside, founded) -> None:
     with meanwhile(rows_in_an_act(in_force)) as other:
         renewing.renew(CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=True, arrivals=lambda _: True)
     assert (other[0].result(), rows(in_force)) == (before, before + 1001)
+
+
+def test_residents_become_findable(inside, founded) -> None:
+    with meanwhile(rows_in_an_act("roll_clue")) as other:
+        tick(inside)
+    assert other[0].result() == 0
+    assert rows("roll_entry WHERE removed_at IS NULL AND id NOT IN (SELECT entry_id FROM roll_clue)") == 0
+
+
+def test_who_is_renamed_meanwhile_is_found_by_the_new_name_alone(inside, founded, clock) -> None:
+    def rename() -> None:
+        by, place, entry = (
+            founded.actor("worker1", clock.now()),
+            founded.place(),
+            people.roll(founded.community)[0],
+        )
+        with act() as now:
+            resident_actions.mend_resident(by, place, entry, resident_actions.Details(name="欧阳改名"), now)
+
+    entry = people.roll(founded.community)[0]
+    code, old = entry.code, people.secret(entry.person_id, "name")
+    with meanwhile(rename, until=somebody_waits) as other:
+        tick(inside)
+    other[0].result()
+    tick(inside)
+    forget()
+    found = [
+        {hit.entry.code for hit in search.search(founded.community, name).hits} for name in (old, "欧阳改名")
+    ]
+    assert (code in found[0], found[1]) == (False, {code})
 
 
 def close(voting: Story) -> None:

@@ -3,13 +3,19 @@
 from __future__ import annotations
 
 import io
+from datetime import date
 from zipfile import ZIP_DEFLATED, ZipFile
 
 NUMBER = "26442000000012345678"
+ISSUED = date(2026, 3, 2)
 
 
 def xml(
-    total: str = "4000.00", seller: str = "", name: str = "青禾1号工程有限公司", tax: str = "116.50"
+    total: str = "4000.00",
+    seller: str = "",
+    name: str = "青禾1号工程有限公司",
+    tax: str = "116.50",
+    on: date = ISSUED,
 ) -> bytes:
     """In the format of 2023, with a line whose sum is not the invoice's."""
     return f"""<?xml version="1.0" encoding="UTF-8"?>
@@ -19,7 +25,7 @@ def xml(
 <BasicInformation><TotalAmWithoutTax>3883.50</TotalAmWithoutTax><TotalTaxAm>{tax}</TotalTaxAm>
 <TotalTax-includedAmount>{total}</TotalTax-includedAmount><RequestTime>2026-03-01 10:00:00</RequestTime>
 </BasicInformation><IssuItemInformation><ItemName>*家具*座椅</ItemName><Amount>1.00</Amount></IssuItemInformation>
-</EInvoiceData><TaxSupervisionInfo><InvoiceNumber>{NUMBER}</InvoiceNumber><IssueTime>2026-03-02</IssueTime>
+</EInvoiceData><TaxSupervisionInfo><InvoiceNumber>{NUMBER}</InvoiceNumber><IssueTime>{on}</IssueTime>
 </TaxSupervisionInfo></EInvoice>""".encode()
 
 
@@ -32,9 +38,9 @@ def packed(parts: dict[str, bytes]) -> bytes:
     return made.getvalue()
 
 
-def ofd(seller: str = "", total: str = "4000.00") -> bytes:
+def ofd(seller: str = "", total: str = "4000.00", on: date = ISSUED) -> bytes:
     """Its fields are texts of the page, named by tags; a sum has its sign in a text of its own."""
-    texts = [NUMBER, "2026年03月02日", "青禾1号工程", "有限公司", seller, "¥", "116.50", "¥", total]
+    texts = [NUMBER, f"{on:%Y年%m月%d日}", "青禾1号工程", "有限公司", seller, "¥", "116.50", "¥", total]
     page = "".join(
         f'<ofd:TextObject ID="{n}"><ofd:TextCode X="0" Y="3">{text}</ofd:TextCode></ofd:TextObject>'
         for n, text in enumerate(texts, 10)

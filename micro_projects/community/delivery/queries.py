@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from flask import current_app
-from sqlalchemy import func, select
+from sqlalchemy import ColumnElement, exists, func, select, true
 
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
 from micro_projects.community.letters.models import Letter
@@ -15,9 +15,10 @@ from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.rules import ADDRESSES
-from micro_projects.community.people.models import Account, Person, PersonKey, RollEntry
+from micro_projects.community.people.models import Account, Person, PersonKey, RoleHolding, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.statements import in_or_below
 
 CODE = "code"
 """As what a code on its way is sealed."""
@@ -146,19 +147,31 @@ class Counted(NamedTuple):
     number: int
 
 
-def counts(since: datetime) -> list[Counted]:
-    """By channel and state, since a moment."""
-    query = select(Dispatch.channel, Dispatch.state, func.count()).where(Dispatch.at >= since)
+def _within(paths: Sequence[str] | None) -> ColumnElement[bool]:
+    """To a group in one of these places, or to somebody who lives or has an office there; None: anywhere."""
+    if paths is None:
+        return true()
+    there = select(Place.id).where(in_or_below(Place.path, paths))
+    lives = exists().where(RollEntry.person_id == Dispatch.person_id, RollEntry.place_id.in_(there))
+    works = exists().where(RoleHolding.person_id == Dispatch.person_id, RoleHolding.place_id.in_(there))
+    return Dispatch.place_id.in_(there) | lives | works
+
+
+def counts(since: datetime, paths: Sequence[str] | None = None) -> list[Counted]:
+    """By channel and state, since a moment; of some places only."""
+    query = select(Dispatch.channel, Dispatch.state, func.count()).where(Dispatch.at >= since, _within(paths))
     rows = db.session.execute(query.group_by(Dispatch.channel, Dispatch.state).order_by(Dispatch.channel))
     return [Counted(*row) for row in rows]
 
 
-def given_up(since: datetime, limit: int) -> Sequence[tuple[Dispatch, str | None]]:
+def given_up(
+    since: datetime, limit: int, paths: Sequence[str] | None = None
+) -> Sequence[tuple[Dispatch, str | None]]:
     """Messages that did not arrive, newest first, with whose they were as others read it."""
     query = (
         select(Dispatch, Person.public_name)
         .outerjoin(Person, Person.id == Dispatch.person_id)
-        .where(Dispatch.state == "given_up", Dispatch.at >= since)
+        .where(Dispatch.state == "given_up", Dispatch.at >= since, _within(paths))
         .order_by(Dispatch.at.desc(), Dispatch.id.desc())
         .limit(limit)
     )

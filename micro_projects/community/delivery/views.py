@@ -68,12 +68,13 @@ def _said(channel: str, phone: str) -> str:
 @bp.get("/delivery")
 @allow("delivery.look")
 def log() -> Any:
-    """What left the program in the last month, and what did not arrive."""
-    since = now() - LOOK_BACK
+    """What left the program in the last month where one is in office, and what did not arrive."""
+    since, held = now() - LOOK_BACK, me().paths("admin", "district")
+    paths = None if any(path.count("/") == 1 for path in held) else held  # the top has those on no roll too
     return render_template(
         "community/delivery/log.html",
-        counts=queries.counts(since),
-        given_up=queries.given_up(since, MOST),
+        counts=queries.counts(since, paths),
+        given_up=queries.given_up(since, MOST, paths),
         channels=rules.CHANNELS | {rules.ROBOT: rules.GROUP, rules.PAPER: rules.SLIP},
         states=rules.STATES,
         open=queries.channels(),

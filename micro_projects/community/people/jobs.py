@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
+from functools import partial
 
 from sqlalchemy import select
 
+from micro_projects import early
 from micro_projects.community.journal.waiting import NOW, TODAY, any_of
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.own_data import actions as data_actions
@@ -42,7 +44,14 @@ def read_ahead(due: Due) -> clues.Prepared:
 def keep_clues(due: Due, now: datetime, ready: clues.Prepared) -> None:
     """Write them, unless somebody was mended meanwhile: then at the next tick."""
     seen.require_same(ready.seen)
+    if not early.written(write_clues, ready):
+        clues.put(ready)
+
+
+def write_clues(ready: clues.Prepared, _now: datetime) -> bool:
+    """The same before the act's turn."""
     clues.put(ready)
+    return True
 
 
 _UNDECIDED = PersonRequest.decided_at.is_(None)
@@ -77,7 +86,14 @@ def forget(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("roll.clues", without_clues, keep_clues, ahead=read_ahead, among=_WITHOUT),
+    Job(
+        "roll.clues",
+        without_clues,
+        keep_clues,
+        ahead=read_ahead,
+        among=_WITHOUT,
+        first=lambda due, ready: partial(write_clues, ready),
+    ),
     Job("people.requests", old_requests, lapse_request, among=_UNDECIDED),
     Job(
         "people.forget",

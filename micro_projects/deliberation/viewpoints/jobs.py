@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
+from functools import partial
 
 from micro_projects.deliberation.viewpoints import closing_actions, queries, rules
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
@@ -81,6 +82,7 @@ JOBS = (
         being_cut,
         disclose,
         piece=lambda due, now: closing_actions.cut_some(int(due.key)),
+        piece_first=lambda due: partial(closing_actions.write_cut, int(due.key)),
         ahead=lambda due: closing_actions.commitment(int(due.key)),
         among=queries.BEING_CUT,
     ),

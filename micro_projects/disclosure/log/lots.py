@@ -14,7 +14,6 @@ from micro_projects.disclosure.log.drawing import DRAWN as DRAWN  # where other 
 from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
 from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
-from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
@@ -55,7 +54,8 @@ def prepare(
     """
     if not isinstance(codes, Population):
         codes = Population.of(members) if codes is None else Population(codes)
-    population, code = codes.hash or draws.population_hash(codes), secrets.token_hex(6)
+    require(codes, rules.NOBODY_TO_DRAW)
+    population, code = codes.hash, secrets.token_hex(6)
     ref = Subject(subject.kind, subject.id)
     disclosing.disclose(
         "lot.prepared",

@@ -56,6 +56,7 @@ NUMBER_DIFFERS = Refusal(
 SECOND_PERSON = Refusal(
     "second_person", N_("公开号码要由两个不同的人录入。"), N_("请另一位有权限的同事录入第二遍。"), 403
 )
+NOBODY_TO_DRAW = Refusal("nobody_to_draw", N_("没有可以抽的人，不能抽签。"), N_("请先核对居民名册。"))
 ALREADY_DRAWN = Refusal("already_drawn", N_("这次抽签已经完成。"), N_("请查看抽签结果。"))
 NOT_A_NUMBER = Refusal("not_a_number", N_("公开号码只能是数字。"), N_("请照来源逐位录入，只录数字。"), 422)
 

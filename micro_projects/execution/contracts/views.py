@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import Any
 
 from flask_babel import gettext as _
@@ -26,6 +27,9 @@ from micro_projects.web.acting import me, now
 from micro_projects.web.forms import between
 from micro_projects.web.show import ZONE
 
+FARTHEST = timedelta(days=5 * 366)
+"""A contract's day beyond that is a wrong year, by which no work would ever be late."""
+
 
 @bp.route("/projects/<code>/contract", methods=["GET", "POST"])
 @allow("project.contract")
@@ -36,6 +40,8 @@ def contract(code: str) -> Any:
     form = _form(project, basis)
     if basis is not None:
         between(form.signed_on, basis.award.at, now())
+        between(form.starts_on, basis.award.at, now() + FARTHEST)
+        between(form.ends_on, basis.award.at, now() + FARTHEST)
     return answer(
         project,
         "project.contract",

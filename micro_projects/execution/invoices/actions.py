@@ -20,6 +20,8 @@ def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datet
     """With the request that names it; refused when it speaks of another firm, number or sum."""
     whose = (firm.name, firm.credit_code)
     rules.compare(details, whose, request.invoice_number, request.amount, now.astimezone(ZONE).date())
+    awarded = queries.awarded_at(request).astimezone(ZONE).date()
+    require(details.issued_on >= awarded, rules.BEFORE_AWARD, day=awarded)
     db.session.add(
         Invoice(
             payment_id=request.id,

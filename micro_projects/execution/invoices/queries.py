@@ -11,7 +11,7 @@ from sqlalchemy import select
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.invoices.models import Invoice
-from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
+from micro_projects.execution.project.models import Award, Contract, Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 
 
@@ -39,6 +39,12 @@ def firm(request: PaymentRequest) -> Contractor:
     return db.session.scalars(
         select(Contractor).where(Contractor.credit_code == request.invoice_issuer)
     ).one()
+
+
+def awarded_at(request: PaymentRequest) -> datetime:
+    """When the work that it asks money for was given to the firm."""
+    query = select(Award.at).join(Contract, Contract.award_id == Award.id)
+    return db.session.scalars(query.where(Contract.id == request.contract_id)).one()
 
 
 class Registered(NamedTuple):

@@ -12,12 +12,16 @@ from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
+from micro_projects.community.people.models import Person
+from micro_projects.community.places import queries as places
+from micro_projects.demo.founding import OTHER
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
 from support.founded import PASSWORD
+from support.people import People
 from support.voting import Story
 
 pytestmark = pytest.mark.founded
@@ -112,6 +116,32 @@ def test_what_fails_is_tried_again_and_what_cannot_arrive_ends_quietly(story, pr
     sent(story.app, clock, timedelta(days=1))
     states = {row.channel: (row.state, row.tries) for row in db.session.query(Dispatch)}
     assert states == {"sms": ("sent", 3), "mail": ("given_up", 1)}
+
+
+def test_an_administrator_of_one_community_reads_of_its_messages_alone(story, provider, clock, client):
+    choose(story, "resident04", "mail", address="gone@example.cn")
+    with act() as at:
+        inbox.send(
+            [story.actor("resident04").id],
+            say("请在%(until)s以前答复。", until=at + timedelta(days=2)),
+            "/y",
+            at,
+        )
+        for login, code in (("worker1", "FT-LH"), ("worker9", OTHER)):
+            people.give_role(
+                story.actor("admin"),
+                places.place(code),
+                story.actor(login).id,
+                "admin",
+                at.date() - timedelta(days=1),
+                None,
+                at,
+            )
+    sent(story.app)
+    name = db.session.get_one(Person, story.actor("resident04").id).public_name
+    for login, reads in (("admin", True), ("worker1", True), ("worker9", False)):
+        page = People(client).as_(login).get("/delivery")
+        assert (name in page, "还没有发过通知" in page) == (reads, not reads), login
 
 
 def test_whoever_dies_while_sending_loses_nothing(story, provider, clock):

@@ -206,6 +206,11 @@ def test_the_number_is_not_entered_before_it_can_be_known(story):
     assert story.do(lots.enter_number, "worker1", made, "305") is False
 
 
+def test_a_lot_over_nobody_is_refused(story):
+    with pytest.raises(Refused, match="nobody_to_draw"), act() as now:
+        lots.prepare(story.actor("worker1"), "notice_test", story.cycle.subject, [], "骰子", now, now)
+
+
 def test_two_people_enter_the_same_number_each_for_themself(story, lot):
     refused("not_allowed", story.do, lots.enter_number, "resident01", lot, "305")
     refused("not_allowed", story.do, lots.enter_number, "worker9", lot, "305")

@@ -138,6 +138,8 @@ def signed(works: Works, people: People, base: str) -> None:
     assert "90%" in wrong
     assert "HT-01" in wrong
     people.post(f"{base}/contract", 422, **(terms | rows | {"amount": "1.234"}))
+    for wrong_year in ({"starts_on": f"{day.year - 1}-01-05"}, {"ends_on": "2062-01-05"}):
+        assert "请核对日期" in people.post(f"{base}/contract", 422, **(terms | rows | wrong_year))
     people.post(f"{base}/contract", **(terms | rows))
 
 

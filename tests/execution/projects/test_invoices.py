@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import csv
 import io
-from datetime import date
+from datetime import date, timedelta
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -21,6 +21,7 @@ from support.work import at_most
 
 if TYPE_CHECKING:
     from support.client import Client
+from micro_projects.web.show import ZONE
 
 REGISTER = "/c/FT-LH/bank/invoices"
 
@@ -84,12 +85,12 @@ def sent(body: bytes, name: str = "发票.xml", **typed: Any) -> dict[str, Any]:
 
 @pytest.mark.founded
 def test_what_was_read_is_confirmed_and_stands_in_the_register(works: Works, client: Client) -> None:
-    works.to_execution()
+    today = works.to_execution().today()
     new, firm = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
-    page = firm.post(new, 422, **sent(invoices.xml(seller=credit(1)), amount=""))
+    page = firm.post(new, 422, **sent(invoices.xml(seller=credit(1), on=today), amount=""))
     assert "已经读出发票，还没有提交" in page
     assert queries.payments(works.project.id) == []
-    for value in (NUMBER, "2026-03-02", "116.50", "4000.00"):
+    for value in (NUMBER, str(today), "116.50", "4000.00"):
         assert f'value="{value}"' in page
     carried = page.split('name="invoice-kept" value="')[1].split('"')[0]
     again = {
@@ -97,7 +98,7 @@ def test_what_was_read_is_confirmed_and_stands_in_the_register(works: Works, cli
         "issuer": credit(1),
         "number": NUMBER,
         "amount": "4000",
-        "issued_on": "2026-03-02",
+        "issued_on": str(today),
     }
     firm.post(new, tax="116.50", **again, **{"invoice-kept": carried})
 
@@ -106,7 +107,7 @@ def test_what_was_read_is_confirmed_and_stands_in_the_register(works: Works, cli
     page = checker.get(payment)
     assert "从电子发票读出" in page
     file = client.get(page.split('href="/files/')[1].split('"')[0].join(("/files/", "")))
-    assert file.get_data() == invoices.xml(seller=credit(1))
+    assert file.get_data() == invoices.xml(seller=credit(1), on=today)
     assert "document.xml" in file.headers["Content-Disposition"]
     finance = checker.as_("finance")
     assert NUMBER in finance.get(REGISTER)
@@ -117,32 +118,36 @@ def test_what_was_read_is_confirmed_and_stands_in_the_register(works: Works, cli
 
 @pytest.mark.founded
 def test_an_invoice_that_speaks_of_something_else_is_named(works: Works, client: Client) -> None:
-    works.to_execution()
+    today = works.to_execution().today()
     new, firm = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
-    whole = {"number": NUMBER, "amount": "4000", "issued_on": "2026-03-02", "tax": "116.50"}
+    whole = {"number": NUMBER, "amount": "4000", "issued_on": str(today), "tax": "116.50"}
 
     def refused(body: bytes, **other: str) -> str:
         return firm.post(new, 422, **sent(body, **whole | other))
 
-    assert "是乙公司（" in refused(invoices.xml(seller=credit(2), name="乙公司"))
-    own = invoices.xml(seller=credit(1))
+    assert "是乙公司（" in refused(invoices.xml(seller=credit(2), name="乙公司", on=today))
+    own = invoices.xml(seller=credit(1), on=today)
     assert "填的是123" in refused(own, number="123")
     assert "价税合计是¥4,000.00，请款金额是¥3,000.00" in refused(own, amount="3000")
     assert "开票日期或者税额" in refused(own, tax="1")
     assert "没有读出电子发票" in refused(b"<a/>")
     assert queries.payments(works.project.id) == []
-    firm.post(new, **sent(invoices.ofd(credit(1), "3000.00"), "a.ofd", **whole | {"amount": "3000"}))
-    second = sent(invoices.ofd(credit(1), "1000.00"), **whole | {"amount": "1000"})
+    firm.post(new, **sent(invoices.ofd(credit(1), "3000.00", today), "a.ofd", **whole | {"amount": "3000"}))
+    second = sent(invoices.ofd(credit(1), "1000.00", today), **whole | {"amount": "1000"})
     assert "已经用在项目" in firm.post(new, 422, **second)
 
 
 @pytest.mark.founded
 def test_who_checks_a_request_types_what_the_firm_left_out(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000)
+    today = works.today()
     payment = f"/projects/{works.code}/payments/1"
     worker = People(client).as_("worker1")
     assert f"{payment}/invoice" in worker.get(payment)
     assert "比今天还晚" in worker.post(f"{payment}/invoice", 422, issued_on="2031-01-01", tax="3")
-    worker.post(f"{payment}/invoice", issued_on="2026-03-01", tax="29.13")
+    awarded = queries.award(works.project.id).at.astimezone(ZONE).date()
+    early = worker.post(f"{payment}/invoice", 422, issued_on=str(awarded - timedelta(days=1)), tax="3")
+    assert f"（{awarded.year}年{awarded.month}月{awarded.day}日）还早" in early
+    worker.post(f"{payment}/invoice", issued_on=str(today), tax="29.13")
     assert "照发票填写" in worker.get(payment)
-    worker.post(f"{payment}/invoice", 409, issued_on="2026-03-01", tax="29.13")
+    worker.post(f"{payment}/invoice", 409, issued_on=str(today), tax="29.13")
