@@ -1,5 +1,6 @@
 """Words that were hidden stand on no page and in no file, of whatever kind they are and whoever asks."""
 
+import re
 import zipfile
 from io import BytesIO
 
@@ -7,9 +8,11 @@ import pytest
 from sqlalchemy import select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import ROLES
 from micro_projects.deliberation.conduct import queries, review_actions, review_queries
+from micro_projects.deliberation.conduct.letters import QUOTED
 from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.conduct.rules import KINDS
 from micro_projects.disclosure.log.models import ContentPart
@@ -18,9 +21,11 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
 from support.founded import PASSWORD
+from support.people import People
 from support.routes import addresses
 
 pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
+LEADS = re.compile(r'href="(/disclosures/[^/]+/(\d+)/withhold\?part=([^"]+))"')
 
 
 def hide_all(founded):
@@ -51,6 +56,24 @@ def unpacked(body):
         return body
     with zipfile.ZipFile(BytesIO(body)) as packed:
         return b"".join(unpacked(packed.read(name)) for name in packed.namelist())
+
+
+def test_the_sub_district_is_led_to_each_place_where_the_log_quotes_them(app, founded, client):
+    with app.app_context():
+        told = [words.encode() for words in hide_all(founded) if words]
+        parts = db.session.execute(select(ContentPart.index, ContentPart.name, ContentPart.body)).all()
+        quoted = {(index, name) for index, name, body in parts if body and any(one in body for one in told)}
+        officer = founded.actor("officer", app.extensions["clock"].now()).id
+        pages = db.session.scalars(
+            select(Letter.url).where(Letter.person_id == officer, Letter.msgid == QUOTED)
+        ).all()
+    people = People(client).as_("officer")
+    led = {found[0]: (int(found[1]), found[2]) for page in pages for found in LEADS.findall(people.get(page))}
+    assert len(quoted) > 8
+    assert set(led.values()) == quoted
+    form = min(led)
+    assert re.findall(r'<input checked [^>]*value="([^"]+)"', people.get(form)) == [led[form][1]]
+    assert not [page for page in pages if LEADS.search(people.as_("resident01").get(page))]
 
 
 def test_whoever_holds_every_office_finds_them_nowhere(app, founded):

@@ -101,6 +101,15 @@ def decide(by: Actor, review: WordsReview, hide: bool, ground: str, reason: str,
         db.session.flush()
         letters.to([review.author_id], letters.HIDDEN, review, now)
         disclosing.hidden(review, ground, reason, office, now)
+        _tell_of_quotations(review, ground, now)
+
+
+def _tell_of_quotations(review: WordsReview, ground: str, now: datetime) -> None:
+    """Hiding does not reach into the log: those who may ask for a redaction hear of it."""
+    said = queries.said(review.kind, review.said_id)
+    if queries.still_disclosed(review, ground, said.text):
+        holders = _deciders(review, said, now).holders
+        letters.to(holders["officer"] or holders["district"], letters.QUOTED, review, now)
 
 
 def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:

@@ -19,6 +19,7 @@ from micro_projects.deliberation.conduct.models import (
     WordsReview,
 )
 from micro_projects.deliberation.conduct.rules import NO_REVIEW, NO_WORDS, Said
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -121,6 +122,13 @@ def deciders(path: str, said: Said, also: Sequence[int], now: datetime) -> Decid
         if named or said.author_id in people_of or rules.about_office(said.text, office):
             apart |= people_of
     return Deciders(by_office, frozenset(apart))
+
+
+def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_queries.Quoted]:
+    """Where hidden words stand in the log, quoted before, when they were hidden on a ground for withholding them."""
+    if review.state not in rules.HIDING or ground not in rules.WITHHELD_FOR:
+        return []
+    return log_queries.quoting(review.place_id, rules.QUOTED_IN, words)
 
 
 def waiting_below(actor: Actor) -> list[WordsReview]:

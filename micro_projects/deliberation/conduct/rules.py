@@ -28,6 +28,10 @@ GROUNDS = {
     "unlawful": N_("违反法律法规"),
 }
 """Why words may be reported and hidden; being wrong or unwelcome is none."""
+WITHHELD_FOR = ("personal", "unlawful")
+"""The grounds for which what was disclosed may be withheld too."""
+QUOTED_IN = ("notice.D2", "conversation.closed")
+"""The kinds of disclosure that repeat what people said."""
 OFFICES = {
     "moderator": N_("召集人"),
     "affairs": N_("居务监督委员会"),

@@ -25,7 +25,7 @@ from micro_projects.deliberation.conduct.models import WordsDecision, WordsRevie
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web import paging
-from micro_projects.web.access import allow
+from micro_projects.web.access import allow, may
 from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.answering import Within, handle_form
 from micro_projects.web.preview import publish
@@ -97,10 +97,13 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     author = actor is not None and actor.person_id == review.author_id
     require(was_hidden or works or mine is not None or (author and review.state != "open"), rules.NO_REVIEW)
     deciding = works and review.state in ("open", "appealed") and actions.may_decide(_sure(actor), review, at)
+    said = queries.said(review.kind, review.said_id)
+    withholds = was_hidden and may(actor, "redaction.request", review.place_id, review.path)
     return render_template(
         "deliberation/review.html",
         review=review,
-        said=queries.said(review.kind, review.said_id),
+        said=said,
+        quoted=queries.still_disclosed(review, decisions[False].ground, said.text) if withholds else [],
         first=decisions.get(False),
         second=decisions.get(True),
         appeal=queries.appeal(review.id),

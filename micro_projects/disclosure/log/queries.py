@@ -264,3 +264,23 @@ def lot_places(lot_id: int) -> Sequence[LotPlace]:
         return [LotPlace(lot_id=lot_id, code=code, member_id=member) for code, member in waiting.items()]
     query = select(LotPlace).where(LotPlace.lot_id == lot_id)
     return db.session.scalars(query.order_by(LotPlace.rank, LotPlace.code)).all()
+
+
+class Quoted(NamedTuple):
+    """A part of an entry that holds somebody's words."""
+
+    log: str
+    entry: int
+    part: str
+    at: datetime
+
+
+def quoting(place_id: int, kinds: Sequence[str], words: str) -> list[Quoted]:
+    """The parts of a place's entries of these kinds that are just these words, and not withheld."""
+    query = (
+        select(Log.code, LogEntry.index, ContentPart.name, LogEntry.issued_at)
+        .join(LogEntry, LogEntry.log_id == Log.id)
+        .join(ContentPart, (ContentPart.log_id == LogEntry.log_id) & (ContentPart.index == LogEntry.index))
+        .where(LogEntry.kind.in_(kinds), LogEntry.place_id == place_id, ContentPart.body == words.encode())
+    )
+    return [Quoted(*row) for row in db.session.execute(query.order_by(LogEntry.issued_at, ContentPart.name))]

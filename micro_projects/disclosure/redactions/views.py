@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
@@ -78,8 +78,8 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
 @bp.get("/disclosures/<log>/<int:index>/withhold")
 @allow("redaction.request")
 def withhold_form(log: str, index: int) -> Any:
-    """The form: which parts, on what ground."""
-    return _withhold_page(log, index, Withhold())
+    """The form: which parts, on what ground; a link may name one."""
+    return _withhold_page(log, index, Withhold(parts=request.args.getlist("part")))
 
 
 @bp.post("/disclosures/<log>/<int:index>/withhold")
