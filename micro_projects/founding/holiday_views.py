@@ -26,6 +26,7 @@ from micro_projects.web.acting import me, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.preview import SEEN, Unseen, publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.show import ZONE
 from micro_projects.web.tables import Asked, Shown, asked, fault, shown, told
 
 MOST_FAULTS = 100
@@ -49,7 +50,7 @@ def _choosing(
     token: str = "",
 ) -> str:
     provisional = [year.year for year in places.calendar_years() if year.provisional]
-    year, *_ = [*queries.holidays_missing(now()), *provisional, now().year]
+    year, *_ = [*queries.holidays_missing(now()), *provisional, now().astimezone(ZONE).year]
     return render_template(
         "founding/holidays.html",
         form=notice or Holidays(None, year=year),
@@ -67,7 +68,7 @@ def _choosing(
 def calendar_sample() -> Response:
     """The calendar in force from this year on: a sample, and what one changes a day in."""
     standing = places.standing_calendar()
-    from_now = [day for on, day in sorted(standing.days.items()) if on.year >= now().year]
+    from_now = [day for on, day in sorted(standing.days.items()) if on.year >= now().astimezone(ZONE).year]
     answer = Response("\ufeff" + calendar_file.written(from_now), mimetype="text/csv")
     save_as(answer, "calendar.csv")
     return answer

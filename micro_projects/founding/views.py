@@ -209,7 +209,7 @@ def _choose(
 def _preview(
     plan: Plan, there: int, form: Found | Add, said: Mapping[str, str], extra: list[str] | None = None
 ) -> str:
-    first = next(iter(plan.administrators(now().date())), None)
+    first = next(iter(plan.administrators(now().astimezone(ZONE).date())), None)
     return render_template(
         "founding/preview.html",
         form=form,

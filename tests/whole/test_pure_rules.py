@@ -1,6 +1,7 @@
 """Rules and the kernel are plain Python: a fresh interpreter imports them all and has no web, no database."""
 
 import json
+import re
 import subprocess
 import sys
 
@@ -49,3 +50,10 @@ def test_rules_read_no_clock() -> None:
             text = path.read_text()
             wrong += [f"{name}: {ask}" for ask in asks if ask in text]
     assert not wrong
+
+
+def test_no_day_is_read_off_an_instant_in_utc() -> None:
+    """Until eight in the morning that is yesterday."""
+    in_utc = re.compile(r"(\bnow\(\)|\w_at)\.(date\(\)|year\b|month\b|day\b|hour\b)")
+    files = [*(ROOT / "micro_projects").rglob("*.py"), *(ROOT / "templates").rglob("*.html")]
+    assert [path.name for path in files if "demo" not in path.parts and in_utc.search(path.read_text())] == []

@@ -140,7 +140,7 @@ def chosen(candidates: Mapping[int, int], near: set[int]) -> int | None:
 
 
 def counted_until(now: datetime) -> datetime:
-    """The end of the last whole quarter: public counts stand still in between."""
+    """The end of the last whole quarter, in the zone of `now`: public counts stand still in between."""
     return datetime(now.year, 3 * ((now.month - 1) // 3) + 1, 1, tzinfo=now.tzinfo or UTC)
 
 

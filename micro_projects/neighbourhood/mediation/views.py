@@ -22,6 +22,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.acting import adding, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
+from micro_projects.web.show import ZONE
 
 
 def secret_page(template: str, **facts: Any) -> Any:
@@ -35,7 +36,7 @@ def secret_page(template: str, **facts: Any) -> Any:
 @allow("mediation.read_counts")
 def mediation(place: str) -> Any:
     """What mediation and the legal counsel are for, and how many turned to them."""
-    community, until = places.community(place), rules.counted_until(now())
+    community, until = places.community(place), rules.counted_until(now().astimezone(ZONE))
     counts = queries.counts(community.id, until)
     return render_template(
         "neighbourhood/mediation/counts.html",

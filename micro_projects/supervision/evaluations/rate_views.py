@@ -16,6 +16,7 @@ from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.web.access import allow
 from micro_projects.web.downloads import save_as
+from micro_projects.web.show import ZONE
 
 BY = {
     "kind": (N_("按类别"), N_("类别")),
@@ -60,7 +61,7 @@ def rates_file() -> Any:
         e = one.evaluation
         about = (one.project, one.title, one.kind, one.place, one.year, one.contractor, one.credit_code)
         said = (e.asked, e.answers, e.yes, e.satisfaction, e.solved, e.own_answers, e.own_yes)
-        closed = e.closed_at.date().isoformat() if e.closed_at else ""
+        closed = e.closed_at.astimezone(ZONE).date().isoformat() if e.closed_at else ""
         writer.writerow(_cell(value) for value in (*about, e.number, closed, *said))
     answer = Response("\ufeff" + made.getvalue(), mimetype="text/csv")
     save_as(answer, "solved.csv")

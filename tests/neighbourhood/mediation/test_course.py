@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import pytest
 
 from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
+from micro_projects.web.show import ZONE
 
 WORDS = "楼上半夜拖椅子，我睡不着"
 
@@ -191,7 +192,7 @@ def test_what_is_counted_in_public_tells_of_nobody(visits: Visits) -> None:
         _, code = asked(visits)
         visits.sends("resident05", "/private", code=code, willing="no")
     assert "都还不到5件" in visits.sees("", "/c/FT-LH/mediation")  # the quarter is not over
-    visits.days(40)
+    visits.clock.move_to(datetime(2026, 4, 1, 0, 5, tzinfo=ZONE))
     page = visits.sees("", "/c/FT-LH/mediation")
     assert "邻里相处、噪声" in page
     assert "5件以上" in page  # of six
