@@ -311,9 +311,9 @@ def _with_kept_secret(s: Settings) -> Settings:
     kept = s.home / "secret_key"
     if not kept.exists():
         s.home.mkdir(parents=True, exist_ok=True)
-        kept.write_text(secrets.token_hex(32))
+        kept.write_text(secrets.token_hex(32), encoding="utf-8")
         kept.chmod(0o600)
-    return dataclasses.replace(s, secret_key=kept.read_text().strip())
+    return dataclasses.replace(s, secret_key=kept.read_text(encoding="utf-8").strip())
 
 
 class _Reader:

@@ -15,6 +15,7 @@ from typing import IO, Any
 import click
 from flask import Flask
 
+from micro_projects.kernel import terminal
 from micro_projects.settings import WrongSetting, from_environment
 
 
@@ -371,6 +372,7 @@ def _wrapped(command: click.Command, signs: bool) -> click.Command:
 
 def main() -> None:
     """What ``micro-projects`` runs."""
+    terminal.write_anything()
     with _loading():
         command = attach()
     command()

@@ -142,7 +142,8 @@ def write(connection: Connection, slug: str) -> Path:
             later=_later(script.upgrade_ops),
             upgrade=_code(script.upgrade_ops, context),
             downgrade=_code(script.downgrade_ops, context),
-        )
+        ),
+        encoding="utf-8",
     )
     return path
 

@@ -44,7 +44,7 @@ ELSEWHERE: dict[str, dict[str, tuple[str, ...]]] = {
 def _table() -> dict[str, str]:
     """Old dotted name → new one."""
     moved = {}
-    for line in Path(__file__).with_name("moved.txt").read_text().splitlines():
+    for line in Path(__file__).with_name("moved.txt").read_text(encoding="utf-8").splitlines():
         packages, names = line.split(": ", 1)
         old, new = (f"{HERE}.{package}".removesuffix("..") for package in packages.split(" > "))
         for name in names.split():

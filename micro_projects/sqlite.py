@@ -102,7 +102,7 @@ def queue(database: str | None) -> Iterator[None]:
 def _turn(database: str | None) -> Iterator[None]:
     path = Path(f"{database}.queue")
     open_to_group(path)
-    with path.open("a") as turn:
+    with path.open("a", encoding="utf-8") as turn:
         fcntl.flock(turn, fcntl.LOCK_EX)
         yield
 

@@ -102,7 +102,7 @@ def schemas() -> dict[Path, str]:
 
     english_, made = english(), {}
     for path in sorted((DOCS / "schemas").glob("*.json")):
-        schema = json.loads(path.read_text())
+        schema = json.loads(path.read_text(encoding="utf-8"))
         for known in texts(schema):
             for name, about in SAID.items():
                 title = f"{about.label} / {english_.get(about.label, '')}"
@@ -123,4 +123,4 @@ if __name__ == "__main__":
     sys.path.insert(0, str(ROOT))
     for path, text in (pages() | schemas()).items():
         path.parent.mkdir(exist_ok=True)
-        path.write_text(text)
+        path.write_text(text, encoding="utf-8")

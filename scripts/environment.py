@@ -31,7 +31,7 @@ def main(which: str) -> None:
     interpreter = _interpreter()
     key = hashlib.sha256(lock.read_bytes() + f"{interpreter}{sys.version}{ROOT}".encode()).hexdigest()
     stamp = VENV / f".stamp-{which}"
-    if not (stamp.exists() and stamp.read_text() == key):
+    if not (stamp.exists() and stamp.read_text(encoding="utf-8") == key):
         _make_venv(interpreter)
         print(f"Installing {lock.relative_to(ROOT)} into .venv …", flush=True)
         pip = [PYTHON, "-m", "pip", "install", "-qq", "--disable-pip-version-check", "--no-input"]
@@ -42,7 +42,7 @@ def main(which: str) -> None:
         if subprocess.run([*pip, "--require-hashes", "-r", lock], check=False).returncode:
             sys.exit(f"{lock.name} could not be installed; what pip said is above. Nothing else was changed.")
         _write_wrapper()
-        stamp.write_text(key)
+        stamp.write_text(key, encoding="utf-8")
     elif not (VENV / "bin" / "micro-projects").exists():
         _write_wrapper()
 
@@ -75,7 +75,7 @@ def _version(python: Path, needs: str) -> str:
 
 def _write_wrapper() -> None:
     wrapper = VENV / "bin" / "micro-projects"
-    wrapper.write_text(WRAPPER)
+    wrapper.write_text(WRAPPER, encoding="utf-8")
     wrapper.chmod(0o755)
 
 

@@ -51,7 +51,7 @@ def main(asked: list[str]) -> None:
             )
     elif asked[:1] == ["pack"] and len(asked) == 3:
         home = Path(asked[1])
-        at = datetime.fromisoformat((home / "left").read_text())
+        at = datetime.fromisoformat((home / "left").read_text(encoding="utf-8"))
         snapshot.pack(home, home / snapshot.DATABASE, at, Path(asked[2]))
     elif asked:
         sys.exit(__doc__)

@@ -42,7 +42,7 @@ class Stand:
 def stands(home: Path) -> list[Stand]:
     """Every community's station, as it was written last."""
     try:
-        return [Stand(**one) for one in json.loads((home / STANDS).read_text())]
+        return [Stand(**one) for one in json.loads((home / STANDS).read_text(encoding="utf-8"))]
     except FileNotFoundError:
         return []
 
@@ -59,21 +59,21 @@ def write_stands(app: Flask) -> None:
 def played(home: Path) -> list[str] | None:
     """What was played so far, a line each; None when nothing is being played."""
     try:
-        return (home / PROGRESS).read_text().splitlines()
+        return (home / PROGRESS).read_text(encoding="utf-8").splitlines()
     except FileNotFoundError:
         return None
 
 
 def stuck(home: Path) -> list[str]:
     """What was played last, where it got stuck."""
-    return (home / STUCK).read_text().splitlines() if (home / STUCK).exists() else []
+    return (home / STUCK).read_text(encoding="utf-8").splitlines() if (home / STUCK).exists() else []
 
 
 def begin(app: Flask, place: str) -> bool:
     """Play a community to its next station, beside whatever else is served; False while another one is played."""
     home: Path = app.extensions["settings"].home
     try:
-        (home / PROGRESS).open("x").close()
+        (home / PROGRESS).open("x", encoding="utf-8").close()
     except FileExistsError:
         return False
     (home / STUCK).unlink(missing_ok=True)
@@ -111,7 +111,7 @@ def _play(app: Flask, place: str) -> None:
     progress: Path = settings.home / PROGRESS
 
     def say(line: str) -> None:
-        with progress.open("a") as told:
+        with progress.open("a", encoding="utf-8") as told:
             told.write(f"{line}\n")
 
     clock = _Served(app.extensions["clock"].file, app)

@@ -27,7 +27,7 @@ def new_code() -> str:
     code = base32.drawn(rules.LENGTH)
     path = current_app.extensions["settings"].home / _FILE
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    with os.fdopen(descriptor, "w") as file:
+    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
         file.write(_hash(code))
     return base32.grouped(code, rules.GROUP)
 
@@ -75,4 +75,4 @@ def _hash(code: str) -> str:
 
 def _kept() -> str:
     path = current_app.extensions["settings"].home / _FILE
-    return str(path.read_text()) if path.is_file() else ""
+    return str(path.read_text(encoding="utf-8")) if path.is_file() else ""

@@ -74,7 +74,7 @@ class KeptClock:
             return timedelta()
         written = (found.st_ino, found.st_mtime_ns)
         if written != self._read[0]:
-            self._read = (written, timedelta(seconds=float(self.file.read_text())))
+            self._read = (written, timedelta(seconds=float(self.file.read_text(encoding="utf-8"))))
         return self._read[1]
 
     def now(self) -> datetime:

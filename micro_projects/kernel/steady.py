@@ -68,17 +68,17 @@ class Steady:
     def note(self, now: datetime) -> None:
         """Both clocks belong together: after a tick, or because somebody looked at another clock."""
         beside = self._file.with_name(f"{self._file.name}.{os.getpid()}")
-        beside.write_text(" ".join(map(str, _noted(now))))
+        beside.write_text(" ".join(map(str, _noted(now))), encoding="utf-8")
         beside.replace(self._file)
 
     def _read(self) -> Noted | None:
         try:
-            at, count, boot = self._file.read_text().split()
+            at, count, boot = self._file.read_text(encoding="utf-8").split()
             return Noted(float(at), float(count), boot)
         except (OSError, ValueError):
             return None  # before the first tick
 
 
 def _noted(now: datetime) -> Noted:
-    boot = _BOOT.read_text().strip() if _BOOT.exists() else "-"
+    boot = _BOOT.read_text(encoding="utf-8").strip() if _BOOT.exists() else "-"
     return Noted(now.timestamp(), counted(), boot)

@@ -65,11 +65,11 @@ def words(lang: str, *, script: bool = True) -> dict[str, str]:
 @cache
 def script() -> str:
     """The whole check as one module: the vendored Ed25519 under its own name, then ours."""
-    vendored = (TOP / "static" / "vendor" / ED25519).read_text()
+    vendored = (TOP / "static" / "vendor" / ED25519).read_text(encoding="utf-8")
     kept = _EXPORTED.sub(r"return {\1};", vendored)
     pieces = [f"const ed25519 = (() => {{\n{kept}}})();\n"]
     for name in MODULES:
-        text = (TOP / "static" / "js" / "checking" / f"{name}.js").read_text()
+        text = (TOP / "static" / "js" / "checking" / f"{name}.js").read_text(encoding="utf-8")
         pieces.append(f"\n// ---- {name} ----\n" + _EXPORT.sub("", _IMPORT.sub("", text)))
     return "".join(pieces)
 
@@ -113,7 +113,11 @@ def _script_block() -> str:
 @cache
 def _style_block() -> str:
     css = TOP / "static" / "css"
-    return "\n" + (css / "check_alone.css").read_text() + (css / "check.css").read_text()
+    return (
+        "\n"
+        + (css / "check_alone.css").read_text(encoding="utf-8")
+        + (css / "check.css").read_text(encoding="utf-8")
+    )
 
 
 def _source(text: str) -> str:

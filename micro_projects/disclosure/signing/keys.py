@@ -73,7 +73,7 @@ def make(folder: Path, code: str, number: int, name: str) -> note.Signer:
 def read(folder: Path, code: str, number: int) -> note.Signer | None:
     """A private key; None when it is not there or is no key."""
     try:
-        return note.parse_secret(_key(folder, code, number).read_text().removesuffix("\n"))
+        return note.parse_secret(_key(folder, code, number).read_text(encoding="utf-8").removesuffix("\n"))
     except (FileNotFoundError, PermissionError, ValueError):
         return None
 

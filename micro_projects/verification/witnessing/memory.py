@@ -40,7 +40,7 @@ class Memory:
         if not kept.exists():
             note.check_name(name)
             _write(kept, f"{name}\n{os.urandom(note.KEY_BYTES).hex()}\n", mode=0o600)
-        self.name, seed = kept.read_text().split()
+        self.name, seed = kept.read_text(encoding="utf-8").split()
         self.private = bytes.fromhex(seed)
 
     @property
@@ -51,7 +51,7 @@ class Memory:
     @contextmanager
     def alone(self) -> Iterator[None]:
         """One at a time, over all processes: two heads must never be compared with the same last one."""
-        with (self.folder / "lock").open("a") as lock:
+        with (self.folder / "lock").open("a", encoding="utf-8") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             yield
 
@@ -60,7 +60,7 @@ class Memory:
         folder = self._folder(origin)
         if not (folder / "keys").exists():
             return None
-        keys = [note.parse_key(line) for line in (folder / "keys").read_text().splitlines()]
+        keys = [note.parse_key(line) for line in (folder / "keys").read_text(encoding="utf-8").splitlines()]
         head = folder / "checkpoint"
         last = checkpoint.parse(note.open_note(head.read_bytes(), keys).text) if head.exists() else None
         return Log(origin, keys, last, folder)
@@ -93,7 +93,7 @@ class Memory:
         """Both heads that contradict each other, each with its signature: what convicts an operator."""
         folder = log.folder / f"{why}-{sha256(raw.encode()).hexdigest()[:16]}"
         folder.mkdir(exist_ok=True)
-        _write(folder / "remembered", (log.folder / "checkpoint").read_text())
+        _write(folder / "remembered", (log.folder / "checkpoint").read_text(encoding="utf-8"))
         _write(folder / "offered", raw)
         _write(folder / "proof", "".join(f"{node.hex()}\n" for node in proof))
         return folder

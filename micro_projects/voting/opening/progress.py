@@ -18,7 +18,7 @@ def of(code: str) -> Iterator[Report]:
 
     def report(done: int, many: int) -> None:
         file.parent.mkdir(exist_ok=True)
-        file.write_text(f"{done} {many}")
+        file.write_text(f"{done} {many}", encoding="utf-8")
 
     try:
         yield report
@@ -29,7 +29,7 @@ def of(code: str) -> Iterator[Report]:
 def read(code: str) -> tuple[int, int] | None:
     """How many are explained, and of how many; None when nobody is at it."""
     try:
-        done, many = map(int, _file(code).read_text().split())
+        done, many = map(int, _file(code).read_text(encoding="utf-8").split())
     except (OSError, ValueError):  # no such file, or just being written
         return None
     return done, many

@@ -1,0 +1,55 @@
+"""A machine that is set to GBK, as many of an office are, reads our files as they are and can say everything."""
+
+import ast
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+from support.code import files, parsed
+
+ROUND = """META
+key;value
+budget;100
+vote_type;approval
+PROJECTS
+project_id;cost;name
+1;60;𠮷祥楼的路灯
+2;60;长椅
+VOTES
+voter_id;vote
+1;1
+2;1,2
+"""
+
+
+def as_the_machine_has_it(call: ast.Call) -> bool:
+    name, given = getattr(call.func, "attr", ""), len(call.args)
+    modes = [one.value for one in call.args if isinstance(one, ast.Constant)]
+    opens = (name, given) in (("open", 1), ("fdopen", 2)) and modes in (["r"], ["a"], ["w"], ["x"])
+    as_text = opens or (name, given) in (("read_text", 0), ("write_text", 1))
+    return as_text and "encoding" not in {word.arg for word in call.keywords}
+
+
+def test_every_text_file_is_given_its_encoding() -> None:
+    assert [
+        f"{path}:{node.lineno}"
+        for path in files(".py", under=("micro_projects", "scripts", "migrations"))
+        for node in ast.walk(parsed(path))
+        if isinstance(node, ast.Call) and as_the_machine_has_it(node)
+    ] == []
+
+
+def test_a_command_says_what_gbk_has_no_sign_for(tmp_path: Path) -> None:
+    (tmp_path / "round.pb").write_text(ROUND, encoding="utf-8")
+
+    def said(encoding: str, *more: str) -> str:
+        command = [Path(sys.executable).with_name("micro-projects"), "tally", tmp_path / "round.pb", *more]
+        environment = os.environ | {"PYTHONIOENCODING": encoding}
+        return subprocess.run(command, env=environment, capture_output=True, check=True).stdout.decode(
+            encoding
+        )
+
+    assert "\\ud842\\udfb7祥楼的路灯" in said("gbk")
+    assert json.loads(said("gbk", "--json")) == json.loads(said("utf-8", "--json"))
