@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from ipaddress import ip_address
 from pathlib import Path
-from urllib.parse import urlsplit
+from urllib.parse import unquote, urlsplit
 
 from micro_projects.kernel.clock import Clock, KeptClock, clock_from
 from micro_projects.kernel.domain import exchanged
@@ -144,7 +144,7 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
     settings = Settings(
         home=home,
         shared=read.text("SHARED", ""),
-        database_url=read.text("DATABASE_URL", f"sqlite:///{home / 'micro-projects.sqlite3'}"),
+        database_url=read.text("DATABASE_URL", _in_home(home)),
         secret_key=read.text("SECRET_KEY", ""),
         base_url=read.address("BASE_URL", f"http://127.0.0.1:{read.port()}"),
         clock=read.text("CLOCK", ""),
@@ -182,6 +182,16 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
     return settings if settings.secret_key else _with_kept_secret(settings)
 
 
+def _in_home(home: Path) -> str:
+    return f"sqlite:///{home / 'micro-projects.sqlite3'}"
+
+
+def _home_rule(s: Settings) -> tuple[bool, str, str]:
+    read_otherwise = "?" in str(s.home) or unquote(str(s.home)) != str(s.home)
+    why = "has a ? or a %XX in it, which would put the database elsewhere; rename it, or give DATABASE_URL"
+    return not (read_otherwise and s.database_url == _in_home(s.home)), "HOME", why
+
+
 def _check(s: Settings) -> None:
     rules = (
         (s.locale in LOCALES, "LOCALE", f"is {s.locale!r}; give one of {', '.join(LOCALES)}"),
@@ -190,6 +200,7 @@ def _check(s: Settings) -> None:
             "DATABASE_URL",
             "is neither sqlite:///FILE nor postgresql+psycopg://…",
         ),
+        _home_rule(s),
         *_address_rules(s),
         (
             not s.oidc_issuer or _may_be_asked(s.oidc_issuer, s.production),

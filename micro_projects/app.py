@@ -11,6 +11,7 @@ from typing import Any
 from flask import Flask, request, url_for
 from flask_login import LoginManager, current_user
 from flask_wtf.csrf import CSRFProtect
+from sqlalchemy import make_url
 from werkzeug.middleware.proxy_fix import ProxyFix
 
 from micro_projects import packages
@@ -80,7 +81,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
             app.wsgi_app, x_for=settings.trusted_proxies, x_proto=settings.trusted_proxies
         )
     if settings.database_url.startswith("sqlite:///"):
-        Path(settings.database_url.removeprefix("sqlite:///")).parent.mkdir(parents=True, exist_ok=True)
+        Path(make_url(settings.database_url).database or "").parent.mkdir(parents=True, exist_ok=True)
     app.url_map.converters.update(numbers.CONVERTERS)
     packages.load_models()
     db.init_app(app)

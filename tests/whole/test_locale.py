@@ -1,4 +1,4 @@
-"""A machine that is set to GBK, as many of an office are, reads our files as they are and can say everything."""
+"""An office's machine: set to GBK, with folders named in Chinese."""
 
 import ast
 import json
@@ -7,6 +7,10 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+from sqlalchemy import make_url
+
+from micro_projects.settings import WrongSetting, from_environment
 from support.code import files, parsed
 
 ROUND = """META
@@ -39,6 +43,18 @@ def test_every_text_file_is_given_its_encoding() -> None:
         for node in ast.walk(parsed(path))
         if isinstance(node, ast.Call) and as_the_machine_has_it(node)
     ] == []
+
+
+def test_the_database_lies_in_a_home_of_any_name_or_the_name_is_refused(tmp_path: Path) -> None:
+    home = tmp_path / "民生 微实事 50%#1"
+    assert (
+        Path(make_url(from_environment({"MICRO_PROJECTS_HOME": str(home)}).database_url).database).parent
+        == home
+    )
+    for name in ("a?b", "a%41"):
+        with pytest.raises(WrongSetting, match=r"MICRO_PROJECTS_HOME has a \?"):
+            from_environment({"MICRO_PROJECTS_HOME": str(tmp_path / name)})
+    assert list(tmp_path.iterdir()) == [home]
 
 
 def test_a_command_says_what_gbk_has_no_sign_for(tmp_path: Path) -> None:
