@@ -26,17 +26,16 @@ def chain(entry: LogEntry) -> Sequence[LogEntry]:
 
 @built_once
 def _chain(log_id: int, index: int) -> Executable:
-    first = (
-        select(LogEntry.index, LogEntry.supersedes)
-        .where(LogEntry.log_id == log_id, LogEntry.index == index)
-        .cte("chain", recursive=True)
-    )
-    here = LogEntry.log_id == log_id  # said of both ways, so that each has its index
-    linked = (here & (LogEntry.supersedes == first.c.index)) | (here & (LogEntry.index == first.c.supersedes))
-    whole = first.union(select(LogEntry.index, LogEntry.supersedes).where(linked))
+    """Back to the story's first entry, then on from there."""
+    entries, here = select(LogEntry.index, LogEntry.supersedes), LogEntry.log_id == log_id
+    this = entries.where(here, LogEntry.index == index).cte("earlier", recursive=True)
+    earlier = this.union(entries.where(here, LogEntry.index == this.c.supersedes))
+    first = select(earlier.c.index, earlier.c.supersedes).cte("chain", recursive=True)
+    by_no_index = LogEntry.log_id + 0 == log_id  # or a newer SQLite reads the whole log
+    whole = first.union(entries.where(by_no_index, LogEntry.supersedes == first.c.index))
     return (
         select(LogEntry)
-        .where(LogEntry.log_id == log_id, LogEntry.index.in_(select(whole.c.index)))
+        .where(here, LogEntry.index.in_(select(whole.c.index)))
         .order_by(LogEntry.index.desc())
         .limit(LONGEST_CHAIN)
     )

@@ -340,7 +340,7 @@ def test_the_database_keeps_a_secret_vote(secret: Council) -> None:
             "VALUES (:m, :p, 'yes', :at, :p)",
             m=motion.id,
             p=here,
-            at=secret.now,
+            at=secret.now.isoformat(),
         )
     with guarded("attendance_unvoted"):
         sql("UPDATE attendance SET left_at = came_at WHERE person_id = :p", p=secret.member(2).id)

@@ -47,9 +47,9 @@ def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
         return act_of(*args, now, **more)
 
 
-def now_of(now: datetime) -> datetime:
+def now_of(now: datetime) -> str:
     """An instant as a raw statement takes it."""
-    return now.replace(tzinfo=None) if db.engine.dialect.name == "sqlite" else now
+    return str(now.replace(tzinfo=None) if db.engine.dialect.name == "sqlite" else now)
 
 
 # -- convening ----------------------------------------------------------------------------------------

@@ -137,7 +137,7 @@ def test_the_database_keeps_a_roll_call(called: Council) -> None:
             "INSERT INTO roll_pass (motion_id, person_id, round, at) VALUES (:m, :p, 1, :at)",
             m=motion.id,
             p=called.member(20).id,
-            at=called.now,
+            at=called.now.isoformat(),
         )
     with guarded("motion_counted"):  # nobody else was called yet
         sql(
@@ -152,7 +152,7 @@ def test_the_database_keeps_a_roll_call(called: Council) -> None:
             "VALUES (:m, :p, 'yes', :at, :p)",
             m=motion.id,
             p=called.member(20).id,
-            at=called.now,
+            at=called.now.isoformat(),
         )
 
 
@@ -169,7 +169,7 @@ def test_the_database_keeps_the_challenged_from_voting(council: Council, waiting
             "VALUES (:m, :p, 'no', :at, :p)",
             m=council.motion(1).id,
             p=council.member(3).id,
-            at=council.now,
+            at=council.now.isoformat(),
         )
     council.vote(1, yes=range(4, 14))
     with guarded("motion_counted"):  # counted as if the challenged could vote
