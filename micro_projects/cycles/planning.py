@@ -14,6 +14,8 @@ from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES, En
 from micro_projects.cycles.pack_groups import GROUPS
 from micro_projects.cycles.pack_table import amount, shown, usual_source
 
+_USUAL = Pack()
+
 
 @dataclass(frozen=True, slots=True)
 class Line:
@@ -60,7 +62,7 @@ def folds(form: PlanCycle, before: Cycle | None) -> list[Fold]:
 def _line(form: PlanCycle, one: Input, last: Pack | None) -> Line:
     entry = one.entry
     first = not one.part or next(iter(entry.parts)) == one.part
-    usual, was = _value(Pack(), one), _value(last or Pack(), one)
+    usual, was = _value(_USUAL, one), _value(last or _USUAL, one)
     differs = last is not None and form.typed(one) not in (None, was)
     said = _("通常是%(value)s（%(source)s）", value=_shown(one, usual), source=usual_source(entry.name))
     return Line(
