@@ -187,9 +187,10 @@ def _in_home(home: Path) -> str:
 
 
 def _home_rule(s: Settings) -> tuple[bool, str, str]:
-    read_otherwise = "?" in str(s.home) or unquote(str(s.home)) != str(s.home)
+    """A database that lies elsewhere already goes on being used."""
+    file = Path(unquote(s.database_url.removeprefix("sqlite:///").partition("?")[0]))
     why = "has a ? or a %XX in it, which would put the database elsewhere; rename it, or give DATABASE_URL"
-    return not (read_otherwise and s.database_url == _in_home(s.home)), "HOME", why
+    return s.database_url != _in_home(s.home) or file.parent == s.home or file.is_file(), "HOME", why
 
 
 def _check(s: Settings) -> None:

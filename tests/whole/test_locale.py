@@ -55,6 +55,9 @@ def test_the_database_lies_in_a_home_of_any_name_or_the_name_is_refused(tmp_path
         with pytest.raises(WrongSetting, match=r"MICRO_PROJECTS_HOME has a \?"):
             from_environment({"MICRO_PROJECTS_HOME": str(tmp_path / name)})
     assert list(tmp_path.iterdir()) == [home]
+    (tmp_path / "a").touch()  # where it was put before such a name was refused
+    kept = from_environment({"MICRO_PROJECTS_HOME": str(tmp_path / "a?b")})
+    assert make_url(kept.database_url).database == str(tmp_path / "a")
 
 
 def test_a_command_says_what_gbk_has_no_sign_for(tmp_path: Path) -> None:

@@ -133,7 +133,7 @@ def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
     project, place, contract, firm, _id, variations, varied, _id2, failed, _id3, passed, evaluation, past = (
         row
     )
-    pack = by_cycle.get(project.cycle_id or 0, Pack())
+    pack = by_cycle.get(project.cycle_id or 0) or Pack()
     return flag_rules.Project(
         code=project.code,
         title=project.title,
