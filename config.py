@@ -29,7 +29,7 @@ class Settings:
     """What the application is told from outside. Field names are the environment's, in lower case."""
 
     home: Path
-    """HOME: the data folder (default ``var/``): database, files, keys."""
+    """HOME: the data folder (default ``var/``): database, files, keys. No ``?`` or ``%XX`` in a new one's path."""
     database_url: str
     """DATABASE_URL: ``sqlite:///…`` or ``postgresql+psycopg://…`` (default a SQLite file in HOME)."""
     secret_key: str

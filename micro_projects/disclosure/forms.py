@@ -20,7 +20,7 @@ from wtforms import (
 from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import AltField, PhotoField
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, chosen, narrow, required
 
 LONGEST = 5000
 
@@ -125,5 +125,6 @@ class EnterNumber(Form):
         [required(_l("请填写公开号码。")), at_most(64)],
         description=_l("照约定的来源逐位录入，开头的 0 也要录。"),
         render_kw={"inputmode": "numeric", "autocomplete": "off"},
+        filters=[narrow],
     )
     submit = SubmitField(_l("录入号码"))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from unicodedata import normalize
 
 from micro_projects.kernel.refusal import N_, Refusal, require
 
@@ -14,20 +15,23 @@ HAS_CONTACT = Refusal(
 )
 _SPACES = re.compile(r"[\s\-‑–—]")
 _NUMBERS = re.compile(
-    r"(?<!\d)1[3-9]\d{9}(?!\d)"  # a mobile
-    r"|(?<!\d)\d{6}(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])\d{3}[\dXx](?!\d)",  # an identity card
+    r"(?<!\d)(?:(?:00)?86)?("
+    r"1[3-9]\d[ -]?\d{4}[ -]?\d{4}"  # a mobile
+    r"|\d{6}(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])\d{3}[\dXx]"  # an identity card
+    r")(?!\d)",
     re.ASCII,
 )
 
 
 def bare(text: str) -> str:
-    """A text without what is put between the digits of a number."""
-    return _SPACES.sub("", text)
+    """A text with narrow digits, and without what is put between those of a number."""
+    return _SPACES.sub("", normalize("NFKC", text))
 
 
 def numbers(text: str) -> list[str]:
-    """The mobile and identity numbers in a text, however their digits are parted."""
-    return _NUMBERS.findall(bare(text))
+    """The mobile and identity numbers in a text, however their digits are parted and whatever figure stands beside."""
+    found = _NUMBERS.findall(normalize("NFKC", text)) + _NUMBERS.findall(bare(text))
+    return list(dict.fromkeys(map(bare, found)))
 
 
 def require_none(*texts: str) -> None:

@@ -7,7 +7,7 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from micro_projects.community.people.roll.helped import helped
+from micro_projects.community.people.roll.helped import still_helped
 from micro_projects.community.places import queries as places
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Project
@@ -101,7 +101,7 @@ def _send(about: str, form: forms.Report) -> Any:
     by, stranger = me_or_none(), form.stranger(me_or_none() is not None)
 
     def report(at: datetime) -> tuple[Matter, bool]:
-        known = helped(form.resident.data) if "resident" in form else None
+        known = still_helped(form.resident.data) if "resident" in form else None
         made = actions.report(
             by or actions.VISITOR,
             projects.project(about),

@@ -5,13 +5,17 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from datetime import datetime
-from typing import Any, TypeVar, overload
+from functools import partial
+from html import unescape
+from typing import Any, NamedTuple, TypeVar, overload
 
-from flask import Response, make_response, redirect, request
+from flask import Response, g, make_response, redirect, request
+from wtforms import Field, TextAreaField
 
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import pressed
-from micro_projects.web.forms import Form
+from micro_projects.web.forms import Form, mistakes, said_wrong
+from micro_projects.web.refusals import lines, words
 
 T = TypeVar("T")
 A = TypeVar("A")
@@ -62,18 +66,42 @@ def handle_form(
     if request.method in ("GET", "HEAD"):
         return page(None)
     if form is not None and not form.validate():
-        return _again(page(None), 422)
+        wrong = [str(error) for _field, error in mistakes(form)]
+        return _again(partial(page, None), 422, form, wrong, said_wrong(form))
     try:
         found = [ahead()] if ahead else []
         with within() as now:
             done = do(now, *found)
     except Refused as refused:
-        return _again(page(refused), refused.refusal.status)
+        why, _then = words(refused.refusal, refused.facts)
+        return _again(partial(page, refused), refused.refusal.status, form, [why], lines(refused))
     after = then if isinstance(then, str) else then(done)
     return redirect(after, 303) if isinstance(after, str) else after
 
 
-def _again(page: Any, status: int) -> Response:
-    response = make_response(page)
+class Unsaid(NamedTuple):
+    """What the frame says above a page: why not, and the fields whose longer texts would be lost."""
+
+    lines: list[str]
+    written: list[Field]
+
+
+def _again(
+    page: Callable[[], Any], status: int, form: Form | None, why: list[str], said: list[str]
+) -> Response:
+    """A page says `why` beside its form. When somebody was quicker it has that form no more: then the frame does."""
+    response = make_response(page())
+    if response.mimetype == "text/html" and response.status_code != 303:
+        shown = unescape(response.get_data(as_text=True))
+        if why and not any(one in shown for one in why):
+            texts = [one for one in form or () if _is_worth_keeping(one)]
+            g.unsaid = Unsaid(said, [one for one in texts if one.data.splitlines()[0] not in shown])
+            response = make_response(page())
     response.status_code = status
     return response
+
+
+def _is_worth_keeping(field: Field) -> bool:
+    """Not what the browser is told to forget: a share of a key."""
+    secret = (field.render_kw or {}).get("autocomplete") == "off"
+    return isinstance(field, TextAreaField) and bool(field.data) and not secret

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
+from collections.abc import Iterable, Iterator
+from datetime import date, datetime, timedelta
 from decimal import Decimal
 from functools import cache
 from typing import Any
+from unicodedata import normalize
 
 from babel import Locale
 from babel.support import NullTranslations, Translations
@@ -13,7 +15,7 @@ from flask_babel import lazy_gettext as _l
 from flask_wtf import FlaskForm
 from markupsafe import Markup
 from werkzeug.datastructures import FileStorage
-from wtforms import Field, PasswordField, StringField, TextAreaField
+from wtforms import Field, FieldList, FormField, PasswordField, StringField, TelField, TextAreaField
 from wtforms.i18n import messages_path
 from wtforms.validators import DataRequired, InputRequired, Length, StopValidation, ValidationError
 from wtforms.widgets import Input, TextInput
@@ -23,15 +25,21 @@ from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import show
+from micro_projects.web.acting import now
 from micro_projects.web.language import LOCALES, language
 from micro_projects.web.templating import as_text
 
 YEARS = range(1900, 2200)
 """What a date typed in a form may lie in."""
+YEARS_AHEAD = {datetime: 1, date: 6}
+"""An appointment or a term that lies further is a wrong year, for which everybody would wait."""
 
 
 class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
     """Every form: CSRF, and text cleaned of what nobody types on purpose (NUL, stray spaces)."""
+
+    OPEN_ENDED: tuple[str, ...] = ()
+    """Fields in which a day however far is as good as none."""
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]
         """Clean every text field as it comes in."""
@@ -57,7 +65,32 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             if isinstance(field.data, date) and field.data.year not in YEARS:
                 field.errors = [*field.errors, field.gettext("请核对年份。")]
                 fine = False
+            elif not field.errors and field.short_name not in self.OPEN_ENDED and _is_far(field.data):
+                most = YEARS_AHEAD[type(field.data)]
+                field.errors = [_l("请核对年份：不能晚于%(years)d年以后。", years=most)]
+                fine = False
         return fine
+
+
+def _is_far(typed: object) -> bool:
+    if not isinstance(typed, date):
+        return False
+    day = typed.date() if isinstance(typed, datetime) else typed
+    return day > now().astimezone(show.ZONE).date() + timedelta(days=366 * YEARS_AHEAD[type(typed)])
+
+
+def mistakes(fields: Iterable[Field]) -> Iterator[tuple[Field, object]]:
+    """What is wrong in a form, field by field, also in the forms within it."""
+    for field in fields:
+        if isinstance(field, FormField | FieldList):
+            yield from mistakes(field)
+        else:
+            yield from ((field, error) for error in field.errors)
+
+
+def said_wrong(form: Form) -> list[str]:
+    """Its errors, each with its field's name, as `extra` lines: for a form whose fields a template writes itself."""
+    return [f"{field.label.text}{_l('：')}{error}" for field, error in mistakes(form)]
 
 
 def attributes(**given: object) -> Markup:
@@ -83,6 +116,16 @@ def _line(value: Any) -> Any:
     return text.line(value) if isinstance(value, str) else _no_file(value)
 
 
+def narrow(value: Any) -> Any:
+    """A filter for what is written in ASCII, as codes and numbers are: a Chinese keyboard may make it wide."""
+    return _line(normalize("NFKC", value) if isinstance(value, str) else value)
+
+
+def capitals(value: Any) -> Any:
+    """The same for a code that has no small letters."""
+    return narrow(value.upper() if isinstance(value, str) else value)
+
+
 def _prose(value: Any) -> Any:
     return text.prose(value) if isinstance(value, str) else _no_file(value)
 
@@ -104,6 +147,7 @@ class RowsField(TextAreaField):  # type: ignore[misc]  # the library has no type
 _CLEANERS = (
     ((PasswordField, RowsField), _as_typed),
     (TextAreaField, _prose),
+    (TelField, narrow),
     (StringField, _line),
 )
 

@@ -1,8 +1,9 @@
-"""Numbers in addresses: what no table can hold is no number, so a wrong address is a missing page, never a fault."""
+"""Numbers in addresses and as typed: what no table can hold is no number, so it is refused, never a fault."""
 
 from __future__ import annotations
 
 from typing import Any
+from unicodedata import normalize
 
 from werkzeug.routing import IntegerConverter, Map
 
@@ -15,6 +16,11 @@ def whole(typed: str) -> int | None:
     if typed.isascii() and typed.isdigit() and len(typed) < 11 and int(typed) <= LARGEST:
         return int(typed)
     return None
+
+
+def as_typed(typed: str) -> int | None:
+    """The same of what a person typed: also in the wide digits of a Chinese keyboard, or with spaces around it."""
+    return whole(normalize("NFKC", typed).strip())
 
 
 class _Number(IntegerConverter):

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import MutableMapping
+from collections.abc import Mapping, MutableMapping
 from functools import lru_cache
 from typing import Any
 
-from flask import Flask
+from flask import Flask, request
 from flask.templating import Environment
 from jinja2 import pass_eval_context
 from jinja2.compiler import CodeGenerator, Frame
@@ -85,6 +85,12 @@ class Templates(Environment):
         return super().make_globals(d) if d else self.globals
 
 
+def sent_to(endpoint: str, **where: object) -> Mapping[str, str]:
+    """What was typed in the form that this page answers, for a field that a template writes itself; else nothing."""
+    ours = request.endpoint == endpoint and where.items() <= (request.view_args or {}).items()
+    return request.form if ours else {}
+
+
 def init(app: Flask) -> None:
     """After Flask-Babel, whose functions copy the whole context for each message inside a loop."""
-    app.jinja_env.globals.update(_=_gettext, gettext=_gettext, ngettext=_ngettext)
+    app.jinja_env.globals.update(_=_gettext, gettext=_gettext, ngettext=_ngettext, sent_to=sent_to)

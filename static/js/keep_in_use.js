@@ -59,7 +59,9 @@ export function renew(old, fresh) {
   name(old);
   name(fresh);
   const chosen = [...old.querySelectorAll("select")].map((list) => [list, list.value]);
+  const written = [...old.querySelectorAll("textarea")].filter(changed).map((box) => [box, box.defaultValue]);
   Idiomorph.morph(old, [...fresh.childNodes], { morphStyle: "innerHTML", callbacks });
+  for (const [box, before] of written) box.defaultValue = before; // a refusal brings it back: it is still unsent
   for (const [list, value] of chosen) {
     if (list.value === value) continue;
     list.value = value; // nothing is chosen when it is no longer offered

@@ -166,7 +166,7 @@ async function sent(answer, form) {
   }
   const refusal = new DOMParser().parseFromString(html, "text/html").querySelector(".refusal");
   if (!refusal) return show(html); // the page itself, with what has to be mended
-  say([...refusal.querySelectorAll("p:not(.eyebrow)")].map((p) => p.textContent.trim()).join(""));
+  say([...refusal.querySelectorAll("p:not(.buttons)")].map((p) => p.textContent.trim()).join(""));
   await anew();
 }
 

@@ -184,7 +184,23 @@ def test_a_press_on_what_has_changed_is_refused_with_words_on_a_fresh_page(
     button.click()
     chair.locator("[data-said]").wait_for()
     says(chair, "这一步现在不能办")
+    assert "回到首页" not in chair.locator("[data-said]").inner_text()
     chair.get_by_role("button", name="开始第1项").wait_for()
+
+
+def test_a_text_that_was_refused_outlasts_what_others_do_meanwhile(council: Council, arrive: Arrive) -> None:
+    council.come(*range(1, 17))
+    council.clock.move_to(council.session.starts_at)
+    open_on_another_device(council)
+    member = open_page(arrive("council01"), f"/sessions/{council.code}/seat")
+    member.get_by_text("我要临时提出一个议题").click()
+    member.fill("#new-text", "长" * 401)
+    press(member, "列入议程末尾")
+    says(member, "最多 400 个字")
+    member.locator("h1").click()
+    press(open_page(arrive("moderator"), f"/sessions/{council.code}/chair"), "开始第1项")
+    says(member, "正在议第1项")
+    assert member.input_value("#new-text") == "长" * 401
 
 
 def open_on_another_device(council: Council) -> None:

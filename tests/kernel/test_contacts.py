@@ -12,7 +12,13 @@ from micro_projects.kernel.refusal import Refused
         "请打13800000051",
         "电话 138-0000-0051。",
         "身份证 440303 19990101 001X",
-        "4403031999010100１１".replace("１１", "11"),
+        "4403031999010100１１",
+        "请打１３８００００００５１",
+        "+86 138 0000 0051",
+        "008613800000051",
+        "13800000051 13900000052",
+        "电话13800000051 3栋502",
+        "3栋502\n138-0000-0051",
     ],
 )
 def test_numbers_are_found_however_their_digits_are_parted(text):
@@ -22,7 +28,15 @@ def test_numbers_are_found_however_their_digits_are_parted(text):
 
 
 @pytest.mark.parametrize(
-    "text", ["预算13800元", "0755-82000000", "单号 202603051380000005112", "统一代码 124403004557654321", ""]
+    "text",
+    [
+        "预算13800元",
+        "0755-82000000",
+        "单号 202603051380000005112",
+        "统一代码 124403004557654321",
+        "账号 6222 0202 1380 0000 445",
+        "",
+    ],
 )
 def test_other_numbers_are_no_persons(text):
     assert not contacts.numbers(text)

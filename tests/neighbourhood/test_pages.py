@@ -188,6 +188,8 @@ def test_a_worker_reports_for_whoever_came_to_the_counter(in_use: Reported, clie
     links = [link.replace("&amp;", "&") for link in re.findall(r'href="([^"]+)"', page)]
     link = next(link for link in links if link.startswith("/matters/new"))
     assert f'value="{entry.code}"' in text(client.get(link))
+    gone = send(client, in_use, resident="nobody-any-more")
+    assert (gone.status_code, "座椅松了" in text(gone)) == (404, True)  # not reported as the worker's own
     sent = send(client, in_use, resident=entry.code)
     assert sent.status_code == 303, text(sent)
     assert newest().reporter_id == entry.person_id

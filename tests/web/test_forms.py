@@ -2,13 +2,20 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 import pytest
+from flask import request
 from wtforms import BooleanField, DateField, DateTimeLocalField, DecimalField, IntegerField
 from wtforms.validators import InputRequired, NumberRange, Optional
 
+from micro_projects.community.delivery.forms import Choose
+from micro_projects.community.people.forms import GiveRole
+from micro_projects.disclosure.forms import Enter, EnterNumber
+from micro_projects.supervision.audits.forms import Filter
 from micro_projects.web.forms import Form, MoneyField, required
+from support.code import ROOT, files
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -34,8 +41,11 @@ GOOD = {"amount": "12.5", "on": "2026-03-10", "at": "2026-03-10T09:00"}
     ("field", "typed"),
     [
         *(("amount", x) for x in ("NaN", "sNaN", "Infinity", "-Infinity", "-1", "1e999999", "9" * 9000)),
-        *(("on", x) for x in ("9999-12-31", "0001-01-01")),
-        *(("at", x) for x in ("9999-12-31T23:59", "0001-01-01T00:00")),
+        *(("on", x) for x in ("9999-12-31", "0001-01-01", "2062-03-10", "2036-03-10")),
+        *(
+            ("at", x)
+            for x in ("9999-12-31T23:59", "0001-01-01T00:00", "2062-03-10T09:00", "2027-04-10T09:00")
+        ),
     ],
 )
 def test_what_nothing_reckons_with_is_an_error_of_its_field(app: Flask, field: str, typed: str) -> None:
@@ -45,6 +55,46 @@ def test_what_nothing_reckons_with_is_an_error_of_its_field(app: Flask, field: s
             assert form.validate() is not wrong
             assert bool(form[field].errors) is wrong
             assert set(form.errors) <= {field}
+
+
+def test_a_term_of_five_years_that_begins_soon_and_a_role_for_good_are_no_wrong_years(app: Flask) -> None:
+    with app.test_request_context(method="POST", data=GOOD | {"on": "2031-12-31", "at": "2027-01-10T09:00"}):
+        assert Odd().validate()
+    with app.test_request_context(method="POST", data={"from_on": "2062-03-01", "until_on": "2099-12-31"}):
+        form = GiveRole()
+        form.role.choices = []
+        form.validate()
+        assert (form.from_on.errors, form.until_on.errors) == (["请核对年份：不能晚于6年以后。"], [])
+
+
+@pytest.mark.parametrize(
+    ("form", "field", "typed", "read"),
+    [
+        (EnterNumber, "number", "０３５２６１", "035261"),
+        (Enter, "phone", "１３８００００００５１　", "13800000051"),
+        (Filter, "code", "ｆｔ－ｌｈ－2026", "FT-LH-2026"),
+        (Choose, "mail", "ａ＠ｅｘａｍｐｌｅ．ｃｎ", "a@example.cn"),
+    ],
+)
+def test_numbers_and_codes_are_read_however_wide_they_were_typed(
+    app: Flask, form, field, typed, read
+) -> None:
+    with app.test_request_context(method="POST", data={field: typed}):
+        assert form(request.form)[field].data == read
+
+
+def test_a_field_that_a_template_writes_itself_says_what_stands_in_it() -> None:
+    """Else it is empty when its form is refused. `sent_to` has what was typed."""
+    empty = re.compile(r'<textarea[^>]*></textarea>|<input class="input(?![^>]*(?:value=|type="file"))[^>]*>')
+    found = {
+        str(path)
+        for path in files(".html", under=("templates",))
+        if empty.search((ROOT / path).read_text("utf-8"))
+    }
+    assert found == {
+        "templates/deliberation/council/vote_tablet.html",  # a code is not left for the next member
+        "templates/disclosure/check_file.html",  # it sends nothing
+    }
 
 
 class Needed(Form):

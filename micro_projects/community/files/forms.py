@@ -6,6 +6,8 @@ from collections.abc import Callable
 from io import BytesIO
 from typing import IO, Any
 
+from flask import request
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_wtf.file import FileField
 from werkzeug.datastructures import FileStorage
@@ -41,11 +43,13 @@ class UploadField(FileField):  # type: ignore[misc]
         super().__init__(label, validators, **kwargs)
         self.prepared: Prepared | None = None
         self._kept: Prepared | None = None
+        self._lapsed = False
 
     def process_formdata(self, valuelist: list[Any]) -> None:
         """What was chosen now, else what was sent before the page showed what would be published."""
         super().process_formdata(valuelist)
         known = None if self.data else preview.kept_file(self.name)
+        self._lapsed = not known and bool(request.form.get(self.name + preview.KEPT))
         if known:
             self._kept = Prepared.again(known)
             self.data = FileStorage(BytesIO(), self._kept.token)
@@ -53,6 +57,8 @@ class UploadField(FileField):  # type: ignore[misc]
     def pre_validate(self, form: Any) -> None:
         """Check and store what was chosen; what is wrong with it is this field's error."""
         if not self.data:
+            if self._lapsed:
+                raise StopValidation(_("先前选的文件放得太久，已经不在了；请重新选择。"))
             return
         try:
             self.prepared = self._kept or self.prepares(self.data.stream)

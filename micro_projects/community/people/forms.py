@@ -133,6 +133,8 @@ class ResetAccount(ResetPassword):
 class GiveRole(Form):
     """A role for a term, for somebody with an account, on a roll, or new."""
 
+    OPEN_ENDED = ("until_on",)
+
     login = StringField(_l("账号或证件号码"), [required(), at_most(80)])
     name = StringField(_l("姓名"), [at_most(40)])
     phone = StringField(_l("电话"), [at_most(40)], render_kw={"inputmode": "tel"})

@@ -151,6 +151,9 @@ NOBODY_RECUSED = Refusal(
     N_("认为程序有问题的，可以投反对票并说明。"),
 )
 WRONG_CHOICE = Refusal("wrong_choice", N_("没有这个选项。"), N_("请从页面上的按钮里选择。"), 422)
+ORDER_UNREAD = Refusal(
+    "order_unread", N_("“排在第几项”填的“%(typed)s”不是数字。"), N_("请只填数字，例如 2。"), 422
+)
 NOBODY_CHOSEN = Refusal("nobody_chosen", N_("没有选成员。"), N_("请先勾选成员，再按按钮。"), 422)
 MEMBERS_SIGN = Refusal(
     "members_sign",

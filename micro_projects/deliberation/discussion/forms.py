@@ -7,7 +7,7 @@ from wtforms import StringField, SubmitField, TextAreaField
 
 from micro_projects.deliberation.discussion import rules
 from micro_projects.proposals.proposal.forms import WordsForm
-from micro_projects.web.forms import Form, at_most, required
+from micro_projects.web.forms import Form, at_most, capitals, required
 
 
 class AgendaForm(Form):
@@ -33,5 +33,6 @@ class MergeForm(WordsForm):
         _l("与哪些提案合并"),
         [required(_l("请填写至少一个提案编号。")), at_most(200)],
         description=_l("填写提案编号，多个用逗号隔开，例如 FT-LH-2026-012。"),
+        filters=[capitals],
     )
     go_on = SubmitField(_l("提出合并"))

@@ -19,7 +19,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.forums import rules
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, capitals, chosen, narrow, required
 from micro_projects.web.show import ZONE
 
 MOMENT = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
@@ -41,7 +41,9 @@ class Call(Form):
         ],
     )
     topic = StringField(_l("谈什么"), [required(), at_most(120)], description=_l("一句话，居民一看就明白。"))
-    about = StringField(_l("针对哪件提案（编号）"), [at_most(40)], description=_l("不针对提案的不用填。"))
+    about = StringField(
+        _l("针对哪件提案（编号）"), [at_most(40)], description=_l("不针对提案的不用填。"), filters=[capitals]
+    )
     starts_at = DateTimeLocalField(_l("时间"), [required()], format=MOMENT)
     venue = StringField(_l("地点"), [required(), at_most(120)])
     online = StringField(_l("线上怎样参加"), [at_most(200)])
@@ -100,7 +102,10 @@ class SignUp(Form):
         _l("您怎样直接受影响"), [at_most(200)], description=_l("比如：就住在施工的那栋楼。由工作人员核实。")
     )
     entry = StringField(
-        _l("居民的名册编号"), [at_most(40)], description=_l("在窗口代办时填写；本人报名不用填。")
+        _l("居民的名册编号"),
+        [at_most(40)],
+        description=_l("在窗口代办时填写；本人报名不用填。"),
+        filters=[narrow],
     )
 
 

@@ -8,7 +8,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.viewpoints import rules
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, capitals, chosen, narrow, required
 
 
 class ConversationForm(Form):
@@ -28,6 +28,7 @@ class ConversationForm(Form):
         _l("关于哪件提案"),
         [Optional(), at_most(40)],
         description=_l("填写提案编号；不针对某一件提案就留空。"),
+        filters=[capitals],
     )
     opens_on = DateField(_l("从哪一天开始"), [Optional()], description=_l("留空表示马上开始。"))
     closes_on = DateField(
@@ -56,6 +57,7 @@ class StatementForm(Form):
         _l("代哪位居民写"),
         [Optional(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
+        filters=[narrow],
     )
 
 
@@ -66,6 +68,7 @@ class CounterForm(Form):
         _l("代哪位居民表态"),
         [required(_l("请填写居民。")), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
+        filters=[narrow],
     )
 
 
@@ -86,6 +89,7 @@ class ArgumentForm(Form):
         _l("代哪位居民写"),
         [Optional(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
+        filters=[narrow],
     )
 
 

@@ -14,7 +14,7 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.execution.acceptance import rules
 from micro_projects.execution.project.models import CheckItem
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, chosen, narrow, required
 
 TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l("不合格（下一步写明，并拍照）")}
 
@@ -102,6 +102,7 @@ class ImpressionForm(Form):
         _l("代哪位居民说"),
         [Optional(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
+        filters=[narrow],
     )
 
 

@@ -19,7 +19,16 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.execution.bank.rules import GROUNDS
-from micro_projects.web.forms import FileOrRows, Form, MoneyField, at_most, chosen, pasted_rows, required
+from micro_projects.web.forms import (
+    FileOrRows,
+    Form,
+    MoneyField,
+    at_most,
+    chosen,
+    narrow,
+    pasted_rows,
+    required,
+)
 
 _PERMIT = _l("照银行开户许可证填写，要写到支行。")
 
@@ -45,6 +54,7 @@ class CalledBack(Form):
         _l("拨打的电话"),
         [required(), at_most(30)],
         description=_l("拨以前就知道的号码，不要拨对方刚刚给的号码。"),
+        filters=[narrow],
     )
     heard = StringField(_l("对方在电话里报的账号"), [required(), at_most(50)], description=_HEARD)
 

@@ -32,7 +32,7 @@ from micro_projects.execution.firms.rules import Said, credit_code
 from micro_projects.execution.invoices.forms import RequestPayment as RequestPayment
 from micro_projects.execution.procurement.rules import PAPERS
 from micro_projects.execution.procurement.sealing import MOST_TEXT
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
+from micro_projects.web.forms import Form, MoneyField, at_most, chosen, narrow, required
 from micro_projects.web.show import ZONE
 
 
@@ -53,7 +53,9 @@ class RegisterContractor(Form):
         description=_l("与营业执照一致；会公开，和国家企业信用公示系统一样。"),
     )
     address = StringField(_l("地址"), [required(), at_most(120)])
-    phone = StringField(_l("对外电话"), [required(), at_most(30)], description=_l("会公开，请填单位电话。"))
+    phone = StringField(
+        _l("对外电话"), [required(), at_most(30)], description=_l("会公开，请填单位电话。"), filters=[narrow]
+    )
     holders = TextAreaField(
         _l("持股25%以上的人"),
         [at_most(400)],

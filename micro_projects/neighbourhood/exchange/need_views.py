@@ -8,7 +8,7 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from micro_projects.community.people.roll.helped import helped
+from micro_projects.community.people.roll.helped import still_helped
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -45,7 +45,7 @@ def register_need_post(place: str) -> Any:
     community, form = places.community(place), forms.Register()
 
     def do(at: datetime) -> Need:
-        known = helped(form.resident.data)
+        known = still_helped(form.resident.data)
         entry = known.entry if known else None
         return need_actions.register(me(), community, form.category.data, form.text.data, at, resident=entry)
 

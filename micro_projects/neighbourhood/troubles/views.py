@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
 from flask import make_response, render_template, request, url_for
 
-from micro_projects.community.people.roll.helped import helped
+from micro_projects.community.people.roll.helped import still_helped
 from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -61,16 +62,11 @@ def where(place: str) -> Any:
 
 def _send(here: Place, form: Trouble) -> Any:
     by, stranger = me_or_none(), form.stranger(me_or_none() is not None)
-    known = helped(form.resident.data) if "resident" in form else None
+    helping = form.resident.data if "resident" in form else None
 
-    def sent(made: Matter) -> str:
-        if stranger is not None and known is None:
-            visiting.follow(made.reporter_id)
-        return url_for("neighbourhood.matter", code=made.code, sent=1)
-
-    return handle_form(
-        form,
-        lambda at: actions.report(
+    def report(at: datetime) -> Matter:
+        known = still_helped(helping)
+        return actions.report(
             by or VISITOR,
             here,
             form.text.data,
@@ -80,7 +76,16 @@ def _send(here: Place, form: Trouble) -> Any:
             photo=form.photo.prepared,
             stranger=None if known else stranger,
             resident=known.entry if known else None,
-        ),
+        )
+
+    def sent(made: Matter) -> str:
+        if stranger is not None and not helping:
+            visiting.follow(made.reporter_id)
+        return url_for("neighbourhood.matter", code=made.code, sent=1)
+
+    return handle_form(
+        form,
+        report,
         lambda refused: _page(here, form, lines(refused)),
         sent,
         within=adding,

@@ -25,7 +25,7 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
 from micro_projects.proposals.proposal.text_fields import NEEDED, SAID, Text
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
+from micro_projects.web.forms import Form, MoneyField, at_most, chosen, narrow, required
 
 
 def yes_no(yes: Any, no: Any) -> list[SelectChoice]:
@@ -90,6 +90,7 @@ class DraftForm(WordsForm):
         _l("代哪位居民填写"),
         [Optional(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
+        filters=[narrow],
     )
     organisation = StringField(_l("由单位提出的，写单位名称"), [Optional(), at_most(80)])
     survey_answers = IntegerField(
@@ -114,6 +115,7 @@ class SecondForm(Form):
         _l("代哪位居民附议"),
         [required(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
+        filters=[narrow],
     )
 
 

@@ -14,7 +14,7 @@ from micro_projects.community.files.forms import UploadField
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.acts import words as acts
 from micro_projects.supervision.audits.population_queries import POPULATIONS
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, capitals, chosen, required
 from micro_projects.web.numbers import LARGEST
 
 
@@ -130,6 +130,8 @@ class Look(Form):
 class Filter(Form):
     """The journal's filter: by address, nothing is written."""
 
+    OPEN_ENDED = ("since", "until")
+
     class Meta(Form.Meta):
         """Read only."""
 
@@ -141,7 +143,9 @@ class Filter(Form):
         validate_choice=False,
         choices=lambda: [("", _("全部")), *((k, _(v)) for k, v in acts.TOPICS.items())],
     )
-    code = StringField(_l("编号"), [at_most(60)], description=_l("提案、项目、周期编号的开头"))
+    code = StringField(
+        _l("编号"), [at_most(60)], description=_l("提案、项目、周期编号的开头"), filters=[capitals]
+    )
     since = DateField(_l("从哪天"), [Optional()])
     until = DateField(_l("到哪天"), [Optional()])
 

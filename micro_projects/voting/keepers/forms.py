@@ -23,5 +23,6 @@ class ReturnForm(Form):
         _l("纸上的33个词"),
         validators=[required(), at_most(600)],
         description=_l("按顺序输入，用空格隔开。可以输入英文词，也可以只输入词旁边的数字（1到1024）。"),
+        render_kw={"autocomplete": "off"},
     )
     submit = SubmitField(_l("交回份额"))

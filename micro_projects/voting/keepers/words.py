@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Sequence
+from unicodedata import normalize
 
 from shamir_mnemonic import MnemonicError, combine_mnemonics, generate_mnemonics, rs1024
 from shamir_mnemonic.constants import CHECKSUM_LENGTH_WORDS, CUSTOMIZATION_STRING_EXTENDABLE
@@ -90,7 +91,7 @@ def read(typed: str) -> Share:
 
 def read_word(typed: str, at: int) -> int:
     """The number of a word typed as itself, its first letters, or its number (from 1); `at`: its place, for people."""
-    plain = typed.strip().lower()
+    plain = normalize("NFKC", typed).strip().lower()
     if plain.isascii() and plain.isdigit() and 1 <= int(plain[:5]) <= len(WORDLIST):
         return int(plain) - 1
     number: int | None = WORD_INDEX_MAP.get(plain)

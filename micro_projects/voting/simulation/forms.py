@@ -11,7 +11,7 @@ from wtforms import SelectField, StringField, SubmitField, ValidationError
 from micro_projects.voting.counting.figures import exact
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.simulation.running import MOST_THRESHOLDS
-from micro_projects.web.forms import Form, MoneyField, at_most
+from micro_projects.web.forms import Form, MoneyField, at_most, narrow
 
 
 class SimulationForm(Form):
@@ -27,6 +27,7 @@ class SimulationForm(Form):
         _l("最低得分试几个数"),
         [at_most(60)],
         description=_l("最多三个，用空格隔开，例如 5 20 50。不填就用今年规则包的最低得分。"),
+        filters=[narrow],
     )
     submit = SubmitField(_l("比较"))
 

@@ -188,13 +188,16 @@ def test_pages(council: Council, waiting: Waiting) -> None:
     assert "电梯停运" in get("resident02", "/c/FT-LH/sessions")
     post("resident02", where + "/sign", by="residents")
     assert "已有2人联署，需要50人" in get("worker1", "/c/FT-LH/sessions")
-    post("resident03", where, 409, by="residents", topic="停车")
+    assert "刚才这一下没有办成" in post("resident03", where, 409, by="residents", topic="停车")
     page = get("moderator", "/c/FT-LH/sessions/new", most=20)
     assert "有办理时限，必须列入" in page
     when = {"starts_at": "2026-03-07T19:00", "venue": "二楼会议室", "topics": "楼道堆物怎么办"}
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"out-proposal.advance:X-1": "1"})
     assert "有规定的办理时限" in kept
-    post("moderator", "/c/FT-LH/sessions/new", **when)
+    kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"number-proposal.advance:X-1": "第2"})
+    assert "填的“第2”不是数字" in kept
+    assert 'value="第2"' in kept
+    post("moderator", "/c/FT-LH/sessions/new", **when, **{"number-proposal.advance:X-1": "１ "})
     at = "/sessions/FT-LH-2026-S01"
     assert "旁听席20个，还空20个" in get("", at)
     assert "会议材料" in get("", at + "/papers")

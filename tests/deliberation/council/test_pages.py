@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
@@ -9,6 +10,7 @@ import pytest
 
 from makers.council import Council, Waiting
 from micro_projects.deliberation.council.motions import vote_rules
+from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.sessions import queries
 from support.founded import PASSWORD
 from support.statements import counted
@@ -97,6 +99,9 @@ def is_called_and_opened(council: Council, people: People) -> None:
     for page in ("", "/projector"):
         get("", at + page)
     get("council01", at + "/seat")
+    refused = post("council03", at + "/recusals", 422, item="2", reason="长" * 121)
+    assert "回避的原因（会公开，可以不写）：最多 120 个字" in refused
+    assert re.findall(r'id="reason-(\d)" name="reason" value="长{121}"', refused) == ["2"]
     post("council03", at + "/recusals", item="1", reason="亲属住在三号楼")
     council.clock.move_to(council.session.starts_at)
     get("moderator", at + "/chair")
@@ -141,6 +146,9 @@ def decides_a_members_motion(council: Council, people: People) -> None:
     post, get, at = people.post, people.get, AT
     post("moderator", at + "/items/2/open")
     post("council01", at + "/items/2/motions", 422, kind="main", text="")
+    refused = post("council01", at + "/items/new", 422, text="长" * 401)
+    assert re.findall(r'<textarea[^>]* id="([\w-]+)"[^>]*>\s*长{401}<', refused) == ["new-text"]
+    assert '<details data-key="new-item" open>' in refused
     post("council01", at + "/items/2/motions", kind="main", text="请物业每周清理楼道。")
     post("council02", at + "/motions/3/second")
     post("council04", at + "/items/2/motions", kind="amendment", text="请物业每月清理楼道。")
@@ -163,6 +171,9 @@ def writes_its_minutes(council: Council, people: People) -> None:
     post("moderator", at + "/sign", 409)
     get("moderator", at + "/minutes")
     post("moderator", at + "/suggestions/1", 422, choice="reject", note="")
+    refused = post("moderator", at + "/suggestions/1", 422, choice="reject", note="长" * 201)
+    assert "最多 200 个字" in refused
+    assert f'value="{"长" * 201}"' in refused
     post("moderator", at + "/suggestions/1", choice="accept", note="属实")
     get("moderator", at + "/minutes")
     post("moderator", at + "/lot", source="", due_at="")
@@ -171,7 +182,7 @@ def writes_its_minutes(council: Council, people: People) -> None:
     post("moderator", at + "/lot-number", number="352164")
     post("moderator", at + "/lot-number", 403, number="352164")
     post("worker1", at + "/lot-number", 422, number="352165")
-    post("worker1", at + "/lot-number", number="352164")
+    post("worker1", at + "/lot-number", number="３５２１６４")
     signers = {m.person_id: n for n in range(1, 22) for m in [council.member(n)]}
     post("moderator", at + "/sign")
     for line in queries.sign_lines(council.session.id):
@@ -210,7 +221,16 @@ def test_by_elections_recusals_and_the_committee_over_http(
     get("worker1", at)
     counted = {"entitled": "90", "took_part": "50", "votes-1": "20", "votes-2": "30"}
     post("worker1", f"{at}/count", 422, **{**counted, "took_part": "10"})
-    post("worker1", f"{at}/count", **counted)
+    for unread in ("30票", "3O", ""):
+        refused = post("worker1", f"{at}/count", 422, **{**counted, "votes-2": unread})
+        assert "2号候选人的得票没有填，或者不是数字" in refused
+        assert 'name="votes-1" value="20"' in refused
+    post("worker1", f"{at}/count", **{**counted, "votes-2": "３０ "})
+    [held] = seat_queries.by_elections(council.founded.place().id)
+    assert [(c.row.votes, c.row.person_id == held.winner_id) for c in seat_queries.candidates(held.id)] == [
+        (20, False),
+        (30, True),
+    ]
     get("affairs", at)
     post("affairs", f"{at}/certify")
     assert "当选" in get("", at) or "现任成员" in get("", at)
@@ -282,3 +302,11 @@ def test_not_there(people: People) -> None:
     people.get("", "/sessions/FT-LH-2026-S99", 404)
     people.get("", "/c/NOWHERE/sessions", 404)
     people.get("", "/sessions/FT-LH-2026-S99/minutes", 404)
+
+
+def test_a_signature_at_the_counter_under_a_wrong_number_says_so_and_keeps_it(people: People) -> None:
+    where = "/c/FT-LH/sessions/requirement"
+    people.post("resident01", where, by="residents", topic="电梯停运")
+    unknown = people.post("worker1", where + "/sign", 404, by="residents", entry="DEMO9")
+    assert unknown.count("刚才这一下没有办成") == 1
+    assert 'name="entry" value="DEMO9"' in unknown

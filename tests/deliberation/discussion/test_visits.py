@@ -255,9 +255,15 @@ def test_a_visit_may_be_called_off_on_its_page(story: Story, client: Client) -> 
     _sign_in(client, "resident01")
     here = f"/visits/{visit.token}/cancel"
     assert client.get(here).status_code == 200
-    assert client.post(here, data={"reason": ""}).status_code == 422
+    empty = client.post(here, data={"reason": ""})
+    assert (empty.status_code, "刚才这一下没有办成" in empty.text) == (422, False)  # the form says it
     assert client.post(here, data={"reason": "暴雨"}).status_code == 303
-    assert client.post(here, data={"reason": "暴雨"}).status_code == 409
+    for reason, status, why in (("台风<来了>", 409, rules.IS_CANCELLED.why), ("", 422, "请填写")):
+        late = client.post(here, data={"reason": reason})  # from another tab: the page has no form any more
+        assert late.status_code == status
+        said = late.text.partition("刚才这一下没有办成")[2]
+        assert why in said
+        assert ("readonly>台风&lt;来了&gt;</textarea>" in said) == bool(reason)
     shown = client.get(f"/proposals/{proposal.code}/visits").text
     assert "取消的原因" in shown
     assert "暴雨" in shown

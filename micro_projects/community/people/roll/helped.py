@@ -8,8 +8,10 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import search
 from micro_projects.community.people.roll.search import Hit
+from micro_projects.community.people.rules import NO_ENTRY
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import found
 from micro_projects.web.access import may
 from micro_projects.web.acting import me_or_none
 
@@ -24,3 +26,8 @@ def helped(code: str | None) -> Hit | None:
     if row is None or not may(me_or_none(), "people.roll", row.place_id, row.path):
         return None
     return search.listed(row.place_id, code)
+
+
+def still_helped(code: str | None) -> Hit | None:
+    """The same when the form comes back: what was for somebody who left the roll is not done for the worker."""
+    return found(helped(code), NO_ENTRY) if code else None

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
+from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
@@ -20,11 +21,11 @@ from micro_projects.deliberation.council.convening import supplement as convenin
 from micro_projects.deliberation.council.convening.actions import DueMotion
 from micro_projects.deliberation.council.sessions import queries, wording
 from micro_projects.deliberation.council.sessions.forms import Convene, Supplement
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, now
 from micro_projects.web.answering import handle_form
-from micro_projects.web.numbers import whole
+from micro_projects.web.numbers import as_typed
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
@@ -115,8 +116,11 @@ def convene_post(place: str) -> Any:
 
 
 def _order() -> dict[str, int]:
-    wished = {k.removeprefix(NUMBER): whole(v) for k, v in request.form.items() if k.startswith(NUMBER)}
-    return {key: number for key, number in wished.items() if number is not None}
+    return {
+        name.removeprefix(NUMBER): found(as_typed(typed), refusals.ORDER_UNREAD, typed=typed[:20])
+        for name, typed in request.form.items()
+        if name.startswith(NUMBER) and typed.strip()
+    }
 
 
 def _left_out() -> dict[str, str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -21,10 +22,12 @@ from micro_projects.deliberation.council.sessions import actions, queries, rules
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions.forms import Move, MoveSession, Reason, Recuse
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, now
-from micro_projects.web.answering import handle_form
+from micro_projects.web.answering import Page, handle_form
+from micro_projects.web.forms import Form, said_wrong
+from micro_projects.web.numbers import whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -48,7 +51,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
         **live_watch.shown_of(code),
         count=hall.count(),
         shown=wording.shown,
-        move=move or Move(),
+        move=move or Move(None),
         extra=extra,
         ready=rules.may_check_in(now(), session.starts_at),
         started=now() >= session.starts_at,
@@ -78,11 +81,16 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
         shown=wording.shown,
         own=me().id,
         excused=me().id in hall.excused,
-        move=move or Move(),
-        recuse=Recuse(),
+        move=move or Move(None),
         extra=extra,
         rules=rules,
     )
+
+
+def again(code: str, own: bool, form: Form) -> Page:
+    """The page of a small form that was refused: what is wrong with it stands at the top."""
+    page = seat_page if own else chair_page
+    return lambda refused: page(code, extra=lines(refused) or said_wrong(form))
 
 
 def back(code: str, own: bool) -> Any:
@@ -170,15 +178,13 @@ def recuse(code: str) -> Any:
     """Stand aside from an item; the chair may record a member's word."""
     session, form = queries.session(code), Recuse()
     people, own = ticked_or_me(session)
-    number = form.item.data or ""
-    require(
-        form.validate() and number.isascii() and number.isdigit() and len(number) < 6, refusals.WRONG_CHOICE
-    )
-    item = queries.item(session.id, int(number))
-    with act() as at:
+    item = queries.item(session.id, found(whole(form.item.data or ""), refusals.WRONG_CHOICE))
+
+    def do(at: datetime) -> None:
         for person in people:
             recusal_actions.recuse(me(), session, item, person, form.reason.data or "", at)
-    return back(code, own)
+
+    return handle_form(form, do, again(code, own, form), lambda _: back(code, own), within=act)
 
 
 @bp.post("/sessions/<code>/open")

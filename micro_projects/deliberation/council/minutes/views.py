@@ -17,6 +17,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.forms import said_wrong
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -135,13 +136,13 @@ def decide_suggestion(code: str, number: int) -> Any:
     """Accept or reject a correction."""
     session, form = queries.session(code), DecideSuggestion()
     choice = request.form.get("choice", "")
-    require(form.validate() and choice in ("accept", "reject"), refusals.WRONG_CHOICE)
+    require(choice in ("accept", "reject"), refusals.WRONG_CHOICE)
     return handle_form(
-        None,
+        form,
         lambda at: minutes_actions.decide_suggestion(
             me(), session, number, choice == "accept", form.note.data or "", at
         ),
-        lambda refused: _page(code, lines(refused), decide=form),
+        lambda refused: _page(code, lines(refused) or said_wrong(form), decide=form),
         lambda _: _done(code),
     )
 

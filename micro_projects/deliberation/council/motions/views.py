@@ -8,13 +8,12 @@ from flask import request, url_for
 
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.pages import session_page
-from micro_projects.deliberation.council.live.views import back, chair_page, chosen, seat_page, ticked
+from micro_projects.deliberation.council.live.views import again, back, chair_page, chosen, seat_page, ticked
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_effects, vote_rules
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.forms import Move, OfficeDecision
-from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
 from micro_projects.web.answering import handle_form
@@ -31,8 +30,9 @@ def move(code: str, number: int) -> Any:
     item = queries.item(session.id, number)
     kind, form = chosen("kind", rules.MOTION_KINDS), Move()
     own = not people
+    page = seat_page if own else chair_page
     if kind in ("main", "amendment") and not form.validate():
-        return (seat_page if own else chair_page)(code, form), 422
+        return page(code, form), 422
     mover = people[0] if people else None
     amends = whole(request.form.get("amends", ""))
     return handle_form(
@@ -40,7 +40,7 @@ def move(code: str, number: int) -> Any:
         lambda at: motion_actions.move_motion(
             me(), session, item, kind, form.text.data or "", at, mover_id=mover, amends=amends
         ),
-        lambda refused: _typed(code, own, form, refused),
+        lambda refused: page(code, form, lines(refused)),
         lambda _: back(code, own),
     )
 
@@ -56,13 +56,9 @@ def move_new(code: str) -> Any:
         lambda at: motion_actions.move_new_item(
             me(), session, form.text.data, at, mover_id=people[0] if people else None
         ),
-        lambda refused: _typed(code, own, form, refused),
+        again(code, own, form),
         lambda _: back(code, own),
     )
-
-
-def _typed(code: str, own: bool, form: Move, refused: Refused | None) -> str:
-    return (seat_page if own else chair_page)(code, form, lines(refused))
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/second")
@@ -85,7 +81,7 @@ def reword(code: str, number: int) -> Any:
     return handle_form(
         form,
         lambda at: motion_actions.reword(me(), session, motion, form.text.data, at),
-        lambda refused: _typed(code, own, form, refused),
+        again(code, own, form),
         lambda _: back(code, own),
     )
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
-from flask import redirect, url_for
+from flask import url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council import refusals
@@ -43,7 +44,15 @@ def sign_requirement(place: str) -> Any:
     """Sign the requirement that is open."""
     community, form = places.community(place), Counter()
     by, entry = form.by.data or requirement_rules.MEMBERS, form.entry.data or ""
-    with publish() as at:
+
+    def sign(at: datetime) -> None:
         waiting = found(queries.requirement(community.id, by), refusals.NO_REQUIREMENT)
         requirement_actions.sign(me(), waiting[0], at, entry_code=entry)
-    return redirect(url_for("council.sessions", place=place), 303)
+
+    return handle_form(
+        None,
+        sign,
+        lambda _refused: sessions_page(community),
+        url_for("council.sessions", place=place),
+        within=publish,
+    )

@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.committee import rules as committee_rul
 from micro_projects.deliberation.council.recusals import interest_rules
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
-from micro_projects.web.forms import Form, at_most, required
+from micro_projects.web.forms import Form, at_most, narrow, required
 
 
 class Ticks(SelectMultipleField):  # type: ignore[misc]
@@ -98,7 +98,10 @@ class Count(Form):
     entitled = IntegerField(_l("有权参加的人数"), [Optional(), NumberRange(0, 100_000)])
     took_part = IntegerField(_l("实际参加的人数"), [Optional(), NumberRange(0, 100_000)])
     lot_number = StringField(
-        _l("公开号码"), [Optional(), at_most(64)], description=_l("当众掷六次骰子，依次记下点数。")
+        _l("公开号码"),
+        [Optional(), at_most(64)],
+        description=_l("当众掷六次骰子，依次记下点数。"),
+        filters=[narrow],
     )
     submit = SubmitField(_l("录入结果"))
 
@@ -128,6 +131,7 @@ class DeclareInterest(Form):
         _l("单位的统一社会信用代码"),
         [Optional(), at_most(18)],
         description=_l("填了以后，这家单位承接的项目由程序提醒您回避。"),
+        filters=[narrow],
     )
     relation = StringField(
         _l("亲属关系（会公开）"), [Optional(), at_most(20)], description=_l("例如：父亲、妹妹、女婿。")
@@ -137,6 +141,7 @@ class DeclareInterest(Form):
         _l("亲属的名册编号（不公开）"),
         [Optional(), at_most(40)],
         description=_l("在本社区名册上的，可以到服务窗口查编号；他提的提案，程序会提醒您回避。"),
+        filters=[narrow],
     )
     since_on = DateField(_l("从什么时候起"), [Optional()])
     submit = SubmitField(_l("申报并公开"))

@@ -75,6 +75,12 @@ HELD_IN_PAST = Refusal("held_in_past", N_("补选日期要在今天以后。"), 
 NOT_HELD_YET = Refusal(
     "not_held_yet", N_("还没有到补选的日子，不能录入结果。"), N_("请到公告的那一天或以后再录入。")
 )
+VOTES_UNREAD = Refusal(
+    "votes_unread",
+    N_("%(number)d号候选人的得票没有填，或者不是数字。"),
+    N_("请只填数字；没有得票的填 0。"),
+    422,
+)
 COUNTS_WRONG = Refusal(
     "counts_wrong",
     N_("票数对不上：参加的人不能多于有权参加的人，各候选人票数之和不能多于参加的人。"),

@@ -19,11 +19,11 @@ from micro_projects.deliberation.council.seats.forms import AddSeat, Announce, C
 from micro_projects.deliberation.council.seats.member_views import today
 from micro_projects.deliberation.council.seats.models import ByElection
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none
 from micro_projects.web.answering import handle_form
-from micro_projects.web.numbers import whole
+from micro_projects.web.numbers import as_typed, whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -116,16 +116,20 @@ def _latest(place: Place, number: int) -> ByElection:
     return seat_queries.by_election(place.id, elections[0].id if elections else 0)
 
 
+def _votes() -> dict[int, int]:
+    """By candidate's number. What cannot be read is not nought: another would be elected."""
+    return {
+        candidate: found(as_typed(typed), seat_rules.VOTES_UNREAD, number=candidate)
+        for name, typed in request.form.items()
+        if name.startswith("votes-") and (candidate := whole(name[6:])) is not None
+    }
+
+
 @bp.post("/c/<place>/council/seats/<int:number>/count")
 @allow("seat.count")
 def count(place: str, number: int) -> Any:
     """Enter what was counted."""
     community, form = places.community(place), Count()
-    votes = {
-        candidate: whole(request.form.get(name, "")) or 0
-        for name in request.form
-        if name.startswith("votes-") and (candidate := whole(name[6:])) is not None
-    }
     return handle_form(
         form,
         lambda at: seat_election_actions.count(
@@ -134,7 +138,7 @@ def count(place: str, number: int) -> Any:
             _latest(community, number),
             form.entitled.data or 0,
             form.took_part.data or 0,
-            votes,
+            _votes(),
             form.lot_number.data or "",
             at,
         ),

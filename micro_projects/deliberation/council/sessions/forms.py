@@ -20,12 +20,14 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
-from micro_projects.web.forms import Form, at_most, required
+from micro_projects.web.forms import Form, at_most, narrow, required
 from micro_projects.web.show import ZONE
 
 
 class AddMember(Form):
     """A member's seat."""
+
+    OPEN_ENDED = ("until_on",)
 
     login = StringField(_l("账号"), [required(), at_most(80)], description=_l("先建立账号，再登记为成员。"))
     seat = StringField(
@@ -166,7 +168,10 @@ class Number(Form):
     """The public number, entered by two people."""
 
     number = StringField(
-        _l("公开号码"), [required(), at_most(64)], render_kw={"inputmode": "numeric", "autocomplete": "off"}
+        _l("公开号码"),
+        [required(), at_most(64)],
+        render_kw={"inputmode": "numeric", "autocomplete": "off"},
+        filters=[narrow],
     )
     submit = SubmitField(_l("录入号码"))
 
@@ -197,7 +202,10 @@ class Topic(Form):
     by = HiddenField()
     topic = StringField(_l("要求就什么开会"), [required(), at_most(120)])
     entry = StringField(
-        _l("居民的名册编号"), [at_most(40)], description=_l("在窗口代办时填写，见名册；本人办理不用填。")
+        _l("居民的名册编号"),
+        [at_most(40)],
+        description=_l("在窗口代办时填写，见名册；本人办理不用填。"),
+        filters=[narrow],
     )
     submit = SubmitField(_l("发起并联署"))
 
@@ -206,7 +214,9 @@ class Counter(Form):
     """Whom a worker has before them; empty when one does it oneself."""
 
     by = HiddenField()
-    entry = StringField(_l("居民的名册编号"), [at_most(40)], description=_l("请核对证件后填写，见名册。"))
+    entry = StringField(
+        _l("居民的名册编号"), [at_most(40)], description=_l("请核对证件后填写，见名册。"), filters=[narrow]
+    )
 
 
 class Supplement(Form):

@@ -9,18 +9,16 @@ from typing import Any
 from flask import request
 
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live.views import back, chair_page, chosen, ticked_or_me
+from micro_projects.deliberation.council.live.views import again, back, chosen, ticked_or_me
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.forms import OutOfTurn, Ruling, Said
 from micro_projects.deliberation.council.speaking import actions as speaking_actions
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
 from micro_projects.deliberation.council.speaking import rules as speaking_rules
-from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
 from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.refusals import lines
 
 
 @bp.post("/sessions/<code>/speeches")
@@ -96,11 +94,4 @@ def _own(person_id: int) -> bool:
 
 
 def _by_chair(code: str, form: Form, do: Callable[[datetime], object]) -> Any:
-    """A small form of the chair's page: what is wrong with it stands at the top."""
-
-    def page(refused: Refused | None) -> Any:
-        return chair_page(
-            code, extra=lines(refused) or [e for errors in form.errors.values() for e in errors]
-        )
-
-    return handle_form(form, do, page, lambda _: back(code, False), within=act)
+    return handle_form(form, do, again(code, False, form), lambda _: back(code, False), within=act)

@@ -11,7 +11,7 @@ from micro_projects.community.files.forms import PhotoField
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.comments import rules as comment_rules
 from micro_projects.deliberation.discussion.questions import rules as question_rules
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, chosen, narrow, required
 
 _FOR_WHOM = _l("居民的证件号码、手机号或名册编号；会登记为代办。")
 
@@ -40,7 +40,9 @@ class SayingForm(Form):
         description=_l("会公开。说的话十分钟内可以改，提问问出后不能改。不要写个人的电话、住址、证件号码。"),
     )
     photo = PhotoField(_l("照片"), description=_l("会公开，请不要拍到人脸和门牌号。"))
-    resident = StringField(_l("代哪位居民说"), [Optional(), at_most(80)], description=_FOR_WHOM)
+    resident = StringField(
+        _l("代哪位居民说"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[narrow]
+    )
 
     @property
     def asks(self) -> str:
@@ -61,7 +63,9 @@ class ReplyForm(Form):
         [required(_l("请写一两句话。")), at_most(comment_rules.LONGEST)],
         description=_l("会公开。对事不对人；不要写个人的电话、住址、证件号码。"),
     )
-    resident = StringField(_l("代哪位居民回复"), [Optional(), at_most(80)], description=_FOR_WHOM)
+    resident = StringField(
+        _l("代哪位居民回复"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[narrow]
+    )
 
 
 class RevisionForm(Form):
@@ -80,7 +84,9 @@ class QuestionForm(Form):
         default="worker",
     )
     question = TextAreaField(_l("您的问题"), [required(_l("请写一两句话。")), at_most(comment_rules.LONGEST)])
-    resident = StringField(_l("代哪位居民提问"), [Optional(), at_most(80)], description=_FOR_WHOM)
+    resident = StringField(
+        _l("代哪位居民提问"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[narrow]
+    )
 
 
 class AnswerForm(Form):

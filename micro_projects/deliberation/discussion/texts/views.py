@@ -98,7 +98,7 @@ def offer(code: str) -> Any:
 
 
 def _codes(typed: str) -> list[str]:
-    return [one.upper() for one in re.split(r"[\s,，、;；]+", typed) if one]
+    return [one for one in re.split(r"[\s,、;]+", typed) if one]
 
 
 def _offer_page(form: MergeForm, code: str, extra: Any = ()) -> str:
