@@ -12,6 +12,7 @@ from flask_login import current_user
 
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.web.security import came_from, if_a_page
 
 NOT_ALLOWED = Refusal(
     "not_allowed",
@@ -114,7 +115,7 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
             allowed = TABLE[act]
             if allowed.who != "anyone":
                 if not current_user.is_authenticated:
-                    return redirect(url_for("people.sign_in", next=_back()))
+                    return redirect(_sign_in_first())
                 actor: Actor = current_user.actor
                 require(allowed.who != "role" or actor.roles & allowed.roles, NOT_ALLOWED)
                 require(allowed.who != "on_roll" or actor.rolls, NOT_ON_ROLL)
@@ -129,5 +130,8 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
     return guard
 
 
-def _back() -> str:
-    return request.full_path.rstrip("?") if request.method == "GET" else request.path
+def _sign_in_first() -> str:
+    """Afterwards one is where one was. Who pressed a button is told that it did nothing."""
+    if request.method != "POST":
+        return url_for("people.sign_in", next=request.full_path.rstrip("?"))
+    return url_for("people.sign_in", next=came_from() or if_a_page(request.path) or None, unsent=1)

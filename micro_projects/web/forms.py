@@ -26,7 +26,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import show
 from micro_projects.web.acting import now
-from micro_projects.web.language import LOCALES, language
+from micro_projects.web.language import LOCALES, catalogue, language
 from micro_projects.web.templating import as_text
 
 YEARS = range(1900, 2200)
@@ -45,8 +45,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
         """Clean every text field as it comes in."""
 
         def get_translations(self, form: Any) -> Any:
-            """WTForms' own messages; Flask-WTF would read their file again for every request."""
-            return _messages(LOCALES[language()])
+            """WTForms' own messages and ours; Flask-WTF would read their file again for every request."""
+            return _messages(language())
 
         def bind_field(self, form: Any, unbound_field: Any, options: dict[str, Any]) -> Any:
             filters = unbound_field.kwargs.get("filters", [])
@@ -108,8 +108,10 @@ Input.html_params = staticmethod(attributes)
 
 
 @cache
-def _messages(locale: str) -> NullTranslations:
-    return Translations.load(messages_path(), [Locale.parse(locale)], domain="wtforms")
+def _messages(spoken: str) -> NullTranslations:
+    if spoken == "en":
+        return catalogue()  # what it does not know stays as WTForms wrote it
+    return Translations.load(messages_path(), [Locale.parse(LOCALES[spoken])], domain="wtforms")
 
 
 def _line(value: Any) -> Any:

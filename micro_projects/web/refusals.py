@@ -5,7 +5,6 @@ from __future__ import annotations
 import errno
 from datetime import date, datetime
 from typing import Any
-from urllib.parse import urlsplit
 
 from flask import Flask, Response, current_app, g, jsonify, redirect, render_template, request
 from flask_babel import gettext as _
@@ -15,8 +14,10 @@ from werkzeug.exceptions import HTTPException
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.web.acting import ACTED
+from micro_projects.web.language import language
 from micro_projects.web.once import DONE_BEFORE, SentBefore, where_it_led
 from micro_projects.web.seats import AGAIN_SECONDS
+from micro_projects.web.security import came_from
 from micro_projects.web.show import day, last_minute, moment
 
 NOT_FOUND = Refusal(
@@ -85,7 +86,7 @@ def words(refusal: Refusal, facts: dict[str, Any]) -> tuple[str, str]:
 
 def line(refused: Refused) -> str:
     """The same of one that was raised, as one line: for beside a form."""
-    return "".join(words(refused.refusal, refused.facts))
+    return (" " if language() == "en" else "").join(filter(None, words(refused.refusal, refused.facts)))
 
 
 def lines(refused: Refused | None) -> list[str]:
@@ -126,19 +127,9 @@ def answer(refusal: Refusal, facts: dict[str, Any] | None = None) -> tuple[Respo
         why=why,
         next=then,
         status=refusal.status,
-        back_url=_came_from(),
+        back_url=came_from(),
     )
     return page, refusal.status
-
-
-def _came_from() -> str:
-    """The page whose button was pressed: from a meeting one goes back to the meeting."""
-    came = request.referrer or ""
-    if request.method != "POST" or not came.startswith(request.host_url):
-        return ""
-    path = "/" + came.removeprefix(request.host_url)
-    adapter = current_app.create_url_adapter(request)
-    return path if adapter is not None and adapter.test(urlsplit(path).path, "GET") else ""
 
 
 def init(app: Flask) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 from urllib.parse import urlsplit
 
-from flask import Flask, Response, g, request
+from flask import Flask, Response, current_app, g, request
 from werkzeug.exceptions import BadRequest
 
 from micro_projects.kernel.domain import host_of
@@ -62,3 +62,17 @@ def init(app: Flask, base_url: str) -> None:
             if name.lower() not in given:
                 response.headers.add(name, value)
         return response
+
+
+def came_from() -> str:
+    """The page whose button was pressed: from a meeting one goes back to the meeting."""
+    came = request.referrer or ""
+    if request.method != "POST" or not came.startswith(request.host_url):
+        return ""
+    return if_a_page("/" + came.removeprefix(request.host_url))
+
+
+def if_a_page(path: str) -> str:
+    """That address, unless it only takes forms."""
+    adapter = current_app.create_url_adapter(request)
+    return path if adapter is not None and adapter.test(urlsplit(path).path, "GET") else ""

@@ -3,7 +3,8 @@ const yuan = new Intl.NumberFormat("zh-CN", { minimumFractionDigits: 2, maximumF
 const money = (fen) => `¥${yuan.format(fen / 100)}`;
 const fill = (text, facts) => text.replace(/\{(\w+)\}/g, (_, name) => facts[name]);
 const number = (input) => Number(input?.value.normalize("NFKC").replace(/[^\d.]/g, "")) || 0;
-const fen = (input) => Math.round(number(input) * 100);
+const times = (input) => (input?.value.includes("万") ? 10_000 : input?.value.includes("千") ? 1000 : 1);
+const fen = (input) => Math.round(number(input) * times(input) * 100);
 
 for (const line of document.querySelectorAll("[data-sums]")) {
   const form = line.closest("form");

@@ -1,7 +1,8 @@
-// Keeps what is typed into <form data-draft="name"> for this tab until it has been sent. Never passwords, files
-// or hidden fields, nor a form without the attribute (ballots).
+// Keeps what is typed into <form data-draft="name"> for this tab until it was taken, or one signs out. Never passwords,
+// files or hidden fields, nor a form without the attribute (ballots).
 const KEPT = "textarea, select, input:not([type=password], [type=file], [type=hidden], [type=submit])";
 const SENT = "draft-sent";
+const NOT_TAKEN = "[aria-invalid], .errors[autofocus], .refusal:not([data-done])";
 
 const key = (form) => `draft:${location.pathname}:${form.dataset.draft}`;
 const inputs = (form) => [...form.querySelectorAll(KEPT)].filter((input) => input.name);
@@ -26,17 +27,20 @@ function bringBack(form) {
   }
 }
 
-// A page that follows a sending, not one gone back to after the line broke, means that it arrived.
+// A page that follows a sending, not one gone back to after the line broke, means that it arrived, unless it says no.
 function forgetSent() {
   const sent = sessionStorage.getItem(SENT);
   const [arrival] = performance.getEntriesByType("navigation");
   if (!sent) return;
   sessionStorage.removeItem(SENT);
-  if (arrival?.type === "navigate" && !document.querySelector("[aria-invalid]")) sessionStorage.removeItem(sent);
+  if (arrival?.type === "navigate" && !document.querySelector(NOT_TAKEN)) sessionStorage.removeItem(sent);
 }
 
 try {
   forgetSent();
+  for (const form of document.querySelectorAll("form[action$='/sign-out']")) {
+    form.addEventListener("submit", () => sessionStorage.clear()); // the next person may use the same tab
+  }
   for (const form of document.querySelectorAll("form[data-draft]")) {
     bringBack(form);
     form.addEventListener("input", () => keep(form));

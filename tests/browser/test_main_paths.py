@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from micro_projects.demo.pictures import picture
+from support.code import ROOT
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -31,6 +32,20 @@ def write(page: Page, title: str) -> None:
     page.get_by_label("哪些人受益").fill("每天约 400 位乘车的居民")
     page.get_by_label("工程").check()
     page.get_by_label("大约要多少钱").fill("86000")
+
+
+def test_a_draft_outlasts_a_refusal_and_not_signing_out(person: Person) -> None:
+    page = person("proposing", "resident53").new_page()
+    write(page, "没有送到的提案")
+    page.evaluate("document.querySelector('main [name=csrf_token]').value = 'of yesterday'")
+    page.get_by_role("button", name="下一步：看相似提案").click()
+    page.get_by_role("link", name="返回上一页").click()
+    page.wait_for_load_state()
+    assert page.get_by_label("标题").input_value() == "没有送到的提案"
+    page.goto("/account")
+    page.get_by_role("button", name="退出登录").click()
+    page.wait_for_url(lambda url: "/account" not in url)
+    assert page.evaluate("sessionStorage.length") == 0
 
 
 @EITHER_WAY
@@ -148,3 +163,14 @@ def test_a_visitor_finds_where_a_projects_money_went(person: Person, script: boo
     assert "钱去了哪里" in said
     page.get_by_role("link", name="看每一笔分录").click()
     assert page.locator("main table tbody tr").count() > 5
+
+
+def test_a_contracts_sums_are_told_as_the_server_reads_them(person: Person) -> None:
+    page = person("proposing").new_page()
+    page.set_content(
+        '<form><input name="amount" value="５万"><input name="advance" value="1.5千">'
+        '<input name="milestones-0-amount" value="48,000"><input name="milestones-0-weight" value="100">'
+        '<p data-sums data-weights="{sum}" data-payments="{left}" data-over="over" hidden></p></form>'
+    )
+    page.add_script_tag(path=ROOT / "static/js/contract_sums.js", type="module")
+    assert page.locator("[data-sums]:not([hidden])").inner_text() == "100 ¥500.00"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
@@ -65,6 +66,23 @@ def test_a_visitor_is_asked_to_sign_in(client, founded):
     answer = client.get("/desk")
     assert answer.status_code == 302
     assert answer.headers["Location"] == "/sign-in?next=/desk"
+
+
+@pytest.mark.parametrize(
+    ("pressed", "on", "afterwards"),
+    [
+        ("/sessions/S1/leave", "http://localhost/sessions/S1/seat", ["/sessions/S1/seat"]),
+        ("/sessions/S1/leave", "https://elsewhere.example/sessions/S1/seat", None),
+        ("/c/FT-LH/sessions/new", "", ["/c/FT-LH/sessions/new"]),
+    ],
+)
+def test_a_press_without_being_signed_in_says_so_and_leads_back_to_a_page(
+    client, founded, pressed, on, afterwards
+):
+    on = on.replace("http://localhost", client.application.extensions["settings"].base_url)
+    led = client.post(pressed, headers={"Referer": on}).headers["Location"]
+    assert parse_qs(urlsplit(led).query).get("next") == afterwards
+    assert "刚才这一下没有办成" in client.get(led).get_data(as_text=True)
 
 
 def test_small_addresses(client, founded):

@@ -13,8 +13,10 @@ from wtforms.validators import InputRequired, NumberRange, Optional
 from micro_projects.community.delivery.forms import Choose
 from micro_projects.community.people.forms import GiveRole
 from micro_projects.disclosure.forms import Enter, EnterNumber
+from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.forms import Filter
 from micro_projects.web.forms import Form, MoneyField, required
+from micro_projects.web.refusals import NOT_FOUND, line
 from support.code import ROOT, files
 
 if TYPE_CHECKING:
@@ -95,6 +97,16 @@ def test_a_field_that_a_template_writes_itself_says_what_stands_in_it() -> None:
         "templates/deliberation/council/vote_tablet.html",  # a code is not left for the next member
         "templates/disclosure/check_file.html",  # it sends nothing
     }
+
+
+def test_our_own_errors_are_english_too(app: Flask) -> None:
+    typed = {"sum": "many", "days": "x", "on": "1066-10-14"}
+    with app.test_request_context(method="POST", data=typed, headers={"Accept-Language": "en"}):
+        form = Needed()
+        assert not form.validate()
+        assert set(form.errors) >= set(typed)
+        assert all(re.match("[A-Z]", str(error)) for errors in form.errors.values() for error in errors)
+        assert re.search(r"\. [A-Z]", line(Refused(NOT_FOUND)))
 
 
 class Needed(Form):

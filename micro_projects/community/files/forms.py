@@ -26,7 +26,7 @@ from micro_projects.community.files.preparing import (
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import preview
 from micro_projects.web.forms import StopValidation, at_most
-from micro_projects.web.refusals import line, words
+from micro_projects.web.refusals import line
 
 
 class UploadField(FileField):  # type: ignore[misc]
@@ -114,7 +114,7 @@ class AltField(StringField):  # type: ignore[misc]
     def pre_validate(self, form: Any) -> None:
         """Asked for together with the photo."""
         if form[self.of].data and not (self.data or "").strip():
-            raise StopValidation("".join(words(rules.NO_ALT, {})))
+            raise StopValidation(line(Refused(rules.NO_ALT)))
 
 
 def drop(form: Any, *, again: bool = True) -> None:

@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, now
-from micro_projects.web.refusals import words
+from micro_projects.web.refusals import lines, words
 
 
 @bp.get("/sign-in")
@@ -43,8 +43,7 @@ def sign_in_post() -> Any:
     try:
         account = _checked(form)
     except Refused as refused:
-        why, then = words(refused.refusal, refused.facts)
-        form.password.errors = [f"{why}{then}"]
+        form.password.errors = lines(refused)
         return _sign_in_page(form), refused.refusal.status
     if queries.has_two_step(account.person_id):
         return two_step_views.ask_code(account, form.next.data)
@@ -83,7 +82,7 @@ def account() -> Any:
         if not actions.password_fits(own, form.old.data):
             form.old.errors = [words(rules.WRONG_SIGN_IN, {})[0]]
         elif not rules.strong(form.new.data):
-            form.new.errors = ["".join(words(rules.WEAK_PASSWORD, {}))]
+            form.new.errors = lines(Refused(rules.WEAK_PASSWORD))
         else:
             new_hash = actions.hash_password(form.new.data)
             with act() as at:

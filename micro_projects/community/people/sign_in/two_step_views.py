@@ -24,7 +24,7 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, now
 from micro_projects.web.handed import hand, handed
-from micro_projects.web.refusals import words
+from micro_projects.web.refusals import lines, words
 from micro_projects.web.security import same_site
 from micro_projects.web.typesetting import drawn_secret
 
@@ -72,7 +72,7 @@ def sign_in_code() -> Any:
             at = _checked(account.person_id, form.code.data)
             return enter(account, request.args.get("next", ""), at)
         except Refused as refused:
-            form.code.errors = ["".join(words(refused.refusal, refused.facts))]
+            form.code.errors = lines(refused)
     return render_template("community/people/sign_in_code.html", form=form), 422 if form.errors else 200
 
 
@@ -113,7 +113,7 @@ def two_step() -> Any:
                 with act() as at:
                     spare = steps.set_up(me(), form.secret.data, form.code.data, at)
             except Refused as refused:
-                form.code.errors = ["".join(words(refused.refusal, refused.facts))]
+                form.code.errors = lines(refused)
             else:
                 login_user(SignedIn(current_user.full, account.epoch, int(at.timestamp())))
                 hand(url_for("people.spare_codes"), spare, at)
