@@ -20,7 +20,7 @@ from wtforms import (
 from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import AltField, PhotoField
-from micro_projects.web.forms import Form, at_most, chosen, narrow, required
+from micro_projects.web.forms import Form, at_most, chosen, narrow, public, required
 
 LONGEST = 5000
 
@@ -80,7 +80,7 @@ class Decide(Form):
     outcome = RadioField(_l("认定结果"), [chosen(_l("请选择认定结果。"))])
     answer = TextAreaField(
         _l("答复"),
-        [required(_l("请写答复。")), at_most(LONGEST)],
+        [required(_l("请写答复。")), at_most(LONGEST), public],
         description=_l("写明事实、依据和理由。答复全文公开，不要写提出人的姓名、电话和住址。"),
     )
     submit = SubmitField(_l("公开这份答复"))

@@ -21,12 +21,13 @@ from wtforms.validators import DataRequired, InputRequired, Length, StopValidati
 from wtforms.widgets import Input, TextInput
 from wtforms.widgets.core import clean_key
 
-from micro_projects.kernel import text
+from micro_projects.kernel import contacts, text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import show
 from micro_projects.web.acting import now
 from micro_projects.web.language import LOCALES, catalogue, language
+from micro_projects.web.refusals import line
 from micro_projects.web.templating import as_text
 
 YEARS = range(1900, 2200)
@@ -178,6 +179,14 @@ def chosen(message: Any = None) -> InputRequired:
 def at_most(n: int) -> Length:
     """At most `n` characters."""
     return Length(max=n, message=_l("最多 %(max)d 个字。"))
+
+
+def public(_form: Any, field: Field) -> None:
+    """For words that everybody will read, at once or later: they hold nobody's mobile or identity number."""
+    try:
+        contacts.require_none(field.data or "")
+    except Refused as refused:
+        raise ValidationError(line(refused)) from refused
 
 
 def between(field: Field, first: datetime, last: datetime) -> None:

@@ -25,7 +25,7 @@ from micro_projects.community.files.preparing import (
 )
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import preview
-from micro_projects.web.forms import StopValidation, at_most
+from micro_projects.web.forms import StopValidation, at_most, public
 from micro_projects.web.refusals import line
 
 
@@ -101,7 +101,7 @@ class AltField(StringField):  # type: ignore[misc]
 
     def __init__(self, label: Any = None, *, of: str, **kwargs: Any) -> None:
         kwargs.setdefault("description", _l("用一句话写出照片拍的是什么，看不见图片的人要靠它。"))
-        super().__init__(label or _l("照片说明"), [at_most(rules.ALT_CHARACTERS)], **kwargs)
+        super().__init__(label or _l("照片说明"), [at_most(rules.ALT_CHARACTERS), public], **kwargs)
         self.of = of
         self._beside = kwargs.get("_form")
 

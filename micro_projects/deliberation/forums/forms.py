@@ -19,7 +19,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.forums import rules
-from micro_projects.web.forms import Form, at_most, capitals, chosen, narrow, required
+from micro_projects.web.forms import Form, at_most, capitals, chosen, narrow, public, required
 from micro_projects.web.show import ZONE
 
 MOMENT = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
@@ -128,9 +128,9 @@ class NameNumber(Form):
 class Note(Form):
     """A point."""
 
-    text = TextAreaField(_l("意见"), [required(), at_most(400)], render_kw={"rows": 3})
+    text = TextAreaField(_l("意见"), [required(), at_most(400), public], render_kw={"rows": 3})
     voice = RadioField(_l("谁提的"), [chosen()], choices=_choices(rules.VOICES))
-    name = StringField(_l("姓名"), [at_most(40)], description=_l("本人愿意署名才写，会公开。"))
+    name = StringField(_l("姓名"), [at_most(40), public], description=_l("本人愿意署名才写，会公开。"))
 
 
 class Reason(Form):

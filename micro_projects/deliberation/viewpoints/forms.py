@@ -8,7 +8,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.viewpoints import rules
-from micro_projects.web.forms import Form, at_most, capitals, chosen, narrow, required
+from micro_projects.web.forms import Form, at_most, capitals, chosen, narrow, public, required
 
 
 class ConversationForm(Form):
@@ -16,12 +16,12 @@ class ConversationForm(Form):
 
     question = StringField(
         _l("想问大家什么"),
-        [required(_l("请写一个问题。")), at_most(rules.LONGEST_QUESTION)],
+        [required(_l("请写一个问题。")), at_most(rules.LONGEST_QUESTION), public],
         description=_l("一句话，比如“小区要不要限制电动车进楼道？”"),
     )
     about = TextAreaField(
         _l("背景"),
-        [Optional(), at_most(rules.LONGEST_ABOUT)],
+        [Optional(), at_most(rules.LONGEST_ABOUT), public],
         description=_l("表态之前该知道的：现状、已经定了什么、还能改什么。"),
     )
     proposal = StringField(

@@ -14,7 +14,7 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.execution.acceptance import rules
 from micro_projects.execution.project.models import CheckItem
-from micro_projects.web.forms import Form, at_most, chosen, narrow, required
+from micro_projects.web.forms import Form, at_most, chosen, narrow, public, required
 
 TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l("不合格（下一步写明，并拍照）")}
 
@@ -53,7 +53,7 @@ class RejectForm(Form):
     """What is wrong, by the officer: of which item."""
 
     number = SelectField(_l("哪一项"), [chosen()], coerce=int)
-    text = TextAreaField(_l("哪里不合格"), [required(), at_most(500)], description=_l("会公开。"))
+    text = TextAreaField(_l("哪里不合格"), [required(), at_most(500), public], description=_l("会公开。"))
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
     days = _days()
@@ -68,7 +68,7 @@ class FaultForm(RejectForm):
 class MendForm(Form):
     """How it was mended."""
 
-    text = TextAreaField(_l("怎么改的"), [required(), at_most(500)], description=_l("会公开。"))
+    text = TextAreaField(_l("怎么改的"), [required(), at_most(500), public], description=_l("会公开。"))
     photo = PhotoField(_l("改好后的照片"))
     alt = AltField(of="photo")
 
@@ -81,7 +81,7 @@ class AgainForm(Form):
         [chosen()],
         choices=[SelectChoice("yes", _l("改好了，合格")), SelectChoice("no", _l("还是不合格"))],
     )
-    text = TextAreaField(_l("说明"), [at_most(500)], description=_l("还不合格的必须写明，会公开。"))
+    text = TextAreaField(_l("说明"), [at_most(500), public], description=_l("还不合格的必须写明，会公开。"))
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
     days = _days()

@@ -6,7 +6,7 @@ from flask_babel import lazy_gettext as _l
 from wtforms import RadioField, SelectChoice, SelectField, StringField, TextAreaField
 
 from micro_projects.execution.funds.freezes.rules import GROUNDS
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
+from micro_projects.web.forms import Form, MoneyField, at_most, chosen, public, required
 
 
 class RecordTopUp(Form):
@@ -15,12 +15,12 @@ class RecordTopUp(Form):
     amount = MoneyField(_l("追加多少"), [chosen(_l("请填写金额。"))])
     document = StringField(
         _l("拨款文件的文号"),
-        [required(_l("请照文件填写文号。")), at_most(80)],
+        [required(_l("请照文件填写文号。")), at_most(80), public],
         description=_l("例如：青财预〔2026〕12号"),
     )
     reason = TextAreaField(
         _l("为什么追加"),
-        [required(_l("请写一两句理由。")), at_most(500)],
+        [required(_l("请写一两句理由。")), at_most(500), public],
         description=_l("这段话会公开。"),
         render_kw={"rows": 3},
     )
@@ -88,7 +88,7 @@ class AskFreeze(Form):
     )
     document = StringField(
         _l("裁定书或决定书的文号"),
-        [required(_l("请照文件填写文号。")), at_most(80)],
+        [required(_l("请照文件填写文号。")), at_most(80), public],
         description=_l("例如：（2026）粤0304执保58号。会公开。"),
     )
 
@@ -98,6 +98,6 @@ class AskThaw(Form):
 
     document = StringField(
         _l("解除冻结文件的文号"),
-        [required(_l("请照文件填写文号。")), at_most(80)],
+        [required(_l("请照文件填写文号。")), at_most(80), public],
         description=_l("会公开。"),
     )

@@ -32,7 +32,7 @@ from micro_projects.execution.firms.rules import Said, credit_code
 from micro_projects.execution.invoices.forms import RequestPayment as RequestPayment
 from micro_projects.execution.procurement.rules import PAPERS
 from micro_projects.execution.procurement.sealing import MOST_TEXT
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, narrow, required
+from micro_projects.web.forms import Form, MoneyField, at_most, chosen, narrow, public, required
 from micro_projects.web.show import ZONE
 
 
@@ -184,7 +184,7 @@ class EvidenceForm(Form):
 class Deliver(Form):
     """What was done."""
 
-    text = TextAreaField(_l("完成情况"), [required(), at_most(1000)], description=_l("会公开。"))
+    text = TextAreaField(_l("完成情况"), [required(), at_most(1000), public], description=_l("会公开。"))
 
 
 class Check(Form):
@@ -195,7 +195,9 @@ class Check(Form):
         [chosen()],
         choices=_yes_no(_l("合格"), _l("不合格，退回")),
     )
-    text = TextAreaField(_l("看到了什么"), [at_most(1000)], description=_l("不合格的必须写明原因，会公开。"))
+    text = TextAreaField(
+        _l("看到了什么"), [at_most(1000), public], description=_l("不合格的必须写明原因，会公开。")
+    )
     untrue = BooleanField(
         _l("出示的照片或材料是假的"),
         description=_l("只在退回时勾选；会公示暂停这家单位承接项目，它可以提出异议。"),
@@ -245,14 +247,14 @@ class Reverse(Form):
         ],
     )
     reason = TextAreaField(
-        _l("说明"), [required(), at_most(1000)], description=_l("写清哪天、从哪里退回。会公开。")
+        _l("说明"), [required(), at_most(1000), public], description=_l("写清哪天、从哪里退回。会公开。")
     )
 
 
 class RequestAcceptance(Form):
     """All done: how it was, how it is."""
 
-    text = TextAreaField(_l("完成情况"), [required(), at_most(1000)])
+    text = TextAreaField(_l("完成情况"), [required(), at_most(1000), public])
     before = PhotoField(_l("改造前照片"))
     before_alt = AltField(_l("改造前照片说明"), of="before")
     after = PhotoField(_l("改造后照片"))

@@ -11,7 +11,7 @@ from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.proposals.conditions.rules import ASPECTS, LIKELIHOODS, PARTIES, SEVERITIES, Aspect
-from micro_projects.web.forms import Form, MoneyField, StopValidation, at_most, chosen, required
+from micro_projects.web.forms import Form, MoneyField, StopValidation, at_most, chosen, public, required
 
 
 class AspectForm(Form):
@@ -40,9 +40,9 @@ class AspectForm(Form):
         ],
         default="0",
     )
-    affected = StringField(_l("影响谁"), [Optional(), at_most(200)])
-    harm = StringField(_l("会出什么事"), [Optional(), at_most(400)])
-    measure = StringField(_l("怎么防"), [Optional(), at_most(400)])
+    affected = StringField(_l("影响谁"), [Optional(), at_most(200), public])
+    harm = StringField(_l("会出什么事"), [Optional(), at_most(400), public])
+    measure = StringField(_l("怎么防"), [Optional(), at_most(400), public])
 
     def aspect(self, name: str) -> Aspect:
         """What was filled in; what does not apply keeps no words."""

@@ -7,7 +7,7 @@ from wtforms import StringField
 
 from micro_projects.community.files.forms import PhotoField
 from micro_projects.community.files.rules import ALT_CHARACTERS
-from micro_projects.web.forms import Form, at_most
+from micro_projects.web.forms import Form, at_most, public
 
 
 class ProposalPhotoForm(Form):
@@ -15,5 +15,5 @@ class ProposalPhotoForm(Form):
 
     photo = PhotoField(_l("照片"), description=_l("会公开，请不要拍到人脸和门牌号。"))
     shows = StringField(
-        _l("照片里是什么"), [at_most(ALT_CHARACTERS)], description=_l("看不见图的人听这句话。")
+        _l("照片里是什么"), [at_most(ALT_CHARACTERS), public], description=_l("看不见图的人听这句话。")
     )

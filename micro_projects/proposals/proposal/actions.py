@@ -208,9 +208,14 @@ def sound(proposal: Proposal, words: Text) -> Text:
     return words
 
 
+def require_no_contact(words: Text) -> None:
+    """Refused when somebody's number is in a text that others will read."""
+    contacts.require_none(*(value for value in words.columns().values() if isinstance(value, str)))
+
+
 def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) -> ProposalVersion:
     """Freeze the next version of a proposal's text; the old ones stay. Refused when somebody's number is in it."""
-    contacts.require_none(*(value for value in words.columns().values() if isinstance(value, str)))
+    require_no_contact(words)
     proposal.version += 1
     row = ProposalVersion(
         proposal_id=proposal.id,

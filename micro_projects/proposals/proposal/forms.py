@@ -25,7 +25,7 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
 from micro_projects.proposals.proposal.text_fields import NEEDED, SAID, Text
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, narrow, required
+from micro_projects.web.forms import Form, MoneyField, at_most, chosen, narrow, public, required
 
 
 def yes_no(yes: Any, no: Any) -> list[SelectChoice]:
@@ -151,7 +151,7 @@ class ScreenForm(Form):
     )
     reason = TextAreaField(
         _l("理由"),
-        [required(), at_most(rules.LONGEST_TEXT)],
+        [required(), at_most(rules.LONGEST_TEXT), public],
         description=_l("会公开。只谈形式要件和条款，不评价好坏；不要写个人的姓名、电话、住址。"),
     )
 
@@ -161,7 +161,7 @@ class AppealForm(Form):
 
     text = TextAreaField(
         _l("申诉理由"),
-        [required(), at_most(rules.LONGEST_TEXT)],
+        [required(), at_most(rules.LONGEST_TEXT), public],
         description=_l("会交给议事会成员，并公开。"),
     )
 

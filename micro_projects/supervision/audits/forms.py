@@ -14,7 +14,7 @@ from micro_projects.community.files.forms import UploadField
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.acts import words as acts
 from micro_projects.supervision.audits.population_queries import POPULATIONS
-from micro_projects.web.forms import Form, at_most, capitals, chosen, required
+from micro_projects.web.forms import Form, at_most, capitals, chosen, public, required
 from micro_projects.web.numbers import LARGEST
 
 
@@ -25,7 +25,7 @@ class Open(Form):
     title = StringField(_l("审计名称"), [required(), at_most(80)])
     questions = TextAreaField(
         _l("要回答的问题"),
-        [required(), at_most(3000)],
+        [required(), at_most(3000), public],
         description=_l("例如：合同有没有拆分？付款前节点是否都核实过？会公开。"),
     )
     since = DateField(_l("从哪天"), [required(_l("请填写日期。"))], description=_l("看这一天起发生的事。"))
@@ -93,21 +93,23 @@ class Hear(Form):
 class Respond(Form):
     """What those audited say to it."""
 
-    text = TextAreaField(_l("书面意见"), [required(), at_most(10_000)], description=_l("随报告全文公开。"))
+    text = TextAreaField(
+        _l("书面意见"), [required(), at_most(10_000), public], description=_l("随报告全文公开。")
+    )
 
 
 class Report(Form):
     """The report."""
 
     report = TextAreaField(
-        _l("审计报告"), [required(), at_most(30_000)], description=_l("全文公开，公开后不能改。")
+        _l("审计报告"), [required(), at_most(30_000), public], description=_l("全文公开，公开后不能改。")
     )
 
 
 class End(Form):
     """Why an audit ends without a report."""
 
-    reason = TextAreaField(_l("为什么终止"), [required(), at_most(1000)], description=_l("会公开。"))
+    reason = TextAreaField(_l("为什么终止"), [required(), at_most(1000), public], description=_l("会公开。"))
 
 
 class SetFollowUp(Form):
@@ -124,7 +126,7 @@ class Look(Form):
         [chosen()],
         choices=[SelectChoice(key, _l(word)) for key, word in rules.KEPT.items()],
     )
-    text = TextAreaField(_l("看到的情况"), [required(), at_most(3000)], description=_l("会公开。"))
+    text = TextAreaField(_l("看到的情况"), [required(), at_most(3000), public], description=_l("会公开。"))
 
 
 class Filter(Form):

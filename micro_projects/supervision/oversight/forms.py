@@ -20,7 +20,7 @@ from wtforms.validators import NumberRange, Optional, Regexp
 
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.supervision.oversight import rules
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, chosen, public, required
 
 
 class Consent(Form):
@@ -37,7 +37,7 @@ class PrepareLot(Form):
 
     number_source = StringField(
         _l("公开号码的来源"),
-        [required(), at_most(120)],
+        [required(), at_most(120), public],
         description=_l(
             "写清楚到谁都能查到：例如“福利彩票3D第2026123期开奖号码”，或“3月20日议事会现场掷五次骰子”。"
         ),
@@ -55,7 +55,7 @@ class Visit(Form):
 
     visited_on = DateField(_l("哪天去看的"), [required(_l("请填写日期。"))])
     text = TextAreaField(
-        _l("看到的情况"), [at_most(3000)], description=_l("有不符合的，写清楚在哪里、是什么样。")
+        _l("看到的情况"), [at_most(3000), public], description=_l("有不符合的，写清楚在哪里、是什么样。")
     )
     photo1 = PhotoField(_l("照片一"))
     alt1 = AltField(_l("照片一拍的是什么"), of="photo1")
@@ -103,10 +103,12 @@ class Sent(Form):
 class Report(Form):
     """Three sentences at the end."""
 
-    looked = TextAreaField(_l("我看了什么"), [required(), at_most(300)])
-    good = TextAreaField(_l("哪里好"), [required(), at_most(300)])
+    looked = TextAreaField(_l("我看了什么"), [required(), at_most(300), public])
+    good = TextAreaField(_l("哪里好"), [required(), at_most(300), public])
     wrong = TextAreaField(
-        _l("哪里不好"), [required(), at_most(300)], description=_l("没有发现的，就写“没有发现不好的地方”。")
+        _l("哪里不好"),
+        [required(), at_most(300), public],
+        description=_l("没有发现的，就写“没有发现不好的地方”。"),
     )
 
 
@@ -116,7 +118,7 @@ class Raise(Form):
     severity = RadioField(_l("有多严重"), [chosen()], choices=[])
     text = TextAreaField(
         _l("发现了什么"),
-        [required(), at_most(3000)],
+        [required(), at_most(3000), public],
         description=_l("写清楚在哪里、什么时候、是什么样，希望怎样改。会公开，请不要写别人的姓名和电话。"),
     )
     photo = PhotoField(_l("照片"))
@@ -148,7 +150,7 @@ class Answer(Form):
 
     text = TextAreaField(
         _l("书面答复"),
-        [required(), at_most(3000)],
+        [required(), at_most(3000), public],
         description=_l("说清楚查了什么、改了什么、什么时候改好。会公开。"),
     )
     photo = PhotoField(_l("改好后的照片"))
@@ -167,14 +169,14 @@ class Review(Form):
         ],
     )
     text = TextAreaField(
-        _l("复查看到的情况"), [at_most(3000)], description=_l("退回的，请写明还差什么。会公开。")
+        _l("复查看到的情况"), [at_most(3000), public], description=_l("退回的，请写明还差什么。会公开。")
     )
 
 
 class Drop(Form):
     """Taking a finding back."""
 
-    text = TextAreaField(_l("为什么撤回"), [required(), at_most(1000)], description=_l("会公开。"))
+    text = TextAreaField(_l("为什么撤回"), [required(), at_most(1000), public], description=_l("会公开。"))
 
 
 def local(value: datetime, zone: Any) -> datetime:

@@ -10,7 +10,7 @@ from wtforms import SelectChoice, SelectMultipleField, StringField, SubmitField
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.forms import Form, at_most, required
+from micro_projects.web.forms import Form, at_most, public, required
 
 
 class GroupForm(Form):
@@ -25,7 +25,7 @@ class GroupForm(Form):
     )
     reason = StringField(
         _l("为什么只能办一个"),
-        [required(), at_most(60)],
+        [required(), at_most(60), public],
         description=_l("例如：在同一个地点，或者是同一件事的两种做法。"),
     )
     submit = SubmitField(_l("设为互斥"))

@@ -146,6 +146,8 @@ def decides_a_members_motion(council: Council, people: People) -> None:
     post, get, at = people.post, people.get, AT
     post("moderator", at + "/items/2/open")
     post("council01", at + "/items/2/motions", 422, kind="main", text="")
+    refused = post("council01", at + "/items/2/motions", 422, kind="main", text="有事打13800000051。")
+    assert "里面有手机号码或者证件号码：138…51" in refused
     refused = post("council01", at + "/items/new", 422, text="长" * 401)
     assert re.findall(r'<textarea[^>]* id="([\w-]+)"[^>]*>\s*长{401}<', refused) == ["new-text"]
     assert '<details data-key="new-item" open>' in refused

@@ -128,6 +128,8 @@ def test_a_merge_by_agreement_of_all(story: Story) -> None:
     refused("merge_needs_others", lambda now: text_actions.offer_merge(one, first, [], JOINT, now))
     refused("merge_needs_others", lambda now: text_actions.offer_merge(one, first, [first], JOINT, now))
     refused("not_author", lambda now: text_actions.offer_merge(other, first, [second], JOINT, now))
+    numbered = replace(JOINT, wish=f"{JOINT.wish}请打13800000051。")
+    refused("public_contact", lambda now: text_actions.offer_merge(one, first, [second], numbered, now))
     with act() as now:
         offer = text_actions.offer_merge(one, first, [second], JOINT, now)
     refused("merge_open", lambda now: text_actions.offer_merge(other, second, [first], JOINT, now))

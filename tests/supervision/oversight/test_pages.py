@@ -129,6 +129,8 @@ def test_a_supervisor_records_a_visit_with_a_photo(works: Watched, client) -> No
         ({"photo1": (b"no photo", "a.jpg"), "alt1": "x"}, 422, "不是能打开的照片"),
         ({"photo1": (picture(), "a.jpg")}, 422, "还没有写这张照片"),
         ({"photo1-kept": "too.long.ago", "alt1": "座椅"}, 422, "请重新选择"),
+        ({"text": "工头电话13800000051"}, 422, "里面有手机号码"),
+        ({"alt2": "牌子上写着13800000051"}, 422, "里面有手机号码"),
         ({"visited_on": "2027-01-01"}, 422, "不能是将来"),
         ({"text": "", "safety": "unseen"}, 422, "什么也没有写"),
         ({"safety": "maybe"}, 422, ""),

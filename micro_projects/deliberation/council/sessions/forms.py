@@ -20,7 +20,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
-from micro_projects.web.forms import Form, at_most, narrow, required
+from micro_projects.web.forms import Form, at_most, narrow, public, required
 from micro_projects.web.show import ZONE
 
 
@@ -91,26 +91,26 @@ class Recuse(Form):
 
     item = HiddenField()
     member = HiddenField()
-    reason = StringField(_l("回避的原因（会公开，可以不写）"), [at_most(120)])
+    reason = StringField(_l("回避的原因（会公开，可以不写）"), [at_most(120), public])
     submit = SubmitField(_l("登记回避"))
 
 
 class OutOfTurn(Form):
     """Why somebody speaks before whoever is first; empty when it is their turn."""
 
-    reason = StringField(_l("先请这位的理由（会公开）"), [at_most(120)])
+    reason = StringField(_l("先请这位的理由（会公开）"), [at_most(120), public])
 
 
 class Ruling(Form):
     """What the chair rules on a point of order, and why."""
 
-    reason = StringField(_l("裁定的理由（会公开）"), [required(), at_most(120)])
+    reason = StringField(_l("裁定的理由（会公开）"), [required(), at_most(120), public])
 
 
 class Said(Form):
     """What somebody said, in the chair's words."""
 
-    said = TextAreaField(_l("说了什么（写进纪要，可以不写）"), [at_most(600)])
+    said = TextAreaField(_l("说了什么（写进纪要，可以不写）"), [at_most(600), public])
 
 
 class MoveSession(Form):
@@ -135,7 +135,7 @@ class Move(Form):
 
     text = TextAreaField(
         _l("要会议决定什么"),
-        [required(), at_most(400)],
+        [required(), at_most(400), public],
         description=_l("附议后文字不能再改。"),
         render_kw={"rows": 3},
     )
@@ -147,7 +147,7 @@ class NameLot(Form):
 
     source = StringField(
         _l("号码从哪里来"),
-        [at_most(120)],
+        [at_most(120), public],
         description=_l("不写就是：会场当众掷六次骰子，依次记下点数。也可以写某一期尚未开奖的彩票。"),
     )
     due_at = DateTimeLocalField(
@@ -180,14 +180,14 @@ class Suggest(Form):
     """A correction of one paragraph."""
 
     paragraph = IntegerField(_l("第几段"), [required()])
-    text = TextAreaField(_l("应当怎样写"), [required(), at_most(4000)], render_kw={"rows": 8})
+    text = TextAreaField(_l("应当怎样写"), [required(), at_most(4000), public], render_kw={"rows": 8})
     submit = SubmitField(_l("提出更正"))
 
 
 class DecideSuggestion(Form):
     """What the moderator says to a correction."""
 
-    note = StringField(_l("说明（不采纳时必填，会公开）"), [at_most(200)])
+    note = StringField(_l("说明（不采纳时必填，会公开）"), [at_most(200), public])
 
 
 class OfficeDecision(Form):
@@ -200,7 +200,7 @@ class Topic(Form):
     """What a required session should be about."""
 
     by = HiddenField()
-    topic = StringField(_l("要求就什么开会"), [required(), at_most(120)])
+    topic = StringField(_l("要求就什么开会"), [required(), at_most(120), public])
     entry = StringField(
         _l("居民的名册编号"),
         [at_most(40)],

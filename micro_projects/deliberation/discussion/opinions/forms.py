@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.forms import yes_no
 from micro_projects.tables.workbook import pasted
 from micro_projects.web import tables
-from micro_projects.web.forms import Form, RowsField, StopValidation, at_most, chosen, required
+from micro_projects.web.forms import Form, RowsField, StopValidation, at_most, chosen, public, required
 from micro_projects.web.refusals import line
 
 
@@ -61,7 +61,7 @@ class GivenForm(Form):
         default="officer",
     )
     given_by = StringField(
-        _l("姓名或单位"), [Optional(), at_most(80)], description=_l("专员本人给的不用填。会公开。")
+        _l("姓名或单位"), [Optional(), at_most(80), public], description=_l("专员本人给的不用填。会公开。")
     )
     document = UploadField(_l("附件"), [Optional()])
 

@@ -56,6 +56,7 @@ def offer_merge(
     require(not any(proposals.rerun_pending(p.id) for p in parts), proposal_rules.RERUN_PENDING)
     require(not queries.open_merges([p.id for p in parts]), rules.MERGE_OPEN)
     words = proposal_actions.sound(survivor, words)
+    proposal_actions.require_no_contact(words)
     offer = Merge(
         token=secrets.token_urlsafe(9),
         survivor_id=survivor.id,
