@@ -15,7 +15,7 @@ from wtforms import Field, TextAreaField
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import pressed
 from micro_projects.web.forms import Form, mistakes, said_wrong
-from micro_projects.web.refusals import lines, words
+from micro_projects.web.refusals import PROBLEM, lines, words
 
 T = TypeVar("T")
 A = TypeVar("A")
@@ -73,6 +73,8 @@ def handle_form(
         with within() as now:
             done = do(now, *found)
     except Refused as refused:
+        if request.accept_mimetypes.best == PROBLEM:
+            raise
         why, _then = words(refused.refusal, refused.facts)
         return _again(partial(page, refused), refused.refusal.status, form, [why], lines(refused))
     after = then if isinstance(then, str) else then(done)
