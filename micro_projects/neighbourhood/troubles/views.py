@@ -9,6 +9,7 @@ from typing import Any
 from flask import make_response, render_template, request, url_for
 
 from micro_projects.community.people.roll.helped import still_helped
+from micro_projects.community.people.roll.search import Hit
 from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -64,8 +65,7 @@ def _send(here: Place, form: Trouble) -> Any:
     by, stranger = me_or_none(), form.stranger(me_or_none() is not None)
     helping = form.resident.data if "resident" in form else None
 
-    def report(at: datetime) -> Matter:
-        known = still_helped(helping)
+    def report(at: datetime, known: Hit | None) -> Matter:
         return actions.report(
             by or VISITOR,
             here,
@@ -88,6 +88,7 @@ def _send(here: Place, form: Trouble) -> Any:
         report,
         lambda refused: _page(here, form, lines(refused)),
         sent,
+        ahead=lambda: still_helped(helping),
         within=adding,
     )
 
