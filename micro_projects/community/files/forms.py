@@ -43,13 +43,11 @@ class UploadField(FileField):  # type: ignore[misc]
         super().__init__(label, validators, **kwargs)
         self.prepared: Prepared | None = None
         self._kept: Prepared | None = None
-        self._lapsed = False
 
     def process_formdata(self, valuelist: list[Any]) -> None:
         """What was chosen now, else what was sent before the page showed what would be published."""
         super().process_formdata(valuelist)
         known = None if self.data else preview.kept_file(self.name)
-        self._lapsed = not known and bool(request.form.get(self.name + preview.KEPT))
         if known:
             self._kept = Prepared.again(known)
             self.data = FileStorage(BytesIO(), self._kept.token)
@@ -57,7 +55,7 @@ class UploadField(FileField):  # type: ignore[misc]
     def pre_validate(self, form: Any) -> None:
         """Check and store what was chosen; what is wrong with it is this field's error."""
         if not self.data:
-            if self._lapsed:
+            if request.form.get(self.name + preview.KEPT):
                 raise StopValidation(_("先前选的文件放得太久，已经不在了；请重新选择。"))
             return
         try:

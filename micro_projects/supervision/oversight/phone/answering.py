@@ -21,7 +21,7 @@ from micro_projects.supervision.oversight import forms, rules
 from micro_projects.supervision.oversight.phone import actions as phone_actions
 from micro_projects.supervision.oversight.phone import queries as phone_queries
 from micro_projects.web.acting import may_be_written, me
-from micro_projects.web.forms import Form
+from micro_projects.web.forms import Form, said_wrong
 from micro_projects.web.preview import Unseen, publish
 
 Ids = tuple[int | None, int | None] | tuple[int | None, int | None, int | None]
@@ -37,7 +37,7 @@ def received(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -
         return jsonify(url=seen)
     if not form.validate():
         drop(form, again=False)
-        return jsonify(title=_said(form), detail=""), 422
+        return jsonify(title=" ".join(said_wrong(form)), detail=""), 422
     try:
         with publish(read=request.form.getlist("read")) as now:
             url = phone_actions.once(me(), project, key, sent.at, lambda: write(now), now)
@@ -54,7 +54,3 @@ def received(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -
 def for_phone(msgid: str, **known: str) -> str:
     """A sentence's binding text with ``{name}`` left where only the phone knows what comes."""
     return re.sub(r"%\((\w+)\)[sd]", lambda place: known.get(place[1], f"{{{place[1]}}}"), msgid)
-
-
-def _said(form: Form) -> str:
-    return " ".join(f"{field.label.text}: {line}" for field in form for line in field.errors)
