@@ -6,15 +6,19 @@ import re
 from typing import TYPE_CHECKING
 
 import pytest
-from flask import request
+from flask import render_template_string, request
 from wtforms import BooleanField, DateField, DateTimeLocalField, DecimalField, IntegerField
 from wtforms.validators import InputRequired, NumberRange, Optional
 
 from micro_projects.community.delivery.forms import Choose
 from micro_projects.community.people.forms import GiveRole
+from micro_projects.deliberation.council.sessions.forms import Suggest
 from micro_projects.disclosure.forms import Enter, EnterNumber
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.forms import Filter
+from micro_projects.voting.keepers.forms import ReturnForm
+from micro_projects.web.acting import act
+from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form, MoneyField, required
 from micro_projects.web.refusals import NOT_FOUND, line
 from support.code import ROOT, files
@@ -107,6 +111,24 @@ def test_our_own_errors_are_english_too(app: Flask) -> None:
         assert set(form.errors) >= set(typed)
         assert all(re.match("[A-Z]", str(error)) for errors in form.errors.values() for error in errors)
         assert re.search(r"\. [A-Z]", line(Refused(NOT_FOUND)))
+
+
+@pytest.mark.parametrize(("form", "field", "back"), [(Suggest, "text", True), (ReturnForm, "words", False)])
+def test_a_text_whose_form_is_gone_is_given_back_unless_it_is_a_share_of_a_key(
+    app: Flask, form, field, back
+) -> None:
+    def too_late(_at):
+        raise Refused(NOT_FOUND)
+
+    def page(_refused):
+        return render_template_string('{% extends "_frame/page.html" %}')
+
+    with app.test_request_context(method="POST", data={field: "academic acid", "paragraph": "1"}):
+        shown = handle_form(form(meta={"csrf": False}), too_late, page, "/", within=act).get_data(
+            as_text=True
+        )
+    assert NOT_FOUND.why in shown
+    assert ("academic acid" in shown) is back
 
 
 class Needed(Form):

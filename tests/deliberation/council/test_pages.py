@@ -151,6 +151,10 @@ def decides_a_members_motion(council: Council, people: People) -> None:
     refused = post("council01", at + "/items/new", 422, text="长" * 401)
     assert re.findall(r'<textarea[^>]* id="([\w-]+)"[^>]*>\s*长{401}<', refused) == ["new-text"]
     assert '<details data-key="new-item" open>' in refused
+    [mover] = tokens(council, 4)
+    refused = post("moderator", at + "/items/new", 422, member=mover, text="议" * 401)
+    assert re.findall(r'<option value="([^"]+)" selected>', refused) == [mover]
+    assert "议" * 401 in refused
     post("council01", at + "/items/2/motions", kind="main", text="请物业每周清理楼道。")
     post("council02", at + "/motions/3/second")
     post("council04", at + "/items/2/motions", kind="amendment", text="请物业每月清理楼道。")
