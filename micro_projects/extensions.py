@@ -16,7 +16,7 @@ from flask_sqlalchemy.session import Session as FlaskSession
 from sqlalchemy import event
 from sqlalchemy.engine import Connection, Dialect, Engine
 from sqlalchemy.exc import DBAPIError, InvalidatePoolError, OperationalError
-from sqlalchemy.orm import DeclarativeBase, Session, registry
+from sqlalchemy.orm import DeclarativeBase, QueryableAttribute, Session, registry
 
 from micro_projects import sqlite
 from micro_projects.kernel.machine import Machine
@@ -101,6 +101,16 @@ def index_of_given(name: str, *columns: str) -> sa.Index:
     """An index of the rows in which the first of `columns` is not NULL."""
     given = sa.text(f"{columns[0]} IS NOT NULL")
     return sa.Index(name, *columns, sqlite_where=given, postgresql_where=given)
+
+
+def by_thousands(*columns: QueryableAttribute[Any]) -> None:
+    """Thousands of rows come with each new value of these: PostgreSQL is to list one value of them, not a hundred.
+
+    What is not on a whole list it takes for absent, and joins row by row: half a minute for a round's turnout.
+    """
+    for one in columns:
+        said = f"ALTER TABLE {one.table.name} ALTER COLUMN {one.name} SET STATISTICS 1"
+        event.listen(one.table, "after_create", sa.DDL(said).execute_if(dialect="postgresql"))
 
 
 # -- one writer at a time -----------------------------------------------------------------------------

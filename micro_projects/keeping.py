@@ -142,6 +142,8 @@ def _restore_postgres(engine: Engine, kept: Path) -> None:
         if failed.refusal is not postgresql_tools.FAILED:
             raise
         raise Refused(NOT_WHOLE, what=failed.facts["what"]) from failed
+    with engine.begin() as connection:
+        connection.exec_driver_sql("ANALYZE")  # a dump holds nothing of what the server plans by
     try:
         _check_log(engine)
     except Refused:

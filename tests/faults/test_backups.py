@@ -106,6 +106,10 @@ def test_made_while_people_vote_it_holds_all_that_was_acknowledged(
         sealed = set(db.session.scalars(select(SealedBallot.entry_id)))
         assert before <= marks <= acknowledged
         assert marks == sealed
+        if db.engine.dialect.name == "postgresql":  # it knows its tables from the first page on
+            assert db.session.scalar(
+                text("SELECT reltuples FROM pg_class WHERE relname = 'roll_mark'")
+            ) == len(marks)
         assert db.session.scalar(select(func.count()).select_from(LogEntry)) == entries
         db.session.rollback()
         assert [str(finding) for finding in doctor.examine(elsewhere)] == []

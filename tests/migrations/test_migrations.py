@@ -43,7 +43,17 @@ def test_checks_are_those_of_the_models(engine, databases, database_kind):
     with made.begin() as connection:
         Base.metadata.create_all(connection)
     assert checks(engine) == checks(made)
+    assert listed_values(engine) == listed_values(made)
     made.dispose()
+
+
+def listed_values(engine):
+    """Of which columns PostgreSQL is told how many values to list."""
+    if engine.dialect.name == "sqlite":
+        return None
+    with engine.connect() as connection:
+        asked = "SELECT attrelid::regclass::text, attname, attstattarget FROM pg_attribute WHERE attstattarget > 0"
+        return set(connection.exec_driver_sql(asked))
 
 
 def checks(engine):

@@ -27,8 +27,10 @@ from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.proposals.proposal import page_queries as proposals
 from micro_projects.verification.evidence import queries as evidence
+from micro_projects.voting.codes import actions as letters
 from micro_projects.voting.codes import queries as codes
-from micro_projects.voting.rounds import households
+from micro_projects.voting.rounds import casting_queries, households
+from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.acting import now
 
 ALL_OF_IT = re.compile(
@@ -93,3 +95,45 @@ def test_postgresql_finds_who_shares_a_ballot_by_an_index(inside):
     of_roll = [step for step in steps(whole["Plan"]) if step.get("Relation Name") == "roll_entry"]
     assert of_roll
     assert [step["Node Type"] for step in of_roll if not {"Index Cond", "Recheck Cond"} & step.keys()] == []
+
+
+VOTERS, NEW = 1000, 99
+
+
+def a_round_after_the_last_look(earlier):
+    """Rounds of which half have voted; the server has looked at all but the last."""
+    ask = db.session.connection().exec_driver_sql
+    ask("SET LOCAL session_replication_role = replica")  # the rows alone, without what they point at
+    for number in (*range(1, earlier + 1), NEW):
+        if number == NEW:
+            ask("ANALYZE round_voter, roll_mark")
+        ask("INSERT INTO round_voter SELECT %s, generate_series(1, %s)", (number, VOTERS))
+        ask("INSERT INTO roll_mark SELECT %s, generate_series(1, %s, 2), 'web', ''", (number, VOTERS))
+    return ask
+
+
+@pytest.mark.postgres
+def test_postgresql_expects_a_new_round_to_be_like_the_others(inside):
+    ask = a_round_after_the_last_look(3)
+    [whole] = ask("EXPLAIN (FORMAT JSON) SELECT * FROM round_voter WHERE round_id = %s", (NEW,)).scalar_one()
+    assert VOTERS / 2 < whole["Plan"]["Plan Rows"] < VOTERS * 2
+
+
+WHO_VOTED = {
+    "a voter's own page": lambda: casting_queries.mine_of(NEW, 1),
+    "who is reminded": lambda: rounds.need_not_vote(NEW, range(1, 301)),
+    "who may have a letter": lambda: letters._may_have(NEW, [*range(1, 301)]),
+}
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("what", WHO_VOTED)
+def test_a_mark_is_found_by_its_voter_though_postgresql_knows_of_one_round_only(inside, what):
+    ask, asked = a_round_after_the_last_look(1), []
+    event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append(said[2:4]))
+    WHO_VOTED[what]()
+    question, told = asked[-1]
+    [whole] = ask(f"EXPLAIN (FORMAT JSON) {question}", told).scalar_one()
+    of_marks = [step for step in steps(whole["Plan"]) if step.get("Relation Name") == "roll_mark"]
+    assert of_marks
+    assert all("entry_id" in step.get("Index Cond", "") for step in of_marks)

@@ -20,7 +20,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.deliberation.viewpoints.arguments import models as argument_models
 from micro_projects.deliberation.viewpoints.rules import MACHINE
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base, append_only, by_thousands, guard, never_deleted, only_steps
 
 __all__ = ["argument_models"]
 
@@ -129,6 +129,9 @@ class OpinionResult(Base):
     content: Mapped[str]
     """Canonical JSON of `results.Result`: counts by statement and group, never a person."""
 
+
+by_thousands(Stance.conversation_id, Stance.statement_id, Participant.conversation_id)
+by_thousands(StanceKept.conversation_id, StanceKept.statement_id)
 
 only_steps("conversation", MACHINE)
 never_deleted("conversation")

@@ -14,7 +14,15 @@ from micro_projects.disclosure.periods import uptime_models
 from micro_projects.disclosure.redactions.models import Redaction  # noqa: F401
 from micro_projects.disclosure.sheets import models as sheet_models
 from micro_projects.disclosure.signing import models as log_models
-from micro_projects.extensions import Base, add_trigger, append_only, guard, index_of_given, never_deleted
+from micro_projects.extensions import (
+    Base,
+    add_trigger,
+    append_only,
+    by_thousands,
+    guard,
+    index_of_given,
+    never_deleted,
+)
 
 __all__ = [
     "down_models",
@@ -212,6 +220,8 @@ class LotPopulation(Base):
     places: Mapped[str]
     """As `population.Population.packed` writes them."""
 
+
+by_thousands(LotPlace.lot_id)
 
 append_only("log_node")
 for table in ("log", "log_entry", "content_part", "notice", "notice_subject", "lot", "lot_place"):

@@ -29,8 +29,8 @@ from micro_projects.neighbourhood.models import Matter
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once
-from micro_projects.voting.rounds.households import of_its_place
-from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
+from micro_projects.voting.rounds.households import channel_of, of_its_place
+from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.show import ZONE
 
 YEARS = range(2020, 2100)
@@ -277,14 +277,12 @@ def uncounted() -> Sequence[tuple[int, datetime]]:
 
 def turnout(round_: Round) -> dict[str, dict[str, Cell]]:
     """Who of the frozen roll voted, counted in one statement; by age band only where each resident votes."""
+    came = channel_of(RoundVoter.round_id, RoundVoter.entry_id)
     query = (
-        select(Place.code, RollEntry.age_band, func.count(), func.count(RollMark.entry_id))
+        select(Place.code, RollEntry.age_band, func.count(), func.count(came))
         .select_from(RoundVoter)
         .join(RollEntry, RollEntry.id == RoundVoter.entry_id)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
-        .outerjoin(
-            RollMark, and_(RollMark.round_id == RoundVoter.round_id, RollMark.entry_id == RoundVoter.entry_id)
-        )
         .where(RoundVoter.round_id == round_.id, of_its_place(round_.id))
         .group_by(Place.code, RollEntry.age_band)
     )

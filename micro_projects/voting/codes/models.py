@@ -7,7 +7,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, append_only, guard, never_deleted
+from micro_projects.extensions import Base, append_only, by_thousands, guard, never_deleted
 
 
 class CodeRun(Base):
@@ -102,6 +102,8 @@ class BoothCheckin(Base):
     """A later check-in of the same voter took its place."""
     used: Mapped[bool]
 
+
+by_thousands(VotingCode.round_id, VotingCode.run_id, BoothCheckin.round_id)
 
 append_only("code_run")
 for table in ("voting_code", "booth_shift", "booth_checkin"):

@@ -31,18 +31,16 @@ from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import CodeAccount
-from micro_projects.voting.rounds.households import of_its_place, row_of
-from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
+from micro_projects.voting.rounds.households import channel_of, of_its_place, row_of
+from micro_projects.voting.rounds.models import Round, RoundVoter
 
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
 HAS_LETTER: ColumnElement[bool] = exists().where(_LIVE, VotingCode.cancelled_at.is_(None))
 HAS_ACCOUNT: ColumnElement[bool] = exists().where(
     Account.person_id == RollEntry.person_id, Account.closed_at.is_(None)
 )
-ON_PAPER: ColumnElement[bool] = exists().where(
-    RollMark.round_id == RoundVoter.round_id,
-    RollMark.entry_id == RoundVoter.entry_id,
-    RollMark.channel == "paper",
+ON_PAPER: ColumnElement[bool] = (
+    func.coalesce(channel_of(RoundVoter.round_id, RoundVoter.entry_id), "") == "paper"
 )
 TO_PRINT = and_(~HAS_ACCOUNT, ~HAS_LETTER, ~ON_PAPER)
 """Who gets a letter without asking: no account, none yet, and no paper handed in, which nothing replaces."""
@@ -249,16 +247,12 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
             grid.name,
             HAS_ACCOUNT,
             HAS_LETTER,
-            RollMark.channel,
+            channel_of(round_id, RoundVoter.entry_id),
         )
         .select_from(RollEntry)
         .join(RoundVoter, RoundVoter.entry_id == row_of(round_id, RollEntry.id))
         .join(Person, Person.id == RollEntry.person_id)
         .outerjoin(grid, grid.id == RollEntry.grid_id)
-        .outerjoin(
-            RollMark,
-            and_(RollMark.round_id == RoundVoter.round_id, RollMark.entry_id == RoundVoter.entry_id),
-        )
         .where(RoundVoter.round_id == round_id)
     )
     if person is not None:

@@ -11,7 +11,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, append_only, guard, never_deleted
+from micro_projects.extensions import Base, append_only, by_thousands, guard, never_deleted
 
 _VALID_OR_NOT = "(content = '') <> (reason = '')"
 
@@ -200,6 +200,11 @@ class PaperFinish(Base):
     because: Mapped[str]
     """Why it took longer than the round's working days; empty when it did not."""
 
+
+by_thousands(
+    PaperSerial.round_id, PaperSerial.run_id, PaperStub.round_id, PaperStub.run_id, PaperStub.issue_id
+)
+by_thousands(PaperEntry.round_id, PaperEntry.pass_id, PaperSettlement.round_id)
 
 for table in ("paper_issue", "paper_settlement", "paper_finish"):
     append_only(table)

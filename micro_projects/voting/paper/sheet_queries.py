@@ -18,7 +18,7 @@ from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperRun, PaperSerial, PaperStub
 from micro_projects.voting.paper.queries import PaperAccount
 from micro_projects.voting.rounds import enrolment
-from micro_projects.voting.rounds.households import row_of
+from micro_projects.voting.rounds.households import channel_of, row_of
 from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
 
 NO_RUN = Refusal("no_paper_run", N_("没有这一批选票。"), N_("请从纸质选票的登记页面查找。"), 404)
@@ -138,11 +138,16 @@ def find_voters(round_: Round, typed: str) -> list[Found]:
     grid, person = another(Place, "grid"), another(Person, "person")
     own = row_of(round_.id, RollEntry.id)
     query = (
-        select(RollEntry, person.public_name, grid.name, RoundVoter.entry_id, RollMark.channel)
+        select(
+            RollEntry,
+            person.public_name,
+            grid.name,
+            RoundVoter.entry_id,
+            channel_of(round_.id, RoundVoter.entry_id),
+        )
         .join(person, person.id == RollEntry.person_id)
         .outerjoin(grid, grid.id == RollEntry.grid_id)
         .outerjoin(RoundVoter, (RoundVoter.entry_id == own) & (RoundVoter.round_id == round_.id))
-        .outerjoin(RollMark, (RollMark.entry_id == own) & (RollMark.round_id == round_.id))
         .where(RollEntry.place_id == round_.place_id)
     )
     vault = people.vault()

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import and_, select
+from sqlalchemy import select
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.voting.rounds.households import row_of
-from micro_projects.voting.rounds.models import CastVoteRecord, RollMark, Round, RoundVoter
+from micro_projects.voting.rounds.households import channel_of, row_of
+from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundVoter
 
 
 def record(round_id: int, receipt: str) -> tuple[str, str] | None:
@@ -34,14 +34,10 @@ class Recorded(NamedTuple):
 def recorded(person_id: int) -> Sequence[Recorded]:
     """Every round on whose frozen roll a person stands, newest first. One statement."""
     query = (
-        select(Round, Place.name, RollMark.channel)
+        select(Round, Place.name, channel_of(Round.id, RoundVoter.entry_id))
         .join(RoundVoter, RoundVoter.round_id == Round.id)
         .join(RollEntry, row_of(Round.id, RollEntry.id) == RoundVoter.entry_id)
         .join(Place, Place.id == RollEntry.place_id)
-        .outerjoin(
-            RollMark,
-            and_(RollMark.round_id == RoundVoter.round_id, RollMark.entry_id == RoundVoter.entry_id),
-        )
         .where(RollEntry.person_id == person_id, Round.resolve_by == "residents")
         .order_by(Round.id.desc())
         .limit(100)

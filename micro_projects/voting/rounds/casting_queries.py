@@ -11,7 +11,7 @@ from functools import lru_cache
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, and_, bindparam, select
+from sqlalchemy import Executable, bindparam, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Account, RollEntry
@@ -20,8 +20,8 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds.ballot_rules import Terms
-from micro_projects.voting.rounds.households import row_of
-from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
+from micro_projects.voting.rounds.households import channel_of, row_of
+from micro_projects.voting.rounds.models import Round, RoundVoter
 
 HALF_IMPORTED = Round.imported & (Round.state == "frozen")
 """Its ballots are still being stored: nobody sees it."""
@@ -127,13 +127,8 @@ def _mine(asked: Executable, who: Mapping[str, int]) -> Mine:
     return Mine(True, row[1], row[0]) if row else NOBODY
 
 
-_PLACE = (
-    select(RoundVoter.entry_id, RollMark.channel)
-    .select_from(RoundVoter)
-    .outerjoin(
-        RollMark, and_(RollMark.round_id == RoundVoter.round_id, RollMark.entry_id == RoundVoter.entry_id)
-    )
-    .where(RoundVoter.round_id == bindparam("round_id"))
+_PLACE = select(RoundVoter.entry_id, channel_of(RoundVoter.round_id, RoundVoter.entry_id)).where(
+    RoundVoter.round_id == bindparam("round_id")
 )
 _MINE = _PLACE.where(RoundVoter.entry_id == bindparam("entry_id"))
 _OF_PEOPLE = _PLACE.join(RollEntry, row_of(bindparam("round_id"), RollEntry.id) == RoundVoter.entry_id)

@@ -14,7 +14,7 @@ from sqlalchemy import ColumnElement, func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
-from micro_projects.voting.rounds.models import RoundMember
+from micro_projects.voting.rounds.models import RollMark, RoundMember
 
 
 def row_of(round_id: Any, entry_id: Any) -> ColumnElement[int]:
@@ -23,6 +23,15 @@ def row_of(round_id: Any, entry_id: Any) -> ColumnElement[int]:
         RoundMember.round_id == round_id, RoundMember.entry_id == entry_id
     )
     return func.coalesce(shared.correlate_except(RoundMember).scalar_subquery(), entry_id)
+
+
+def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
+    """How the ballot of a row of the frozen roll came in; NULL while none has.
+
+    Looked up by its key for each row: joined, it is as quick only while PostgreSQL knows how many have voted.
+    """
+    marked = select(RollMark.channel).where(RollMark.round_id == round_id, RollMark.entry_id == voter_id)
+    return marked.correlate_except(RollMark).scalar_subquery()
 
 
 def of_its_place(round_id: int) -> ColumnElement[bool]:

@@ -8,7 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base, append_only, by_thousands, guard, never_deleted, only_steps
 from micro_projects.kernel.money import Money
 from micro_projects.voting.codes import models as code_models  # noqa: F401
 from micro_projects.voting.groups import models as group_models  # noqa: F401
@@ -241,6 +241,9 @@ class VoidRequest(Base):
     carried: Mapped[bool | None]
     decided_at: Mapped[datetime | None]
 
+
+by_thousands(RoundVoter.round_id, RoundMember.round_id)
+by_thousands(RollMark.round_id, SealedBallot.round_id, CastVoteRecord.round_id)
 
 only_steps("round", MACHINE)
 for table in ("round", "round_project", "round_voter", "round_member", "roll_mark", "void_request"):

@@ -40,7 +40,7 @@ from micro_projects.voting.rounds.casting_queries import (
     terms,
     voter_of,
 )
-from micro_projects.voting.rounds.households import row_of
+from micro_projects.voting.rounds.households import channel_of, row_of
 from micro_projects.voting.rounds.models import (
     Allocation,
     CastVoteRecord,
@@ -374,6 +374,5 @@ def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:
         RoundMember.round_id == round_id, RoundMember.entry_id.in_(entries)
     )
     may = union_all(own, members).subquery()
-    voted = select(RollMark.entry_id).where(RollMark.round_id == round_id, RollMark.entry_id == may.c.voter)
-    waiting = db.session.scalars(select(may.c.entry_id).where(~voted.exists()))
+    waiting = db.session.scalars(select(may.c.entry_id).where(channel_of(round_id, may.c.voter).is_(None)))
     return set(entries) - set(waiting)

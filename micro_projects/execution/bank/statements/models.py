@@ -8,7 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, fal
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.execution.bank.rules import GROUNDS, OUTSIDE, SENT_BACK
-from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted
+from micro_projects.extensions import Base, append_only, by_thousands, guard, index_of_given, never_deleted
 from micro_projects.kernel.money import Money
 
 
@@ -145,6 +145,8 @@ class BankMatch(Base):
         """A key of `rules.SAID_GROUNDS`; empty for a posting."""
         return SENT_BACK if self.sent_back else self.ground
 
+
+by_thousands(BankLine.statement_id)
 
 for table in ("bank_statement", "bank_match", "bank_rule"):
     never_deleted(table)
