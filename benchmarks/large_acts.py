@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 
+import large_mail
 import large_plays as large
 from acts import Watch, tell
 
@@ -23,7 +24,11 @@ WHY = {
 """What an act that takes longer cannot leave to others."""
 
 
-PLAYED = {name.removeprefix("play_"): play for name, play in vars(large).items() if name.startswith("play_")}
+PLAYED = {
+    name.removeprefix("play_"): play
+    for name, play in (vars(large) | vars(large_mail)).items()
+    if name.startswith("play_")
+}
 
 
 def main(kind: str = "sqlite") -> None:

@@ -1,4 +1,4 @@
-"""Keeping the search index, within the act that discloses: no reader ever sees one without the other."""
+"""Keeping the search index, within the act that discloses; the clock brings the rest of a long list after it."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from typing import Any
 
 from sqlalchemy import delete, insert, select
 
+from micro_projects import bulk
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import ContentPart, Notice
@@ -16,10 +17,13 @@ from micro_projects.extensions import db
 from micro_projects.front import search_queries, search_rules
 from micro_projects.front.models import SearchEntry, SearchTerm
 from micro_projects.kernel.actor import Actor
+from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.models import ListLine
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 
 EXCERPT = 120
+ENTRIES, TERMS = 50, 1500
+"""Of a list, about so many in one act."""
 
 
 def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> None:
@@ -51,12 +55,51 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
 
 def list_published(place: Place, kind: str, lines: Sequence[ListLine], now: datetime) -> None:
     """A duty or service is found by its name and by what residents call it; one that is on the list no more is not."""
-    of_place = select(SearchEntry.id).where(SearchEntry.kind == kind, SearchEntry.path == place.path)
-    db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id.in_(of_place)))
-    db.session.execute(delete(SearchEntry).where(SearchEntry.kind == kind, SearchEntry.path == place.path))
-    for line in lines:
-        said = (line.said, line.whom, line.how, line.spot, line.unit)
-        put(kind, line.code, place.path, line.name, " ".join(filter(None, said)), now)
+    _forget([entry_id for entry_id, _ in _of_list(place.path, kind).values()][:ENTRIES])
+    some_of_list(place.id, kind)
+
+
+def some_of_list(place_id: int, kind: str) -> bool:
+    """Bring the index nearer to a place's newest edition, by what a short act can; whether anything was left to do."""
+    edition, path = lists.newest(place_id, kind), db.session.get_one(Place, place_id).path
+    assert edition is not None
+    there = _of_list(path, kind)
+    if older := [entry_id for entry_id, at in there.values() if at != edition.at]:
+        _forget(older[:ENTRIES])
+        return True
+    entries, terms = [], []
+    for line in lists.lines_but(edition.id, there, ENTRIES):
+        body = " ".join(filter(None, (line.said, line.whom, line.how, line.spot, line.unit)))
+        entries.append((kind, line.code, path, line.name, _excerpt(body), bulk.stored(edition.at)))
+        terms.append(search_rules.indexed(f"{line.name} {line.code}", body))
+        if sum(map(len, terms)) > TERMS:
+            break
+    ids = bulk.numbers(SearchEntry, len(entries))
+    bulk.put(
+        SearchEntry,
+        "id kind code path title excerpt at",
+        [(n, *one) for n, one in zip(ids, entries, strict=True)],
+    )
+    bulk.put(
+        SearchTerm, "term entry_id", [(term, n) for n, its in zip(ids, terms, strict=True) for term in its]
+    )
+    return bool(entries)
+
+
+def _of_list(path: str, kind: str) -> dict[str, tuple[int, datetime]]:
+    """By a line's code: its entry, and of when the edition is that it was made from."""
+    query = select(SearchEntry.code, SearchEntry.id, SearchEntry.at)
+    rows = db.session.execute(query.where(SearchEntry.kind == kind, SearchEntry.path == path))
+    return {code: (entry_id, at) for code, entry_id, at in rows}
+
+
+def _forget(entry_ids: Sequence[int]) -> None:
+    db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id.in_(entry_ids)))
+    db.session.execute(delete(SearchEntry).where(SearchEntry.id.in_(entry_ids)))
+
+
+def _excerpt(body: str) -> str:
+    return " ".join(body.split())[:EXCERPT]
 
 
 def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -> None:
@@ -65,7 +108,7 @@ def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -
     if row is None:
         row = SearchEntry(kind=kind, code=code, path=path, title=title, excerpt="", at=now)
         db.session.add(row)
-    row.title, row.excerpt = title, " ".join(body.split())[:EXCERPT]
+    row.title, row.excerpt = title, _excerpt(body)
     db.session.flush()
     db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id == row.id))
     terms = search_rules.indexed(f"{title} {code}", body)

@@ -15,7 +15,7 @@ from datetime import datetime, timedelta
 from typing import cast
 
 from flask import Flask, Response, g, has_request_context, request, session
-from sqlalchemy import Delete, Select, Table, delete, insert, select
+from sqlalchemy import Delete, LargeBinary, Select, Table, delete, insert, select, type_coerce
 from werkzeug.datastructures import FileStorage
 
 from micro_projects.extensions import db
@@ -30,6 +30,8 @@ SAME = timedelta(minutes=10)
 """For how long the same words are the same press."""
 KEPT = timedelta(days=2)
 """Longer than a form can be sent (`WTF_CSRF_TIME_LIMIT`)."""
+FORGOTTEN = 200
+"""So many older ones go with each form: a busy day's all at once would hold everybody up."""
 DONE_BEFORE = Refusal(
     "done_before",
     N_("这份表单刚才已经收到，办好了；没有重复办理。"),
@@ -68,7 +70,10 @@ def _when(sent: bytes) -> Select[datetime]:
 
 @built_once
 def _forget(sent: bytes, before: datetime) -> Delete:
-    return delete(_SENT).where((_SENT.c.digest == sent) | (_SENT.c.at < before))
+    old = select(_SENT.c.digest).where(_SENT.c.at < before).order_by(_SENT.c.at).limit(FORGOTTEN).subquery()
+    return delete(_SENT).where(
+        _SENT.c.digest.in_(select(old).union_all(select(type_coerce(sent, LargeBinary))))
+    )
 
 
 def _digest(what: str) -> bytes:

@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
+from micro_projects.clockwork import tick
 from micro_projects.front import indexing, search_queries, search_rules
+from micro_projects.neighbourhood.lists import actions as lists
+from micro_projects.neighbourhood.lists.table import Entry
+from micro_projects.web.acting import act
+from support.statements import counted
 
 pytestmark = pytest.mark.founded
 
 
 def put(app, clock, *things):
-    from micro_projects.web.acting import act
-
     with app.app_context(), act() as now:
         for kind, code, title, body in things:
             indexing.put(kind, code, "QH/FT/FT-LH/", title, body, now)
@@ -90,7 +95,6 @@ def test_a_posted_notice_is_found_in_the_same_act(client, app, founded, clock):
     from makers.cycles import dates
     from micro_projects.cycles import actions, queries
     from micro_projects.cycles.pack import Pack
-    from micro_projects.web.acting import act
 
     with app.test_request_context():
         at = clock.now()
@@ -114,3 +118,23 @@ def test_one_wrong_character_is_forgiven_and_help_is_found(filled, client):
         page = client.get(f"/search?q={typed}").text
         assert "帮助" in page
         assert "没有找到" not in page
+
+
+@pytest.mark.each_database
+def test_a_long_list_is_published_by_a_short_act_and_found_whole_after_the_next_tick(inside, founded, clock):
+    def publish(said, numbers):
+        clock.forward(timedelta(minutes=1))
+        by, place = founded.actor("worker1", clock.now()), founded.place()
+        with counted() as asked, act() as now:
+            lists.publish(by, place, "services", [Entry(f"service{n}", said) for n in numbers], now)
+        assert len(asked) < 40
+        tick(inside)
+
+    def all_of(typed):
+        return {row.title for row in search_queries.search(search_rules.asked(typed), "services", "", 0, 500)}
+
+    publish("理发", range(200))
+    assert all_of("理发") == {f"service{n}" for n in range(200)}
+    publish("磨刀", range(80, 220))
+    assert all_of("理发") == set()
+    assert all_of("磨刀") == {f"service{n}" for n in range(80, 220)}

@@ -9,13 +9,16 @@ import pytest
 import sqlalchemy as sa
 
 from makers.proposals import TEXT, Story
+from micro_projects.community.people import rules as people_rules
+from micro_projects.community.people.actions import note_tries
+from micro_projects.community.people.models import SignInAttempt
 from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal, Refused
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
 from micro_projects.web.models import SentForm
-from micro_projects.web.once import KEPT, PAGE, SAME, SentBefore
+from micro_projects.web.once import FORGOTTEN, KEPT, PAGE, SAME, SentBefore
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -84,3 +87,23 @@ def test_only_what_was_done_counts_and_is_forgotten_in_time(inside: Flask, clock
     with inside.test_request_context("/", method="POST", data={"once": "b"}), act(once=PAGE):
         pass
     assert db.session.scalar(sa.select(sa.func.count()).select_from(SentForm)) == 1
+
+
+@pytest.mark.each_database
+def test_a_busy_days_forms_and_tries_go_a_few_with_each_new_one(inside: Flask, clock: ManualClock) -> None:
+    def left() -> list[int | None]:
+        return [
+            db.session.scalar(sa.select(sa.func.count()).select_from(one))
+            for one in (SentForm, SignInAttempt)
+        ]
+
+    with act() as now:
+        db.session.execute(
+            sa.insert(SentForm), [{"digest": b"%d" % n, "at": now} for n in range(FORGOTTEN + 7)]
+        )
+        db.session.execute(sa.insert(SignInAttempt), [{"key": b"", "at": now}] * (people_rules.FORGOTTEN + 7))
+    clock.forward(KEPT + timedelta(hours=1))
+    for page, expected in (("a", [8, 8]), ("b", [2, 2])):
+        with inside.test_request_context("/", method="POST", data={"once": page}), act(once=PAGE) as now:
+            note_tries([b"new"], now)
+        assert left() == expected

@@ -14,6 +14,7 @@ from micro_projects.community.delivery import jobs as delivery
 from micro_projects.community.delivery import paper_queries as slips
 from micro_projects.community.delivery import queries as messages
 from micro_projects.community.people import joining_actions, office_queries
+from micro_projects.community.people.activation import queries as activation
 from micro_projects.deliberation.viewpoints.arguments import queries as arguments
 from micro_projects.disclosure import desk_queries as desk
 from micro_projects.disclosure.notices import correcting, page_queries
@@ -53,6 +54,8 @@ ASKED = {
     "what a worker must hang": lambda: desk.at_board(WORKER, now()),
     "what the bank has not shown": lambda: bank.movements("QH/FT/FT-LH/"),
     "a round's codes": lambda: codes.account(1),
+    "who of a few waits for a slip": lambda: slips.waiting(SimpleNamespace(id=1), [1, 2]),
+    "who of a few waits for a code": lambda: activation.residents(3, now(), None, among=[1, 2]),
     "slips that were printed": lambda: slips.batches(1, now()),
     "messages that did not arrive": lambda: messages.given_up(now(), 30),
     "arguments for who is not signed in": lambda: arguments.ranked([1]),

@@ -74,7 +74,7 @@ def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> 
 def note(by: Actor, place: Place, announcement: Announcement, told: Sequence[OnPaper], now: datetime) -> None:
     """They are told: no slip is printed for them again, but by asking for this file once more."""
     permit(by, "delivery.print", place.id, place.path)
-    still = {one.person_id for one in paper_queries.waiting(announcement)}
+    still = {one.person_id for one in paper_queries.waiting(announcement, [one.person_id for one in told])}
     require(told and all(one.person_id in still for one in told), rules.PRINTED_ALREADY)
     lines: list[canonical.Value] = [
         {

@@ -72,13 +72,12 @@ def announcement(place_id: int, key: str, now: datetime) -> Announcement | None:
     return db.session.scalar(query.where(Announcement.key == key))
 
 
-def waiting(announcement: Announcement) -> list[OnPaper]:
-    """Who was not told of it yet."""
-    return _at_their_doors(
-        select(RollEntry).join(
-            Announcement, and_(Announcement.id == announcement.id, *_not_told(open_channels()))
-        )
+def waiting(announcement: Announcement, among: Sequence[int] | None = None) -> list[OnPaper]:
+    """Who was not told of it yet; `among` these people only."""
+    query = select(RollEntry).join(
+        Announcement, and_(Announcement.id == announcement.id, *_not_told(open_channels()))
     )
+    return _at_their_doors(query if among is None else query.where(RollEntry.person_id.in_(among)))
 
 
 def printed(announcement: Announcement, at: datetime) -> list[OnPaper]:

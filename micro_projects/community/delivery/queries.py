@@ -91,6 +91,11 @@ def due(now: datetime, limit: int) -> Sequence[Dispatch]:
     return db.session.scalars(query.limit(limit)).all()
 
 
+def by_ids(ids: Sequence[int]) -> dict[int, Dispatch]:
+    """These messages."""
+    return {one.id: one for one in db.session.scalars(select(Dispatch).where(Dispatch.id.in_(ids)))}
+
+
 def addresses(messages: Sequence[Dispatch]) -> dict[int, str]:
     """Where each message goes, by its id: a statement for each channel."""
     found: dict[int, str] = {}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import logging
 import threading
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 from typing import Any, NamedTuple
@@ -64,8 +64,10 @@ def send_due(app: Flask, channels: Mapping[str, Send]) -> int:
             with ThreadPoolExecutor(SIDE_BY_SIDE) as people:
                 answers = list(people.map(lambda one: _ask(channels, one), taken))
             with act() as at:
+                tried = queries.by_ids([one.id for one in taken])
                 for one, no in zip(taken, answers, strict=True):
-                    _note(db.session.get_one(Dispatch, one.id, populate_existing=True), no, at)
+                    _note(tried[one.id], no, at)
+                _note_codes(tried.values(), at)
         db.session.remove()
     return len(taken)
 
@@ -85,12 +87,13 @@ def _take(at: datetime, base_url: str) -> list[_Taken]:
         code, to = codes.get(one.id, NO_CODE)
         superseded = one.sealed is not None and not code
         if superseded or (one.until is not None and at >= one.until):
-            _end(one, "late", at)
+            _end(one, "late")
             continue
         one.tries += 1
         one.next_at = rules.next_try(one.tries, at) or at
         message = composed(one, base_url, code)
         taken.append(_Taken(one.id, one.channel, to or addresses.get(one.id, ""), message))
+    _note_codes(due, at)
     return taken
 
 
@@ -113,19 +116,24 @@ def _note(one: Dispatch, no: NotTaken | None, at: datetime) -> None:
         ]  # some providers answer with the message, and with it the code
     if no is None:
         one.sent_at = at
-        _end(one, "sent", at)
+        _end(one, "sent")
         return
     later = None if no.for_good else rules.next_try(one.tries, at)
     if later is None:
-        _end(one, "given_up", at)
+        _end(one, "given_up")
     else:
         one.next_at = rules.awake(later, ZONE)
 
 
-def _end(one: Dispatch, state: str, at: datetime) -> None:
+def _end(one: Dispatch, state: str) -> None:
     one.state, one.next_at, one.sealed = state, None, None
-    if one.activation_id is not None:
-        message_actions.note(one.activation_id, at, arrived=state == "sent")
+
+
+def _note_codes(messages: Collection[Dispatch], at: datetime) -> None:
+    """What became of the codes in those that are over."""
+    for arrived, states in ((True, ("sent",)), (False, ("late", "given_up"))):
+        if codes := [one.activation_id for one in messages if one.activation_id and one.state in states]:
+            message_actions.note_all(codes, at, arrived=arrived)
 
 
 def composed(one: Dispatch, base_url: str, code: str = "") -> Message:

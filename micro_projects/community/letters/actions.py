@@ -6,15 +6,16 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import datetime
-from typing import Any, cast
+from typing import Any, NamedTuple, cast
 
 from flask import current_app
-from sqlalchemy import Table, insert, select, update
+from sqlalchemy import Table, delete, func, insert, select, update
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import queries, rules
-from micro_projects.community.letters.models import Follow, Letter
+from micro_projects.community.letters.models import Follow, Letter, Mailing
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
@@ -27,7 +28,7 @@ from micro_projects.web.show import ZONE
 def send(
     people: Iterable[int | None], sentence: Sentence, url: str, now: datetime, *, at_once: bool = False
 ) -> None:
-    """Put one message into each person's inbox, within the act that causes it.
+    """Put one message into each person's inbox, within the act that causes it; for many, right after it.
 
     `at_once`: it weighs as much as one with a deadline, though it names no day.
     """
@@ -49,7 +50,11 @@ def _write(
 ) -> None:
     kept = canonical.dump(sentence.kept()).decode()
     weight = max(least, rules.weight(sentence.facts, now))
-    put(people, sentence.msgid, kept, url, now, weight=weight, subject_id=subject_id)
+    message = _message(people, sentence.msgid, kept, url, now, weight, subject_id)
+    if (gathered := _gathered.get()) is None:
+        _post([message])
+    else:
+        gathered.append(message)
 
 
 def put(
@@ -62,37 +67,79 @@ def put(
     weight: int,
     subject_id: int | None = None,
 ) -> None:
-    """The same for a sentence as it is kept; where this installation sends messages, it goes on from here."""
-    outside = current_app.extensions["settings"].channels
+    """A sentence as it is kept, into each inbox now, however many they are."""
+    _into_inboxes([_message(people, msgid, facts, url, now, weight, subject_id)])
+
+
+class _Message(NamedTuple):
+    people: list[int]
+    said: dict[str, Any]
+
+
+def _message(
+    people: Iterable[int | None],
+    msgid: str,
+    facts: str,
+    url: str,
+    now: datetime,
+    weight: int,
+    subject_id: int | None,
+) -> _Message:
+    """Where this installation sends messages, it goes on from the inbox."""
+    tell_at = rules.tell_at(weight, now, ZONE) if current_app.extensions["settings"].channels else None
     said = {"at": now, "msgid": msgid, "facts": facts, "url": url, "subject_id": subject_id, "weight": weight}
-    tell_at = rules.tell_at(weight, now, ZONE) if outside else None
-    rows = [
-        {**said, "tell_at": tell_at, "person_id": one} for one in sorted({p for p in people if p is not None})
-    ]
-    if (gathered := _gathered.get()) is not None:
-        gathered += rows
-    elif rows:
+    return _Message(sorted({one for one in people if one is not None}), said | {"tell_at": tell_at})
+
+
+def _post(messages: Iterable[_Message]) -> None:
+    """Letters for what goes to a few; past `rules.IN_AN_ACT`, what goes to many is left to the clock."""
+    at_once, later, room = [], [], rules.IN_AN_ACT
+    for one in messages:
+        if len(one.people) <= max(room, rules.FEW):
+            at_once.append(one)
+            room -= len(one.people)
+            continue
+        for start in range(0, len(one.people), rules.IN_A_MAILING):
+            some = one.people[start : start + rules.IN_A_MAILING]
+            later.append(one.said | {"people": " ".join(map(str, some))})
+    _into_inboxes(at_once)
+    if later:
+        db.session.connection().execute(_LATER, later)
+
+
+def _into_inboxes(messages: Iterable[_Message]) -> None:
+    if rows := [one.said | {"person_id": person} for one in messages for person in one.people]:
         db.session.connection().execute(_PUT, rows)
 
 
-_PUT = insert(cast(Table, Letter.__table__)).inline()
-_gathered: ContextVar[list[dict[str, Any]] | None] = ContextVar("letters_together", default=None)
+def deliver_next() -> bool:
+    """The clock: the oldest mailing becomes its letters, of the time when it was written. Whether there was one."""
+    oldest = select(func.min(Mailing.id)).scalar_subquery()
+    row = db.session.execute(delete(_MAILING).where(_MAILING.c.id == oldest).returning(_MAILING)).first()
+    if row is not None:
+        said = {name: value for name, value in row._asdict().items() if name not in ("id", "people")}
+        _into_inboxes([_Message([*map(int, row.people.split())], said)])
+    return row is not None
+
+
+_MAILING = cast(Table, Mailing.__table__)
+_PUT, _LATER = insert(cast(Table, Letter.__table__)).inline(), insert(_MAILING).inline()
+_gathered: ContextVar[list[_Message] | None] = ContextVar("letters_together", default=None)
 
 
 @contextmanager
 def together() -> Iterator[None]:
-    """Around a part of an act that writes to many, to each something else: one statement, at its end."""
+    """Around a part of an act that writes to many, to each something else: they are written at its end."""
     if _gathered.get() is not None:
         yield
         return
-    rows: list[dict[str, Any]] = []
-    token = _gathered.set(rows)
+    messages: list[_Message] = []
+    token = _gathered.set(messages)
     try:
         yield
     finally:
         _gathered.reset(token)
-    if rows:
-        db.session.connection().execute(_PUT, rows)
+    _post(messages)
 
 
 def mark_read(by: Actor, letter: Letter, now: datetime) -> None:
@@ -137,8 +184,5 @@ def unfollow(by: Actor, subject: SubjectRow, now: datetime) -> None:
 def let_follow(people: Iterable[int | None], ref: Subject, now: datetime) -> None:
     """Make those follow whom it concerns (author, seconders), except who once followed or stopped."""
     known = set(db.session.scalars(select(Follow.person_id).where(Follow.subject_id == ref.id)))
-    db.session.add_all(
-        Follow(person_id=person, subject_id=ref.id, since=now, stopped_at=None)
-        for person in sorted({p for p in people if p is not None} - known)
-    )
-    db.session.flush()
+    new, since = sorted({p for p in people if p is not None} - known), bulk.stored(now)
+    bulk.put(Follow, "person_id subject_id since", [(person, ref.id, since) for person in new])

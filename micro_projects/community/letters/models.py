@@ -47,6 +47,23 @@ class Letter(Base):
     """When it is sent on outside; empty once that was seen to, and where nothing is sent."""
 
 
+class Mailing(Base):
+    """One message to many, in one row until the clock has put a letter into the inbox of each."""
+
+    __tablename__ = "mailing"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    people: Mapped[str]
+    """Their keys, parted by spaces. All else is as in their letters."""
+    at: Mapped[datetime]
+    msgid: Mapped[str]
+    facts: Mapped[str]
+    url: Mapped[str]
+    subject_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"))
+    weight: Mapped[int]
+    tell_at: Mapped[datetime | None]
+
+
 class Follow(Base):
     """Somebody wants to hear of every disclosed step of a subject (关注), until they stop."""
 

@@ -20,6 +20,8 @@ WEIGHTS = {
     VOTE: N_("只要投票和征集提案"),
 }
 """The lightest that somebody wants to hear of outside."""
+FEW, IN_AN_ACT, IN_A_MAILING = 10, 100, 300
+"""People who always have their letter at once; letters that one step writes itself; those in one act of the clock."""
 EVENING = 18
 """The hour at which the day's ordinary messages are sent on, as one."""
 

@@ -9,7 +9,7 @@ from datetime import date, datetime
 
 from argon2 import PasswordHasher
 from argon2.exceptions import InvalidHashError, VerifyMismatchError
-from sqlalchemy import delete
+from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import office_queries, queries, rules
@@ -73,8 +73,12 @@ def note_attempt(login: str, address: str, now: datetime) -> None:
 
 
 def note_tries(keys: Iterable[bytes], now: datetime) -> None:
-    """Remember a try of anything that `rules.wait` limits, under each of its keys; old ones go."""
-    db.session.execute(delete(SignInAttempt).where(SignInAttempt.at < now - rules.WINDOW))
+    """Remember a try of anything that `rules.wait` limits, under each of its keys; some old ones go."""
+    old = select(SignInAttempt.id).where(SignInAttempt.at < now - rules.WINDOW).order_by(SignInAttempt.at)
+    db.session.execute(
+        delete(SignInAttempt).where(SignInAttempt.id.in_(old.limit(rules.FORGOTTEN))),
+        execution_options={"synchronize_session": False},
+    )
     db.session.add_all(SignInAttempt(key=key, at=now) for key in keys)
 
 

@@ -111,6 +111,8 @@ SET_BY_OTHERS = (
 )
 """Acts after which somebody else may know an account's password, or have chosen it with a slip that they printed."""
 ATTEMPTS = 10
+FORGOTTEN = 500
+"""So many tries that count no more go with each new one: a flood's all at once would hold everybody up."""
 WINDOW = timedelta(minutes=15)
 
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from datetime import datetime
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.disclosing import disclose
@@ -30,7 +32,7 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
     permit(by, ACTS[kind], place.id, place.path)
     require(entries, rules.EMPTY)
     names = [entry.name for entry in entries]
-    twice = next((name for name in names if names.count(name) > 1), "")
+    twice = next((name for name, times in Counter(names).items() if times > 1), "")
     require(not twice, rules.TWICE, name=twice)
     before, table = queries.newest(place.id, kind), written(kind, entries)
     require(before is None or written(kind, queries.lines(before.id)) != table, rules.UNCHANGED)
@@ -40,12 +42,9 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
     db.session.add(edition)
     db.session.flush()
     codes = rules.coded(place.code, kind, names, queries.codes(place.id, kind))
-    made = [
-        ListLine(edition_id=edition.id, code=code, **entry._asdict())
-        for code, entry in zip(codes, entries, strict=True)
-    ]
-    db.session.add_all(made)
-    db.session.flush()
+    rows = [(edition.id, code, *entry) for code, entry in zip(codes, entries, strict=True)]
+    bulk.put(ListLine, f"edition_id code {' '.join(Entry._fields)}", rows)
+    made = queries.lines(edition.id)
     journal.write(by, ACTS[kind], None, now, place=place.id, edition=edition.number, lines=len(made))
     disclose(
         "list.published",

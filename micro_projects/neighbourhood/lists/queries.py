@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, func, select
@@ -45,6 +45,12 @@ def lines(edition_id: int) -> Sequence[ListLine]:
     """An edition's lines, as the table had them."""
     query = select(ListLine).where(ListLine.edition_id == edition_id)
     return db.session.scalars(query.order_by(ListLine.id)).all()
+
+
+def lines_but(edition_id: int, codes_: Collection[str], most: int) -> Sequence[ListLine]:
+    """The first of an edition's lines that have none of these codes."""
+    query = select(ListLine).where(ListLine.edition_id == edition_id, ListLine.code.not_in(codes_))
+    return db.session.scalars(query.order_by(ListLine.id).limit(most)).all()
 
 
 def duties(path: str) -> Sequence[ListLine]:

@@ -12,13 +12,14 @@ from micro_projects.community.delivery import adapters, sending
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries
-from micro_projects.community.people.activation import rules
+from micro_projects.community.people.activation import message_actions, rules
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
+from support.statements import counted
 
 pytestmark = pytest.mark.founded
 AT = "/people/FT-LH"
@@ -204,3 +205,16 @@ def test_the_administrator_sends_a_code_from_the_page_of_roles(client, founded, 
     sign_in(client, "admin")
     [address, *_] = re.findall(r'href="(/people/FT-LH/codes/[^"]+)">发送开通码', client.get(AT).text)
     assert client.get(address).status_code == 200
+
+
+@pytest.mark.each_database
+def test_two_who_press_together_send_one_code_to_each(app, founded, residents, provider, clock):
+    worker, place = founded.actor("worker1", clock.now()), founded.place()
+    [mine], [theirs] = (message_actions.in_turns(place, clock.now()) for _ in range(2))
+    for some, expected in ((mine[:1], 1), (theirs, 1), (mine, 0)):
+        with act() as at:
+            assert message_actions.send_to_waiting(worker, place, some, at) == expected
+    with counted() as asked:
+        sent(app)
+    assert sorted(to for to, _ in provider.sms) == ["13900000001", "13900000002"]
+    assert sum(one.startswith("UPDATE activation") for one in asked) == 1

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
@@ -35,6 +35,20 @@ def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *,
     return _send(by, place, person_ids, now, waited_for=waited_for, life=rules.LIFE)
 
 
+def in_turns(place: Place, now: datetime) -> list[list[int]]:
+    """All residents who wait for a code and can be reached, as many together as one act takes."""
+    all_ = [one.person_id for one in queries.residents(place.id, now, None, by_message=True)]
+    return [all_[start : start + rules.AT_ONCE] for start in range(0, len(all_), rules.AT_ONCE)]
+
+
+def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: datetime) -> int:
+    """`send`, to those of one turn who still wait: somebody else may have pressed too."""
+    still = [
+        one.person_id for one in queries.residents(place.id, now, None, by_message=True, among=person_ids)
+    ]
+    return send(by, place, still, now, waited_for=False) if still else 0
+
+
 def send_to_asker(by: Actor, place: Place, person_id: int, now: datetime) -> None:
     """Whom the roll confirms has a code sent to the telephone on the roll."""
     _send(by, place, [person_id], now, waited_for=True, life=rules.ASKED_LIFE)
@@ -55,10 +69,15 @@ def _send(
 
 def note(activation_id: int, now: datetime, *, arrived: bool) -> None:
     """What became of a message; a code that did not arrive ends, so that a slip can take its place."""
+    note_all([activation_id], now, arrived=arrived)
+
+
+def note_all(activation_ids: Sequence[int], now: datetime, *, arrived: bool) -> None:
+    """`note`, of many messages."""
     came = {"sent_at": now} if arrived else {"undelivered_at": now, "ended_at": now}
     db.session.execute(
         update(Activation)
-        .where(Activation.id == activation_id, Activation.used_at.is_(None), Activation.ended_at.is_(None))
+        .where(Activation.id.in_(activation_ids), Activation.used_at.is_(None), Activation.ended_at.is_(None))
         .values(**came)
         .execution_options(synchronize_session=False)
     )

@@ -77,16 +77,24 @@ def officials(path: str, now: datetime, limit: int = 500) -> list[Waiting]:
     return list(each.values())
 
 
-def residents(place_id: int, now: datetime, limit: int, *, by_message: bool = False) -> list[Waiting]:
+def residents(
+    place_id: int,
+    now: datetime,
+    limit: int | None,
+    *,
+    by_message: bool = False,
+    among: Sequence[int] | None = None,
+) -> list[Waiting]:
     """Who stands on a community's roll without an account, a role or a code in force; the first ones.
 
-    `by_message`: only those whom a message can reach.
+    `by_message`: only those whom a message can reach. `among`: of these people only.
     """
     query = (
         _residents(now, Person.id, Person.public_name, RollEntry.household, Place.name)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
         .where(RollEntry.place_id == place_id, Activation.id.is_(None))
         .where(*([_can_reach(now)] if by_message else []))
+        .where(*([] if among is None else [RollEntry.person_id.in_(among)]))
         .order_by(RollEntry.grid_id, RollEntry.household, RollEntry.id)
     )
     return [Waiting(r[0], r[1], r[2], r[3] or "", None) for r in db.session.execute(query.limit(limit))]

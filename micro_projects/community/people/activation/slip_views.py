@@ -66,15 +66,10 @@ def send_codes(place: str) -> Any:
                 reached = [one.person_id for one in waiting if not one.undelivered]
                 sent = message_actions.send(me(), where, reached, at, waited_for=False)
         else:
-            more = code_rules.AT_ONCE
-            while more == code_rules.AT_ONCE:
+            for some in message_actions.in_turns(where, now()):
                 with act() as at:
-                    some = codes.residents(where.id, at, code_rules.AT_ONCE, by_message=True)
-                    require(some or sent, code_rules.NOT_REACHED)
-                    more = len(some)
-                    if some:
-                        ids = [one.person_id for one in some]
-                        sent += message_actions.send(me(), where, ids, at, waited_for=False)
+                    sent += message_actions.send_to_waiting(me(), where, some, at)
+            require(sent, code_rules.NOT_REACHED)
     except Refused as refused:
         return _page(where, lines(refused)), refused.refusal.status
     return redirect(url_for("people.slips", place=where.code, sent=sent), 303)

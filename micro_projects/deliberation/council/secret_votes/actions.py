@@ -13,8 +13,7 @@ from datetime import datetime
 from sqlalchemy import delete, insert, select, update
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.people.models import SignInAttempt
-from micro_projects.community.people.rules import WINDOW
+from micro_projects.community.people.actions import note_tries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.live.now import in_session
 from micro_projects.deliberation.council.motions import vote_refusals, vote_rules
@@ -155,7 +154,6 @@ def can_open(motion: Motion) -> bool:
 
 
 def note_wrong(by: Actor, session_code: str, now: datetime) -> None:
-    """Remember a wrong code for the waiting rule; old ones go. Which code it was is not kept."""
+    """Remember a wrong code for the waiting rule. Which code it was is not kept."""
     permit(by, "motion.vote_by_slip", 0, "")
-    db.session.execute(delete(SignInAttempt).where(SignInAttempt.at < now - WINDOW))
-    db.session.add(SignInAttempt(key=secret_queries.attempt_key(session_code), at=now))
+    note_tries([secret_queries.attempt_key(session_code)], now)

@@ -1,0 +1,164 @@
+"""Whoever lives in a community ten times as large is reached, and long tables come in: for `large_acts.py`."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from datetime import date, timedelta
+
+from acts import Watch
+from counting import generated
+from large_plays import PROJECTS, cast, community
+from sqlalchemy import insert, select
+from tables import drawn
+
+from micro_projects.clockwork import tick
+from micro_projects.community.delivery import paper, sending
+from micro_projects.community.delivery.models import Announcement
+from micro_projects.community.letters.models import Follow
+from micro_projects.community.people import actions as people
+from micro_projects.community.people.activation import actions as activation
+from micro_projects.community.people.activation import message_actions
+from micro_projects.community.people.activation import queries as waiting
+from micro_projects.community.people.activation import rules as slips
+from micro_projects.community.people.models import RollEntry, SignInAttempt
+from micro_projects.community.places import actions as places
+from micro_projects.community.places import map_actions, map_rules
+from micro_projects.demo.founding import again
+from micro_projects.extensions import db
+from micro_projects.kernel import base32
+from micro_projects.neighbourhood.lists import actions as lists
+from micro_projects.neighbourhood.lists.rules import MOST_LINES
+from micro_projects.neighbourhood.lists.table import Entry
+from micro_projects.proposals.screening import decision_actions
+from micro_projects.voting.codes import actions as codes
+from micro_projects.voting.codes import queries as letters
+from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
+from micro_projects.voting.counting.file_count import count_file
+from micro_projects.voting.opening import import_actions, import_chain
+from micro_projects.web.acting import act, pressed
+from micro_projects.web.models import SentForm
+from support import boards
+from support.voting import Story
+
+FOLLOWERS, PUBLISHED, STALE, TIMES = 200, 20_000, 50_000, 5
+"""Of each project; ballots of a published round; forms and tries of a busy day; how often a press is measured."""
+SAID = "".join(map(chr, range(0x4E00, 0x5200)))
+
+
+@contextmanager
+def by_message(story: Story) -> Iterator[None]:
+    """Meanwhile the installation has a channel for SMS. Nothing is sent there: `deliver` takes all."""
+    told = story.app.extensions["settings"]
+    story.app.extensions["settings"] = replace(told, sms_url="http://127.0.0.1/")
+    yield
+    story.app.extensions["settings"] = told
+
+
+def deliver(story: Story) -> None:
+    """Some hundred of the messages that wait."""
+    for _ in range(TIMES):
+        assert sending.send_due(story.app, {"sms": lambda address, message: None})
+
+
+def play_reaching(watch: Watch) -> None:
+    """Codes that open an account, on slips and by message; a vote is told by message and at the doors."""
+    with community(watch) as story, boards.at_once():
+        worker, place = story.actor("worker1"), again().place()
+        for _ in range(TIMES):
+            made = activation.draw(
+                [one.person_id for one in waiting.residents(place.id, story.clock.now(), slips.MOST)]
+            )
+            with act() as now:
+                activation.issue(worker, place, made, now)
+        with by_message(story):
+            for some in message_actions.in_turns(place, story.clock.now())[:TIMES]:
+                with act() as now:
+                    message_actions.send_to_waiting(worker, place, some, now)
+            story.clock.forward(timedelta(hours=12))
+            deliver(story)
+        with watch.away():
+            story.open_cycle()
+            story.advance({"项目": 10_000})
+            story.freeze()
+        with by_message(story):
+            story.to(story.round.opens_at + timedelta(hours=10))
+            deliver(story)
+        began = db.session.scalars(select(Announcement).where(Announcement.but != "")).one()
+        for _ in range(TIMES):
+            doors = paper.next_doors(began)
+            with act() as now:
+                paper.note(worker, place, began, doors, now)
+            to = letters.to_print(story.round.id, None, MOST_LETTERS)
+            round_, made = story.round, {one.entry_id: base32.drawn(LETTER_LENGTH) for one in to}
+            with act() as now:
+                codes.issue(worker, round_, made, now)
+
+
+def play_followed(watch: Watch) -> None:
+    """Many follow each project of a ballot, from its freezing to its approval; their letters go on by message."""
+    with community(watch, 10 * FOLLOWERS) as story, boards.at_once():
+        with watch.away():
+            story.open_cycle()
+            made = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
+            there = db.session.scalars(select(RollEntry.person_id).order_by(RollEntry.id.desc())).all()
+            with act() as now:
+                rows = [
+                    {"person_id": person, "subject_id": one.id, "since": now}
+                    for n, one in enumerate(made)
+                    for person in there[n % 10 * FOLLOWERS :][:FOLLOWERS]
+                ]
+                db.session.execute(insert(Follow), rows)
+        story.freeze()
+        story.to(story.round.opens_at)
+        with watch.away():
+            cast(story.round)
+        with by_message(story):
+            story.close()
+            story.adopt()
+            story.pass_days(1)
+        chosen = [one for one in made if one.state == "selected"]
+        story.wait_for("D3", chosen)
+        for one in chosen[:TIMES]:
+            with act() as now:
+                ruling = decision_actions.Ruling(True, "第1次", now.date(), "")
+                decision_actions.decide(story.actor("officer"), one, ruling, now)
+
+
+def play_tables(watch: Watch) -> None:
+    """A published round, a calendar, a list and a map, the last three as long as they may be."""
+    with community(watch, 0) as story:
+        worker, place = story.actor("worker1"), again().place()
+        counted = count_file(generated(PUBLISHED, 4 * PROJECTS, "greedy").encode())
+        import_chain.bring_in(worker, place, counted, import_actions.ahead(counted))
+        days = [date(2030, 1, 1) + timedelta(days=n) for n in range(10_000)]
+        lines = [places.DayLine(on, on.weekday() < 5 and on.day > 1, "节", "通知", False) for on in days]
+        with act() as now:
+            places.import_calendar(story.actor("admin"), lines, now)
+        services = [Entry(f"服务{n}", SAID[n:][:100], whom="居民", how="到窗口") for n in range(MOST_LINES)]
+        with act() as now:
+            lists.publish(worker, place, "services", services, now)
+        tick(story.app)
+        outlines = map_rules.read(drawn(300), map_rules.codes_in(drawn(300)))
+        with act() as now:
+            map_actions.import_map(worker, place, outlines, now)
+
+
+def play_forgetting(watch: Watch) -> None:
+    """The first form and the first wrong password, days after a busy one."""
+    with community(watch, 0) as story:
+        with watch.away(), act() as now:
+            db.session.execute(
+                insert(SentForm), [{"digest": os.urandom(32), "at": now} for _ in range(STALE)]
+            )
+            db.session.execute(
+                insert(SignInAttempt), [{"key": os.urandom(32), "at": now} for _ in range(STALE)]
+            )
+        story.clock.forward(timedelta(days=3))
+        with story.app.test_request_context(method="POST", data={"once": "1"}), pressed():
+            pass
+        with act() as now:
+            people.note_tries([os.urandom(32)], now)
+        tick(story.app)

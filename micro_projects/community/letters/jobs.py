@@ -1,0 +1,35 @@
+"""What the clock does for the inbox: what an act had to say to many."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from sqlalchemy import func, select
+
+from micro_projects.community.letters import actions
+from micro_projects.community.letters.models import Mailing
+from micro_projects.extensions import db
+from micro_projects.kernel.due import Due, Job
+
+
+def mailings(now: datetime) -> Iterator[Due]:
+    """All that wait, as one piece of work."""
+    first, last = db.session.execute(select(func.min(Mailing.at), func.max(Mailing.at))).one()
+    if first and last:
+        yield Due(last.isoformat(), first)
+
+
+def delivered(due: Due, now: datetime) -> None:
+    """The pieces left nothing to do."""
+
+
+JOBS = (
+    Job(
+        "letters.mailing",
+        mailings,
+        delivered,
+        among=Mailing.id.is_not(None),
+        piece=lambda due, now: actions.deliver_next(),
+    ),
+)

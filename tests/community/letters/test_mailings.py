@@ -1,0 +1,92 @@
+"""What goes to many is kept with its act in a row, and becomes the same letters by the next tick."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import func, select
+
+from micro_projects import migrating
+from micro_projects.clockwork import tick
+from micro_projects.community.letters import actions, rules
+from micro_projects.community.letters.models import Letter, Mailing
+from micro_projects.community.people.models import Person
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
+from support.ballot import stamp
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+TEXT = N_("请在%(until)s前答复。")
+
+
+@pytest.fixture
+def everybody(inside):
+    all_ = db.session.scalars(select(Person.id).order_by(Person.id)).all()
+    assert len(all_) > rules.IN_A_MAILING
+    return all_
+
+
+def write(people, now):
+    actions.send(people, say(TEXT, until=now + timedelta(days=1)), "/account", now)
+
+
+def letters():
+    """Who has one, and in how many ways they read."""
+    db.session.rollback()
+    said = (Letter.at, Letter.facts, Letter.url, Letter.weight, Letter.tell_at, Letter.read_at)
+    rows = db.session.execute(select(Letter.person_id, *said).where(Letter.msgid == TEXT)).all()
+    return sorted(row[0] for row in rows), len({row[1:] for row in rows})
+
+
+def test_each_has_one_letter_like_that_of_who_had_it_at_once(inside, clock, everybody):
+    with act() as now:
+        write(everybody[1:], now)
+        write(everybody[:1], now)
+    assert letters() == (everybody[:1], 1)
+    clock.forward(timedelta(seconds=5))
+    tick(inside)
+    tick(inside)
+    assert letters() == (everybody, 1)
+    assert db.session.scalar(select(func.count()).select_from(Mailing)) == 0
+
+
+def test_a_second_one_of_the_same_instant_is_not_taken_for_done(inside, everybody):
+    for times in (1, 2):
+        with act() as now:
+            write(everybody, now)
+        tick(inside)
+        assert letters()[0] == sorted(everybody * times)
+
+
+def test_a_step_of_many_things_writes_few_letters_and_always_those_to_a_few(inside, everybody):
+    with act() as now, actions.together():
+        for start in range(0, 300, 60):
+            write(everybody[start : start + 60], now)
+        write(everybody[60 : 60 + rules.IN_AN_ACT - 60], now)
+        write(everybody[300:303], now)
+    assert letters()[0] == [*everybody[: rules.IN_AN_ACT], *everybody[300:303]]
+
+
+def test_an_act_that_is_taken_back_tells_nobody(inside, everybody):
+    def fails():
+        with act() as now:
+            write(everybody, now)
+            raise KeyError
+
+    with pytest.raises(KeyError):
+        fails()
+    tick(inside)
+    assert letters()[0] == []
+
+
+def test_going_back_a_release_nobody_misses_theirs(inside, everybody, database_url):
+    with act() as now:
+        write(everybody[1:], now)
+        write(everybody[:1], now)
+    db.session.rollback()
+    stamp(database_url)
+    migrating.downgrade(db.engine, "0031")
+    assert letters() == (everybody, 1)
