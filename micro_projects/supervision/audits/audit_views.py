@@ -179,18 +179,15 @@ def _looks(one: Audit, form: Any, audits_it: bool) -> dict[str, Any]:
     }
 
 
-def _done(code: str, form: Any, work: Callable[[Audit, datetime], Any], *, within: Any = publish) -> Any:
-    """Do one act on the audit and go back to its page.
-
-    What it would publish is shown first, except a sample: nobody may see what would be drawn and then stop.
-    """
+def _done(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
+    """Do one act on the audit and go back to its page; what it would publish is shown first."""
     one = queries.audit(code)
     return handle_form(
         form,
         lambda at: work(one, at),
         lambda refused: _page(queries.audit(code), form=form, refused=refused),
         url_for("audits.audit", code=code),
-        within=within,
+        within=publish,
     )
 
 
@@ -205,13 +202,16 @@ def extend(code: str) -> Any:
 @bp.post("/audits/<code>/samples")
 @allow("audit.sample")
 def draw(code: str) -> Any:
-    """Draw a sample."""
-    form = forms.Sample()
-
-    def work(one: Audit, at: datetime) -> None:
-        sample_actions.sample(me(), one, form.what.data, form.size.data, at)
-
-    return _done(code, form, work, within=act)
+    """Draw a sample. It is not shown first: nobody may see what would be drawn and then stop."""
+    form, one = forms.Sample(), queries.audit(code)
+    return handle_form(
+        form,
+        lambda at, things: sample_actions.sample(me(), one, form.what.data, form.size.data, at, things),
+        lambda refused: _page(queries.audit(code), form=form, refused=refused),
+        url_for("audits.audit", code=code),
+        ahead=lambda: sample_actions.population(me(), one, form.what.data),
+        within=act,
+    )
 
 
 @bp.post("/audits/<code>/hear")

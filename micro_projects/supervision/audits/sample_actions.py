@@ -15,19 +15,28 @@ from micro_projects.kernel.refusal import require
 from micro_projects.supervision.audits import disclosing, population_queries, queries, rules
 from micro_projects.supervision.audits.actions import period, require_independent, secret_of
 from micro_projects.supervision.audits.models import Audit, AuditItem, AuditPaper, AuditSample
+from micro_projects.supervision.audits.population_queries import Thing
 from micro_projects.web.access import permit
 
 
-def sample(by: Actor, audit: Audit, what: str, size: int, now: datetime) -> AuditSample:
+def population(by: Actor, audit: Audit, what: str) -> list[Thing]:
+    """What a sample is drawn from: slow for a district, so better before the act."""
+    permit(by, "audit.sample", audit.place_id, audit.path)
+    return population_queries.things(what, audit.path, *period(audit))
+
+
+def sample(
+    by: Actor, audit: Audit, what: str, size: int, now: datetime, ahead: list[Thing] | None = None
+) -> AuditSample:
     """Draw a sample as a public lot is drawn, with the audit's secret (`rules.drawn_with`) and the sample's number.
 
     Its size and a salted digest are disclosed at once, so that no sample can be left out or drawn again in
-    secret; what was drawn stays the auditor's until the report.
+    secret; what was drawn stays the auditor's until the report. `ahead`: the `population`, read just before.
     """
     permit(by, "audit.sample", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(audit.state == "open", rules.NOT_RUNNING)
-    things = population_queries.things(what, audit.path, *period(audit))
+    things = population(by, audit, what) if ahead is None else ahead
     require(things, rules.EMPTY_POPULATION)
     require(0 < size <= len(things), rules.SAMPLE_SIZE, most=len(things))
     number = len(queries.samples(audit.id)) + 1
