@@ -8,7 +8,6 @@ from datetime import datetime, timedelta
 from sqlalchemy import ColumnElement, Executable, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
@@ -64,10 +63,7 @@ def _rounds(actor: Actor) -> Executable:
 
 def _letters_wait() -> ColumnElement[bool]:
     return exists(
-        select(RoundVoter.entry_id)
-        .join(RollEntry, RollEntry.id == RoundVoter.entry_id)
-        .where(RoundVoter.round_id == Round.id, TO_PRINT)
-        .correlate(Round)
+        select(RoundVoter.entry_id).where(RoundVoter.round_id == Round.id, TO_PRINT).correlate(Round)
     )
 
 

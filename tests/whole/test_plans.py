@@ -28,6 +28,7 @@ from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.proposals.proposal import page_queries as proposals
 from micro_projects.verification.evidence import queries as evidence
+from micro_projects.voting import week
 from micro_projects.voting.codes import actions as letters
 from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.rounds import casting_queries, households
@@ -125,6 +126,7 @@ def test_postgresql_expects_a_new_round_to_be_like_the_others(inside):
 WHO_VOTED = {
     "a voter's own page": lambda: casting_queries.mine_of(NEW, 1),
     "who is reminded": lambda: rounds.need_not_vote(NEW, range(1, 301)),
+    "whether letters wait": lambda: db.session.execute(*week._rounds(WORKER)),
     "who may have a letter": lambda: letters._may_have(NEW, [*range(1, 301)]),
 }
 
@@ -138,5 +140,6 @@ def test_a_mark_is_found_by_its_voter_though_postgresql_knows_of_one_round_only(
     question, told = asked[-1]
     [whole] = ask(f"EXPLAIN (FORMAT JSON) {question}", told).scalar_one()
     of_marks = [step for step in steps(whole["Plan"]) if step.get("Relation Name") == "roll_mark"]
+    assert [step for step in steps(whole["Plan"]) if step.get("Join Type") == "Anti"] == []
     assert of_marks
     assert all("entry_id" in step.get("Index Cond", "") for step in of_marks)

@@ -35,14 +35,22 @@ from micro_projects.voting.rounds.households import channel_of, of_its_place, ro
 from micro_projects.voting.rounds.models import Round, RoundVoter
 
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
-HAS_LETTER: ColumnElement[bool] = exists().where(_LIVE, VotingCode.cancelled_at.is_(None))
-HAS_ACCOUNT: ColumnElement[bool] = exists().where(
-    Account.person_id == RollEntry.person_id, Account.closed_at.is_(None)
+
+
+def _there(query: Select[int], *own: Any) -> ColumnElement[bool]:
+    """Looked up for each voter, like `channel_of`: of EXISTS PostgreSQL makes a join, planned by older numbers."""
+    return query.correlate_except(*own).scalar_subquery().is_not(None)
+
+
+_OPEN = select(Account.person_id).where(Account.closed_at.is_(None))
+_VOTER = aliased(RollEntry)
+_THEIRS = select(_VOTER.person_id).where(_VOTER.id == RoundVoter.entry_id).correlate_except(_VOTER)
+HAS_LETTER = _there(select(VotingCode.id).where(_LIVE, VotingCode.cancelled_at.is_(None)), VotingCode)
+HAS_ACCOUNT: ColumnElement[bool] = exists(_OPEN.where(Account.person_id == RollEntry.person_id))
+ON_PAPER = func.coalesce(channel_of(RoundVoter.round_id, RoundVoter.entry_id), "") == "paper"
+TO_PRINT = and_(
+    ~HAS_LETTER, ~ON_PAPER, ~_there(_OPEN.where(Account.person_id == _THEIRS.scalar_subquery()), Account)
 )
-ON_PAPER: ColumnElement[bool] = (
-    func.coalesce(channel_of(RoundVoter.round_id, RoundVoter.entry_id), "") == "paper"
-)
-TO_PRINT = and_(~HAS_ACCOUNT, ~HAS_LETTER, ~ON_PAPER)
 """Who gets a letter without asking: no account, none yet, and no paper handed in, which nothing replaces."""
 
 
