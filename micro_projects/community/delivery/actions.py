@@ -20,7 +20,7 @@ from micro_projects.community.people.activation.message_actions import Outgoing
 from micro_projects.community.people.activation.printing import ADDRESS
 from micro_projects.community.people.activation.queries import reached_by
 from micro_projects.community.people.activation.rules import ADDRESSES
-from micro_projects.community.people.queries import vault
+from micro_projects.community.people.queries import secrets, vault
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -130,22 +130,38 @@ def _by_message(
     db.session.execute(insert(Dispatch), rows)
 
 
-def send_on(person_id: int, now: datetime) -> None:
-    """Everything that waits in somebody's inbox, as one message; nothing when they do not want it outside."""
-    letters = queries.waiting_letters(person_id)
-    if not letters:
-        return
-    chosen = queries.choice(person_id)
-    wanted = [one for one in letters if one.weight >= chosen.least and one.read_at is None]
-    if wanted and chosen.channel in queries.channels() and queries.address(person_id, chosen.channel):
-        lines: list[canonical.Value] = [
-            {"facts": canonical.load(one.facts.encode()), "msgid": one.msgid, "url": one.url}
-            for one in wanted
-        ]
-        last = max(one.id for one in letters)
-        row = _dispatch(f"{person_id}-{last}", chosen.channel, lines, None, now)
-        db.session.add(Dispatch(person_id=person_id, place_id=None, **row))
-    db.session.execute(update(Letter).where(Letter.id.in_([one.id for one in letters])).values(tell_at=None))
+def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
+    """Everything that waits in somebody's inbox, as one message; nothing when they do not want it outside.
+
+    The same for each of the `others`.
+    """
+    letters = queries.waiting_letters(person_id, *others)
+    theirs: dict[int, list[Letter]] = {}
+    for one in letters:
+        theirs.setdefault(one.person_id, []).append(one)
+    chosen, rows = queries.choices([*theirs]), []
+    for channel in sorted({one.channel for one in chosen.values()} & queries.channels()):
+        addresses = secrets(
+            [person for person in theirs if chosen[person].channel == channel], ADDRESSES[channel]
+        )
+        for person, address in addresses.items():
+            if address and (lines := _wanted(theirs[person], chosen[person].least)):
+                key = f"{person}-{max(one.id for one in theirs[person])}"
+                rows.append({"person_id": person, **_dispatch(key, channel, lines, None, now)})
+    if rows:
+        db.session.execute(insert(Dispatch), rows)
+    if letters:
+        db.session.execute(
+            update(Letter).where(Letter.id.in_([one.id for one in letters])).values(tell_at=None)
+        )
+
+
+def _wanted(letters: Iterable[Letter], least: int) -> list[canonical.Value]:
+    return [
+        {"facts": canonical.load(one.facts.encode()), "msgid": one.msgid, "url": one.url}
+        for one in letters
+        if one.weight >= least and one.read_at is None
+    ]
 
 
 def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) -> None:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from sqlalchemy import func, select
+from sqlalchemy import select
 
-from micro_projects.community.delivery import actions
+from micro_projects.community.delivery import actions, queries, rules
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
@@ -30,21 +30,15 @@ def tell(due: Due, now: datetime) -> None:
 
 
 def letters(now: datetime) -> Iterator[Due]:
-    """People with letters whose hour has come."""
-    come = select(Letter.id).where(Letter.tell_at <= now)  # these first, else all letters are read by person
-    query = (
-        select(Letter.person_id, func.max(Letter.id), func.min(Letter.tell_at))
-        .where(Letter.id.in_(come))
-        .group_by(Letter.person_id)
-        .limit(AT_ONCE)
-    )
-    for person, last, at in db.session.execute(query):
-        yield Due(f"{person}:{last}", at or now)
+    """Letters whose hour has come: each stands for as many as one act sends on."""
+    for person, letter, at in queries.letters_due(now, AT_ONCE)[:: rules.SENT_ON]:
+        yield Due(f"{person}:{letter}", at or now)
 
 
 def send_on(due: Due, now: datetime) -> None:
-    """One of them."""
-    actions.send_on(int(due.key.partition(":")[0]), now)
+    """To whom that one is, and to those who have waited longest."""
+    others = {person for person, _, _ in queries.letters_due(now, rules.SENT_ON)}
+    actions.send_on(int(due.key.partition(":")[0]), now, others)
 
 
 JOBS = (

@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from flask import current_app
-from sqlalchemy import ColumnElement, exists, func, select, true
+from sqlalchemy import ColumnElement, Row, exists, func, select, true
 
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
 from micro_projects.community.letters.models import Letter
@@ -39,8 +39,14 @@ class Chosen(NamedTuple):
 
 def choice(person_id: int) -> Chosen:
     """What somebody chose; else by SMS what waits for them, and votes."""
-    row = db.session.get(DeliveryChoice, person_id)
-    return Chosen("sms", DEADLINE) if row is None else Chosen(row.channel, row.least)
+    return choices([person_id])[person_id]
+
+
+def choices(person_ids: Sequence[int]) -> dict[int, Chosen]:
+    """The same of each of these."""
+    query = select(DeliveryChoice).where(DeliveryChoice.person_id.in_(person_ids))
+    own = {row.person_id: Chosen(row.channel, row.least) for row in db.session.scalars(query)}
+    return dict.fromkeys(person_ids, Chosen("sms", DEADLINE)) | own
 
 
 def address(person_id: int, channel: str) -> str:
@@ -48,9 +54,15 @@ def address(person_id: int, channel: str) -> str:
     return people.secret(person_id, ADDRESSES[channel]) or ""
 
 
-def waiting_letters(person_id: int) -> Sequence[Letter]:
+def letters_due(now: datetime, most: int) -> Sequence[Row[int, int, datetime | None]]:
+    """The letters whose hour came first: whose, which, and when."""
+    query = select(Letter.person_id, Letter.id, Letter.tell_at).where(Letter.tell_at <= now)
+    return db.session.execute(query.order_by(Letter.tell_at).limit(most)).all()
+
+
+def waiting_letters(person_id: int, *others: int) -> Sequence[Letter]:
     """Letters that were not sent on yet, the weightiest first."""
-    query = select(Letter).where(Letter.person_id == person_id, Letter.tell_at.is_not(None))
+    query = select(Letter).where(Letter.person_id.in_([person_id, *others]), Letter.tell_at.is_not(None))
     return db.session.scalars(query.order_by(Letter.weight.desc(), Letter.id)).all()
 
 

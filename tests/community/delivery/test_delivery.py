@@ -22,6 +22,7 @@ from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
 from support.founded import PASSWORD
 from support.people import People
+from support.statements import counted
 from support.voting import Story
 
 pytestmark = pytest.mark.founded
@@ -184,3 +185,27 @@ def test_nobody_is_woken():
     assert rules.awake(night, ZONE).astimezone(ZONE).hour == 8
     assert rules.awake(night, ZONE).astimezone(ZONE).day == 3
     assert rules.awake(night - timedelta(hours=5), ZONE) == night - timedelta(hours=5)
+
+
+@pytest.mark.each_database
+def test_letters_of_many_are_sent_on_by_a_few_acts_each_as_they_chose(story, provider):
+    choose(story, "resident02", "mail", address="two@example.cn")
+    choose(story, "resident03", "")
+    with act() as at:
+        phones = [f"139{n:08d}" for n in range(2 * rules.SENT_ON + 1)]
+        many = [people.add_person(CLOCK_ACTOR, "周一", at, phone=phone).id for phone in phones]
+        for person in (story.actor("resident02").id, story.actor("resident03").id, *many):
+            inbox.send(
+                [person],
+                say("请%(n)d号在%(until)s以前答复。", n=person, until=at + timedelta(days=2)),
+                "/y",
+                at,
+            )
+    with counted() as asked:
+        tick(story.app)
+    assert sum(one.startswith("INSERT INTO due_work") for one in asked) < 10
+    sent(story.app)
+    assert sorted((to, text.partition("号")[0]) for to, text in provider.sms) == [
+        (phone, f"请{person}") for phone, person in zip(phones, many, strict=True)
+    ]
+    assert [mail["To"] for mail in provider.mails] == ["two@example.cn"]
