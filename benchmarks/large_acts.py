@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 
-import large_mail
+import large_crowds
 import large_plays as large
 from acts import Watch, tell
 
@@ -26,7 +26,7 @@ WHY = {
 
 PLAYED = {
     name.removeprefix("play_"): play
-    for name, play in (vars(large) | vars(large_mail)).items()
+    for name, play in (vars(large) | vars(large_crowds)).items()
     if name.startswith("play_")
 }
 

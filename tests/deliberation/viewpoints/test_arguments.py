@@ -76,6 +76,7 @@ def test_a_comment_becomes_an_argument_in_its_own_words(story: Story) -> None:
     assert told.author_id == author.id
 
 
+@pytest.mark.each_database
 def test_marks_and_the_order_they_make(story: Story) -> None:
     """Twelve for the proposal lift their own argument; what both sides find right stands above it."""
     p = story.deliberating()

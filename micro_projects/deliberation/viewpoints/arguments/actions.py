@@ -127,9 +127,9 @@ def _rank(proposal: Proposal) -> None:
     """Put a proposal's arguments in order, by the groups there are now."""
     grouped = argument_queries.groups(proposal.id, proposal.place_id)
     marks = argument_queries.marks(proposal.id, grouped)
-    totals = argument_queries.totals(proposal.id)
+    totals, ranks = argument_queries.totals(proposal.id), argument_queries.ranks(proposal.id)
     for place, argument_id in enumerate(bridging.order(marks), 1):
-        row = db.session.get(ArgumentRank, argument_id)
+        row = ranks.get(argument_id)
         if row is None:
             row = ArgumentRank(argument_id=argument_id)
             db.session.add(row)

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Sequence
+from itertools import repeat
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, and_, func, select
+from sqlalchemy import ColumnElement, Executable, Select, Text, and_, cast, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
@@ -137,36 +138,38 @@ def _stances(proposal_id: int, place_id: int) -> dict[int, str]:
 
 def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
     """The marks of each argument (by its id), counted by group; who is of no group is undecided, or left out."""
-    query = (
-        select(Argument.id, ArgumentMark.entry_id, ArgumentMark.agrees)
-        .outerjoin(ArgumentMark, ArgumentMark.argument_id == Argument.id)
-        .where(Argument.proposal_id == proposal_id)
-    )
-    counted: dict[int, Counter[tuple[object, bool]]] = defaultdict(Counter)
-    other = "undecided" if grouped.basis == "stance" else None
-    for argument_id, entry, agrees in db.session.execute(query):
-        told = counted[argument_id]
-        if entry is not None:
-            told[grouped.of.get(entry, other), bool(agrees)] += 1
-    order = sorted(grouped.all, key=str)
+    other, order = "undecided" if grouped.basis == "stance" else None, sorted(grouped.all, key=str)
+
+    def by_group(entries: str | None) -> Counter[object]:
+        return Counter(map(grouped.of.get, map(int, (entries or "").split()), repeat(other)))
+
+    who = func.aggregate_strings(cast(ArgumentMark.entry_id, Text), " ")  # thousands: not a row for each
+    counted = {}
+    for argument_id, *entries in db.session.execute(_of_each(proposal_id, who)):
+        right, wrong = map(by_group, entries)
+        counted[argument_id] = [Marks(right[group], wrong[group]) for group in order]
+    return counted
+
+
+def _of_each(proposal_id: int, what: ColumnElement[Any]) -> Select[int, Any, Any]:
+    """For each argument: `what` of those who find it right, and of those who do not."""
+    its = select(what).where(ArgumentMark.argument_id == Argument.id)
+    right, wrong = (its.where(ArgumentMark.agrees.is_(so)).scalar_subquery() for so in (True, False))
+    return select(Argument.id, right, wrong).where(Argument.proposal_id == proposal_id)
+
+
+def ranks(proposal_id: int) -> dict[int, ArgumentRank]:
+    """Where each argument stands, by its id."""
+    query = select(ArgumentRank).join(Argument, Argument.id == ArgumentRank.argument_id)
     return {
-        argument_id: [Marks(told[group, True], told[group, False]) for group in order]
-        for argument_id, told in counted.items()
+        row.argument_id: row for row in db.session.scalars(query.where(Argument.proposal_id == proposal_id))
     }
 
 
 def totals(proposal_id: int) -> dict[int, Marks]:
     """All marks of each argument, by its id."""
-    query = (
-        select(ArgumentMark.argument_id, ArgumentMark.agrees, func.count())
-        .join(Argument, Argument.id == ArgumentMark.argument_id)
-        .where(Argument.proposal_id == proposal_id)
-        .group_by(ArgumentMark.argument_id, ArgumentMark.agrees)
-    )
-    counted: Counter[tuple[int, bool]] = Counter()
-    for argument_id, agrees, n in db.session.execute(query):
-        counted[argument_id, bool(agrees)] = n
-    return {one: Marks(counted[one, True], counted[one, False]) for one in {key[0] for key in counted}}
+    rows = db.session.execute(_of_each(proposal_id, func.count()))
+    return {argument_id: Marks(right, wrong) for argument_id, right, wrong in rows if right or wrong}
 
 
 class Side(NamedTuple):

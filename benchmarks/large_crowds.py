@@ -1,4 +1,4 @@
-"""Whoever lives in a community ten times as large is reached, and long tables come in: for `large_acts.py`."""
+"""What many people, or long tables, bring about in a community ten times as large: for `large_acts.py`."""
 
 from __future__ import annotations
 
@@ -26,6 +26,8 @@ from micro_projects.community.people.activation import rules as slips
 from micro_projects.community.people.models import RollEntry, SignInAttempt
 from micro_projects.community.places import actions as places
 from micro_projects.community.places import map_actions, map_rules
+from micro_projects.deliberation.viewpoints.arguments import actions as arguments
+from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentMark
 from micro_projects.demo.founding import again
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
@@ -43,8 +45,8 @@ from micro_projects.web.models import SentForm
 from support import boards
 from support.voting import Story
 
-FOLLOWERS, PUBLISHED, STALE, TIMES = 200, 20_000, 50_000, 5
-"""Of each project; ballots of a published round; forms and tries of a busy day; how often a press is measured."""
+FOLLOWERS, ARGUMENTS, PUBLISHED, STALE, TIMES = 200, 60, 20_000, 50_000, 5
+"""Of each project; of one proposal; ballots of a published round; a busy day's forms and tries; presses measured."""
 SAID = "".join(map(chr, range(0x4E00, 0x5200)))
 
 
@@ -162,3 +164,27 @@ def play_forgetting(watch: Watch) -> None:
         with act() as now:
             people.note_tries([os.urandom(32)], now)
         tick(story.app)
+
+
+def play_arguing(watch: Watch) -> None:
+    """A proposal that many argue about: each of them has found half of its arguments right or wrong."""
+    with community(watch, 3 * FOLLOWERS) as story, boards.at_once():
+        with watch.away():
+            story.open_cycle()
+            story.deliberate([made := story.propose("项目", 10_000)])
+        there = db.session.scalars(select(RollEntry).order_by(RollEntry.id.desc()).limit(3 * FOLLOWERS)).all()
+        for n in range(ARGUMENTS):
+            with act() as now:
+                arguments.write(story.actor(f"resident{n + 1:02d}"), made, "for", f"理由{SAID[n]}", now)
+        with watch.away(), act():
+            said = db.session.scalars(select(Argument.id)).all()
+            marks = [
+                {"argument_id": one, "entry_id": entry.id, "agrees": (n + one) % 3 > 0}
+                for n, entry in enumerate(there)
+                for one in said[n % 2 :: 2]
+            ]
+            db.session.execute(insert(ArgumentMark), marks)
+        for n in range(TIMES):
+            by = story.actor(f"resident{n + 1:02d}")
+            with act() as now:
+                arguments.mark(by, made, ARGUMENTS, True, now)
