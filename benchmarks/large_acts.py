@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 
-import large_crowds
+import large_crowds as crowds
 import large_plays as large
 from acts import Watch, tell
 
@@ -19,6 +19,8 @@ WHY = {
     "minutes.sign": "the last signature puts all that was advanced on notice",
     "people.import_roll": "a roll comes in force all at once; written before",
     "bank.import_statement": "a statement is taken over whole or not at all, and its lines are matched",
+    "objection.acknowledge": "all that were ticked are taken up, or none; each has its entry in the log",
+    "objection.reject": "one answer to all that were ticked, shown first as one; each has its entry in the log",
     "places.add": "the first act of a founding: the calendar of three years, the log, the administrator",
 }
 """What an act that takes longer cannot leave to others."""
@@ -26,7 +28,7 @@ WHY = {
 
 PLAYED = {
     name.removeprefix("play_"): play
-    for name, play in (vars(large) | vars(large_crowds)).items()
+    for name, play in (vars(large) | vars(crowds)).items()
     if name.startswith("play_")
 }
 
@@ -40,7 +42,10 @@ def main(kind: str = "sqlite") -> None:
         f"{large.PEOPLE:,} on the roll, {large.PROPOSALS} proposals, {large.PROJECTS} on one agenda; over those "
         f"{large.BALLOTS:,} ballots sealed and {large.PAPER:,} on paper; {large.TALKING:,} people who answer "
         f"{large.STATEMENTS} statements; a bank's statement of {large.LINES:,} lines with {large.PAID} payments; "
-        f"a table of {large.STAFF} staff, a workbook with {large.SEATS:,} council seats; the demo's whole year on "
+        f"a table of {large.STAFF} staff, a workbook with {large.SEATS:,} council seats; "
+        f"{crowds.FOLLOWERS} who follow each project, {crowds.ARGUMENTS} arguments marked by {3 * crowds.FOLLOWERS}, "
+        f"{crowds.OBJECTIONS} objections; codes, slips and messages for that roll; a published round of "
+        f"{crowds.PUBLISHED:,}; a list, a calendar and a map at their limits; the demo's whole year on "
         "that roll. What takes longer says why."
     )
     tell(watch, WHY)

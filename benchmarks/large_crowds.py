@@ -29,8 +29,12 @@ from micro_projects.community.places import map_actions, map_rules
 from micro_projects.deliberation.viewpoints.arguments import actions as arguments
 from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentMark
 from micro_projects.demo.founding import again
+from micro_projects.disclosure.objections import actions as objections
+from micro_projects.disclosure.objections import deciding
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
+from micro_projects.kernel.actor import Actor, OnRoll
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.lists.rules import MOST_LINES
 from micro_projects.neighbourhood.lists.table import Entry
@@ -45,8 +49,9 @@ from micro_projects.web.models import SentForm
 from support import boards
 from support.voting import Story
 
-FOLLOWERS, ARGUMENTS, PUBLISHED, STALE, TIMES = 200, 60, 20_000, 50_000, 5
-"""Of each project; of one proposal; ballots of a published round; a busy day's forms and tries; presses measured."""
+FOLLOWERS, ARGUMENTS, OBJECTIONS, PUBLISHED = 200, 60, 100, 20_000
+STALE, TIMES = 50_000, 5
+"""A busy day's forms and tries; how often a press is measured."""
 SAID = "".join(map(chr, range(0x4E00, 0x5200)))
 
 
@@ -188,3 +193,24 @@ def play_arguing(watch: Watch) -> None:
             by = story.actor(f"resident{n + 1:02d}")
             with act() as now:
                 arguments.mark(by, made, ARGUMENTS, True, now)
+
+
+def play_objecting(watch: Watch) -> None:
+    """Many object to one proposal; an officer takes them all up, and answers them with one answer."""
+    with community(watch, OBJECTIONS) as story, boards.at_once():
+        with watch.away():
+            story.open_cycle()
+            notice = story.disclose("D1", [made := story.propose("项目", 10_000)])
+        place, officer = again().place(), story.actor("officer")
+        for entry in db.session.scalars(
+            select(RollEntry).order_by(RollEntry.id.desc()).limit(OBJECTIONS)
+        ).all():
+            by = Actor(entry.person_id, "居民", (), (OnRoll(entry.id, place.id, place.path),))
+            with act() as now:
+                objections.file_objection(by, notice, objections.Said(made.ref, SAID[:100]), now)
+        with act() as now:
+            deciding.acknowledge_together(officer, db.session.scalars(select(Objection)).all(), now)
+        with act() as now:
+            deciding.decide_together(
+                officer, db.session.scalars(select(Objection)).all(), "rejected", SAID, now
+            )

@@ -110,7 +110,8 @@ def by_thousands(*columns: QueryableAttribute[Any]) -> None:
     """
     for one in columns:
         said = f"ALTER TABLE {one.table.name} ALTER COLUMN {one.name} SET STATISTICS 1"
-        event.listen(one.table, "after_create", sa.DDL(said).execute_if(dialect="postgresql"))
+        told = sa.DDL(said)  # type: ignore[no-untyped-call]
+        event.listen(one.table, "after_create", told.execute_if(dialect="postgresql"))
 
 
 # -- one writer at a time -----------------------------------------------------------------------------

@@ -50,7 +50,7 @@ def _write(
 ) -> None:
     kept = canonical.dump(sentence.kept()).decode()
     weight = max(least, rules.weight(sentence.facts, now))
-    message = _message(people, sentence.msgid, kept, url, now, weight, subject_id)
+    message = _message(people, now, weight, msgid=sentence.msgid, facts=kept, url=url, subject_id=subject_id)
     if (gathered := _gathered.get()) is None:
         _post([message])
     else:
@@ -68,7 +68,7 @@ def put(
     subject_id: int | None = None,
 ) -> None:
     """A sentence as it is kept, into each inbox now, however many they are."""
-    _into_inboxes([_message(people, msgid, facts, url, now, weight, subject_id)])
+    _into_inboxes([_message(people, now, weight, msgid=msgid, facts=facts, url=url, subject_id=subject_id)])
 
 
 class _Message(NamedTuple):
@@ -76,19 +76,11 @@ class _Message(NamedTuple):
     said: dict[str, Any]
 
 
-def _message(
-    people: Iterable[int | None],
-    msgid: str,
-    facts: str,
-    url: str,
-    now: datetime,
-    weight: int,
-    subject_id: int | None,
-) -> _Message:
+def _message(people: Iterable[int | None], now: datetime, weight: int, **said: Any) -> _Message:
     """Where this installation sends messages, it goes on from the inbox."""
     tell_at = rules.tell_at(weight, now, ZONE) if current_app.extensions["settings"].channels else None
-    said = {"at": now, "msgid": msgid, "facts": facts, "url": url, "subject_id": subject_id, "weight": weight}
-    return _Message(sorted({one for one in people if one is not None}), said | {"tell_at": tell_at})
+    said |= {"at": now, "weight": weight, "tell_at": tell_at}
+    return _Message(sorted({one for one in people if one is not None}), said)
 
 
 def _post(messages: Iterable[_Message]) -> None:

@@ -16,7 +16,7 @@ from micro_projects.kernel.due import Due, Job
 def mailings(now: datetime) -> Iterator[Due]:
     """All that wait, as one piece of work."""
     first, last = db.session.execute(select(func.min(Mailing.at), func.max(Mailing.at))).one()
-    if first and last:
+    if first is not None:
         yield Due(last.isoformat(), first)
 
 
