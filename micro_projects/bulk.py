@@ -37,8 +37,8 @@ def put(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
     if not rows:
         return
     connection, table = db.session.connection(), cast(Table, model.__table__)
-    names = columns.split()
-    assert set(names) <= set(table.c.keys())
+    assert set(columns.split()) <= set(table.c.keys())
+    names = [connection.dialect.identifier_preparer.quote(name) for name in columns.split()]
     if connection.dialect.name == "sqlite":
         into = f"INSERT INTO {table.name} ({', '.join(names)}) VALUES "  # noqa: S608  # nosec B608 - names of ours
         places = f"({', '.join('?' * len(names))})"

@@ -97,7 +97,7 @@ def disclose(
         sentence,
         facts or {},
         attachments or {},
-        db.session.scalars(*_code_of(place_id)).one(),
+        _place_code(place_id),
         f"{ref.kind}:{code}" if ref and code else None,
         *(reason_code, supersedes, at),
     )
@@ -125,6 +125,13 @@ def disclose(
     if ref is not None:  # who follows the subject hears of it
         calls.emit("disclosed", ref.kind, ref, kind, sentence, at)
     return row
+
+
+def _place_code(place_id: int) -> str:
+    known = run.places if (run := _run.get()) is not None else {}
+    if place_id not in known:
+        known[place_id] = db.session.scalars(*_code_of(place_id)).one()
+    return known[place_id]
 
 
 @built_once
@@ -194,7 +201,7 @@ _run: ContextVar[Run | None] = ContextVar("many_disclosures", default=None)
 def many() -> Iterator[None]:
     """Around an act that discloses hundreds of things: each has its entry as always, with far fewer statements.
 
-    The entries come back detached, and their parts are stored at the end: nothing inside may read them.
+    The entries come back detached and are stored at the end: nothing inside may read them, or hang a notice on one.
     """
     db.session.flush()
     log = current_log()

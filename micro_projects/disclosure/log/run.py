@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any, cast
+from typing import Any
 
-from sqlalchemy import Table, bindparam, insert, update
-
-from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
+from micro_projects import bulk
+from micro_projects.disclosure.log.models import ContentPart, LogEntry, LogNode
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle
 
-_LOG, _ENTRY = cast(Table, Log.__table__), cast(Table, LogEntry.__table__)
-_GROW = update(_LOG).where(_LOG.c.id == bindparam("log")).values(size=_LOG.c.size + 1)
-_PUT = insert(_ENTRY)
+_COLUMNS = tuple(LogEntry.__table__.c.keys())
+_INTO = "INSERT INTO log_entry ({})".format(", ".join(f'"{name}"' for name in _COLUMNS))
+_SQLITE = "UPDATE log SET size = size + 1 WHERE id = ?", f"{_INTO} VALUES ({', '.join('?' * len(_COLUMNS))})"
+_POSTGRESQL = (
+    "WITH grown AS (UPDATE log SET size = size + 1 WHERE id = %s RETURNING id) "  # noqa: S608  # nosec B608 - names of ours
+    f"{_INTO} SELECT {', '.join(['%s'] * len(_COLUMNS))} FROM grown"
+)
+"""The head grows by one and an entry stands at it, by one statement: the driver sends many without waiting."""
 
 
 class Run:
@@ -21,31 +25,43 @@ class Run:
 
     def __init__(self, log_id: int, size: int, stored: merkle.Read) -> None:
         self.log_id, self.size, self._stored = log_id, size, stored
+        self.places: dict[int, str] = {}
+        """The codes of the places that its entries named."""
+        self._entries: list[Mapping[str, Any]] = []
         self._nodes: dict[tuple[int, int], bytes] = {}
-        self._parts: list[dict[str, Any]] = []
+        self._parts: list[tuple[Any, ...]] = []
 
     def put(self, entry: LogEntry, parts: Iterable[Mapping[str, Any]]) -> None:
-        """One entry at the head; the database itself checks that it stands there."""
+        """One entry at the head."""
         entry.log_id, entry.index = self.log_id, self.size
         self.size += 1
-        database = db.session.connection()
-        database.execute(_GROW, {"log": self.log_id})
-        database.execute(_PUT, {column.key: getattr(entry, column.key) for column in _ENTRY.c})
+        self._entries.append(vars(entry))
         for level, index, digest in merkle.appended(entry.index, entry.leaf, self._read):
             self._nodes[level, index] = digest
-        self._parts += [{"log_id": self.log_id, "index": entry.index, **part} for part in parts]
+        self._parts += [
+            (self.log_id, entry.index, one["name"], one["media"], one["salt"], one["body"]) for one in parts
+        ]
 
     def _read(self, level: int, index: int) -> bytes:
         return self._nodes.get((level, index)) or self._stored(level, index)
 
     def store(self) -> None:
-        """What hangs on the entries: the tree's nodes and the contents."""
-        if not self._parts:
+        """The entries, each checked by the database to stand at the head; then the tree's nodes and the contents."""
+        if not self._entries:
             return
-        nodes = [
-            {"log_id": self.log_id, "level": level, "index": index, "hash": digest}
-            for (level, index), digest in self._nodes.items()
-        ]
+        db.session.flush()
         database = db.session.connection()
-        database.execute(insert(cast(Table, LogNode.__table__)), nodes)
-        database.execute(insert(cast(Table, ContentPart.__table__)), self._parts)
+        times = {at: bulk.stored(at) for at in {one["issued_at"] for one in self._entries}}
+        rows = [
+            tuple(times[one[name]] if name == "issued_at" else one[name] for name in _COLUMNS)
+            for one in self._entries
+        ]
+        if database.dialect.name == "sqlite":
+            for row in rows:
+                database.exec_driver_sql(_SQLITE[0], (self.log_id,))
+                database.exec_driver_sql(_SQLITE[1], row)
+        else:
+            database.exec_driver_sql(_POSTGRESQL, [(self.log_id, *row) for row in rows])
+        nodes = [(self.log_id, level, index, digest) for (level, index), digest in self._nodes.items()]
+        bulk.put(LogNode, "log_id level index hash", nodes)
+        bulk.put(ContentPart, "log_id index name media salt body", self._parts)

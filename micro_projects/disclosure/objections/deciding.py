@@ -2,15 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from datetime import datetime
+from itertools import groupby
+from typing import Any
 
+from sqlalchemy import update
+from sqlalchemy.orm import attributes
+
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters.actions import together
+from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import letters
+from micro_projects.disclosure.log.disclosing import many
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import corrections, handling, queries, rules
+from micro_projects.disclosure.objections import bearing, corrections, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision, ObjectionVote
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -36,32 +46,35 @@ OVERDUE = {
 TAKEN_UP = N_("异议%(code)s已受理，%(due)s前答复；答复全文会公开。")
 SPLIT = N_("异议%(code)s的抽签小组意见不一，没有形成决定，重新抽签组成小组。")
 
+Abouts = Mapping[int | None, handling.About]
+
 
 def acknowledge(by: Actor, objection: Objection, now: datetime) -> None:
     """Take it up, within three working days; the time to decide begins."""
-    notice = queries.notice_of(objection)
-    permit(by, "objection.acknowledge", notice.place_id, notice.path)
-    _require_holds(by, objection, notice, "acknowledge")
-    journal.move(objection, rules.MACHINE, "acknowledge", by=by, at=now)
-    objection.due_at = places.due_after(now, handling.pack_of(notice).decide_days)
-    handling.disclose_step(objection, notice, "objection.acknowledged", TAKEN_UP, now, due=objection.due_at)
-    letters.about([objection.person_id], letters.ACKNOWLEDGED, objection.code, now, due=objection.due_at)
+    acknowledge_together(by, [objection], now)
 
 
 def decide(by: Actor, objection: Objection, outcome: str, answer: str, now: datetime) -> None:
     """Uphold or reject it, with the whole answer in public: one officer who took no part."""
-    notice = queries.notice_of(objection)
-    permit(by, "objection.decide", notice.place_id, notice.path)
-    require(objection.office != "panel", rules.PANEL_VOTES)
-    _require_holds(by, objection, notice, "uphold")
-    _close(by, objection, notice, outcome, answer, now)
+    decide_together(by, [objection], outcome, answer, now)
 
 
 def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) -> None:
     """Take up several at once; each keeps its own record and its own time."""
     require(chosen, rules.NONE_CHOSEN)
-    for objection in chosen:
-        acknowledge(by, objection, now)
+    for _, same in groupby(chosen, lambda one: one.notice_id):
+        some = list(same)
+        notice = queries.notice_of(some[0])
+        permit(by, "objection.acknowledge", notice.place_id, notice.path)
+        about = _require_holds(by, some, notice, "acknowledge")
+        due = places.due_after(now, handling.pack_of(notice).decide_days)
+        _set(some, due_at=due)
+        journal.move_all(some, rules.MACHINE, "acknowledge", by=by, at=now)
+        with _told_together(some, about):
+            for one in some:
+                row = about[one.subject_id].row
+                handling.disclose_step(one, notice, "objection.acknowledged", TAKEN_UP, now, row=row, due=due)
+                letters.about([one.person_id], letters.ACKNOWLEDGED, one.code, now, due=due)
 
 
 def decide_together(by: Actor, chosen: Sequence[Objection], outcome: str, answer: str, now: datetime) -> None:
@@ -70,21 +83,16 @@ def decide_together(by: Actor, chosen: Sequence[Objection], outcome: str, answer
     notice = queries.notice_of(chosen[0])
     require(all(one.notice_id == notice.id for one in chosen), rules.NONE_CHOSEN)
     permit(by, "objection.decide", notice.place_id, notice.path)
-    _require_sound(notice, outcome, answer)
-    for objection in chosen:
-        require(objection.office != "panel", rules.PANEL_VOTES)
-        _require_holds(by, objection, notice, "uphold")
-    for objection in chosen:
-        _record(by, objection, notice, outcome, answer, now)
-    if outcome != rules.REJECTED:
-        _carry_out(by, chosen, notice, outcome, now)
+    require(all(one.office != "panel" for one in chosen), rules.PANEL_VOTES)
+    about = _require_holds(by, chosen, notice, "uphold")
+    _close(by, chosen, notice, about, outcome, answer, now)
 
 
 def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: datetime) -> None:
     """A panel member votes; what two of three agree on is decided, three opinions draw a fresh panel."""
     notice = queries.notice_of(objection)
     permit(by, "objection.vote", notice.place_id, notice.path)
-    _require_holds(by, objection, notice, "uphold")
+    about = _require_holds(by, [objection], notice, "uphold")
     _require_sound(notice, outcome, answer)
     panel = queries.panel(objection)
     own = next(seat for seat in panel if seat.person_id == by.id)
@@ -95,7 +103,7 @@ def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: dateti
     cast = [seat for seat in panel if seat.voted_at is not None]
     agreed = rules.panel_outcome([seat.outcome or "" for seat in cast], len(panel))
     if agreed:
-        _close(by, objection, notice, agreed, _joined(cast, agreed), now)
+        _close(by, [objection], notice, about, agreed, _joined(cast, agreed), now)
     elif len(cast) == len(panel):
         handling.disclose_step(objection, notice, "objection.undecided", SPLIT, now)
         handling.assign(by, objection, notice, now, after="panel")
@@ -105,7 +113,7 @@ def reveal(by: Actor, objection: Objection, now: datetime) -> tuple[str, str]:
     """Tell its handler who made a shielded objection: (name, phone). Journalled."""
     notice = queries.notice_of(objection)
     permit(by, "objection.reveal", notice.place_id, notice.path)
-    _require_holds(by, objection, notice, "withdraw")
+    _require_holds(by, [objection], notice, "withdraw")
     journal.write(by, "objection.reveal", Subject("objection", objection.id), now, objection=objection.code)
     person = objection.person_id
     return people.secret(person, "name") or "", people.secret(person, "phone") or ""
@@ -147,12 +155,15 @@ def holds(by: Actor, objection: Objection, notice: Notice) -> bool:
     return objection.handler_id == by.person_id and by.holds(frozenset({objection.office}), notice.path)
 
 
-def _require_holds(by: Actor, objection: Objection, notice: Notice, act: str) -> None:
-    """Refuse unless `by` decides it now, it can take `act`, and they took no part since they were found."""
-    require(holds(by, objection, notice), rules.NOT_HANDLER)
-    require(rules.MACHINE.can(objection.state, act), WRONG_STATE)
-    if objection.office != "panel":
-        require(by.id not in handling.barred(objection, [by.id]), rules.TOOK_PART)
+def _require_holds(by: Actor, chosen: Sequence[Objection], notice: Notice, act: str) -> Abouts:
+    """Refuse unless `by` decides each now, it can take `act`, and they took no part since they were found."""
+    require(all(holds(by, one, notice) for one in chosen), rules.NOT_HANDLER)
+    require(all(rules.MACHINE.can(one.state, act) for one in chosen), WRONG_STATE)
+    about = handling.about_each(chosen, notice)
+    if alone := [one for one in chosen if one.office != "panel"]:
+        interested = any(by.id == one.person_id or by.id in about[one.subject_id].with_part for one in alone)
+        require(not interested and not bearing.took_part(alone, [by.id]), rules.TOOK_PART)
+    return about
 
 
 def _require_sound(notice: Notice, outcome: str, answer: str) -> None:
@@ -164,51 +175,73 @@ def _joined(cast: list[ObjectionVote], agreed: str) -> str:
     return "\n\n".join(seat.answer or "" for seat in cast if seat.outcome == agreed)
 
 
-def _close(by: Actor, objection: Objection, notice: Notice, outcome: str, answer: str, now: datetime) -> None:
+def _close(
+    by: Actor,
+    chosen: Sequence[Objection],
+    notice: Notice,
+    about: Abouts,
+    outcome: str,
+    answer: str,
+    now: datetime,
+) -> None:
     _require_sound(notice, outcome, answer)
-    _record(by, objection, notice, outcome, answer, now)
+    for level in sorted({one.level for one in chosen}):
+        _record(by, [one for one in chosen if one.level == level], notice, outcome, answer, now)
+    with _told_together(chosen, about):
+        for one in chosen:
+            _tell(one, notice, about[one.subject_id], now)
     if outcome != rules.REJECTED:
-        _carry_out(by, [objection], notice, outcome, now)
+        _carry_out(by, chosen, notice, outcome, now)
+
+
+def _record(
+    by: Actor, alike: Sequence[Objection], notice: Notice, outcome: str, answer: str, now: datetime
+) -> None:
+    """Of objections at one level: the decision, the step, and until when a rejection can be appealed."""
+    level, rejected = alike[0].level, outcome == rules.REJECTED
+    act = "uphold" if not rejected else "reject_finally" if level == rules.LAST_LEVEL else "reject"
+    due = places.due_after(now, handling.pack_of(notice).appeal_days) if act == "reject" else None
+    _set(alike, outcome=outcome, answer=answer, decided_at=now, due_at=due)
+    journal.move_all(alike, rules.MACHINE, act, by=by, at=now, outcome=outcome, level=level)
+    said = by.id, outcome, answer, bulk.stored(now)
+    rows = [(one.id, level, one.office, *said) for one in alike]
+    bulk.put(ObjectionDecision, "objection_id level office by_id outcome answer at", rows)
+
+
+def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) -> None:
+    """The answer in the log, to the objector, and to everybody with a part."""
+    final, rejected = one.state == "settled", one.outcome == rules.REJECTED
+    msgid = FINAL if final else DECIDED[one.outcome or ""]
+    handling.disclose_step(
+        one, notice, "objection.decided", msgid, now, answer=one.answer, row=about.row, due=one.due_at
+    )
+    told = letters.FINAL if final else letters.REJECTED if rejected else letters.UPHELD
+    letters.about([one.person_id], told, one.code, now, **({"due": one.due_at} if one.due_at else {}))
+    others = about.with_part - {one.person_id}
+    letters.ended(others, one.code, about.row.code, "rejected" if rejected else "upheld", now)
 
 
 def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: str, now: datetime) -> None:
     """What follows, once for each thing they bear on. What was corrected already is not corrected again."""
-    for subject in dict.fromkeys(s for one in upheld for s in queries.against(one)):
+    for subject in bearing.subjects(upheld):
         bears = corrections.corrected_by(notice, subject.id) if outcome == "fact" else None
         if bears is None or not corrections.said_before(upheld[0], notice, subject.id):
             calls("objection_upheld", subject.kind, subject.id, bears or notice, outcome, by, now)
 
 
-def _record(
-    by: Actor, objection: Objection, notice: Notice, outcome: str, answer: str, now: datetime
-) -> None:
-    rejected = outcome == rules.REJECTED
-    final = rejected and objection.level == rules.LAST_LEVEL
-    objection.outcome, objection.answer, objection.decided_at = outcome, answer, now
-    act = "reject_finally" if final else "reject" if rejected else "uphold"
-    journal.move(objection, rules.MACHINE, act, by=by, at=now, outcome=outcome, level=objection.level)
-    objection.due_at = None
-    if rejected and not final:
-        objection.due_at = places.due_after(now, handling.pack_of(notice).appeal_days)
-    db.session.add(
-        ObjectionDecision(
-            objection_id=objection.id,
-            level=objection.level,
-            office=objection.office,
-            by_id=by.id,
-            outcome=outcome,
-            answer=answer,
-            at=now,
-        )
-    )
-    db.session.flush()
-    msgid = FINAL if final else DECIDED[outcome]
-    handling.disclose_step(
-        objection, notice, "objection.decided", msgid, now, answer=answer, due=objection.due_at
-    )
-    told = letters.FINAL if final else letters.REJECTED if rejected else letters.UPHELD
-    due = {"due": objection.due_at} if rejected and not final else {}
-    letters.about([objection.person_id], told, objection.code, now, **due)
-    others = handling.with_part(objection) - {objection.person_id}
-    about = handling.subject_row(objection, notice).code
-    letters.ended(others, objection.code, about, "rejected" if rejected else "upheld", now)
+def _set(objections: Sequence[Objection], **values: Any) -> None:
+    those = update(Objection).where(Objection.id.in_([one.id for one in objections]))
+    db.session.execute(those.values(values), execution_options={"synchronize_session": False})
+    for one in objections:
+        for name, value in values.items():
+            attributes.set_committed_value(one, name, value)
+
+
+@contextmanager
+def _told_together(objections: Sequence[Objection], about: Abouts) -> Iterator[None]:
+    """The entries and letters of several are written at the end, by a few statements."""
+    if not objections[1:]:
+        yield
+        return
+    with many(), together(), followers_of([one.row.id for one in about.values()]):
+        yield

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
 from datetime import datetime, timedelta
-from typing import Any
+from typing import Any, NamedTuple
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import interested as parts
@@ -16,7 +16,7 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log import letters, lots
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice
-from micro_projects.disclosure.objections import queries, rules
+from micro_projects.disclosure.objections import bearing, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -49,6 +49,23 @@ def interested(objection: Objection) -> set[int]:
 def with_part(objection: Objection) -> set[int]:
     """Everybody with a part in what it bears on: authors, contractors, kin."""
     return parts.in_any(Subject(one.kind, one.id) for one in queries.against(objection))
+
+
+class About(NamedTuple):
+    """What an objection is filed under, and everybody with a part in what it bears on."""
+
+    row: SubjectRow
+    with_part: set[int]
+
+
+def about_each(objections: Sequence[Objection], notice: Notice) -> dict[int | None, About]:
+    """For objections to one notice, by their `subject_id`."""
+    rows = bearing.subjects(objections)
+    people = parts.of(Subject(one.kind, one.id) for one in rows)
+    found: dict[int | None, About] = {one.id: About(one, people.get(one.id, set())) for one in rows}
+    if any(one.subject_id is None for one in objections):
+        found[None] = About(queries.owner_row(notice), set().union(*people.values()))
+    return found
 
 
 def assign(
@@ -138,10 +155,14 @@ def disclose_step(
     now: datetime,
     *,
     answer: str | None = None,
+    row: SubjectRow | None = None,
     **told: Any,
 ) -> LogEntry:
-    """Put one step of an objection in the log: codes and dates, no names; an answer in full as its own part."""
-    row = subject_row(objection, notice)
+    """Put one step of an objection in the log: codes and dates, no names; an answer in full as its own part.
+
+    `row`: what it is filed under, where that was read already.
+    """
+    row = row or subject_row(objection, notice)
     known = {"about": row.code, "code": objection.code, "notice": notice.code, **told}
     facts = {name: value for name, value in known.items() if f"%({name})" in msgid}
     return disclose(

@@ -14,6 +14,7 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice, NoticeSubject
+from micro_projects.disclosure.objections import bearing
 from micro_projects.disclosure.objections.models import (
     Objection,
     ObjectionAppeal,
@@ -94,34 +95,12 @@ def by_code_in_notice(notice_id: int, code: str) -> Subject | None:
 
 def against(objection: Objection) -> list[Subject]:
     """What it bears on: the one subject, or all of the notice's when it is against the procedure."""
-    query = (
-        select(SubjectRow.kind, SubjectRow.id)
-        .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
-        .where(NoticeSubject.notice_id == objection.notice_id)
-        .order_by(SubjectRow.id)
-    )
-    if objection.subject_id is not None:
-        query = query.where(SubjectRow.id == objection.subject_id)
-    return [Subject(row[0], row[1]) for row in db.session.execute(query)]
+    return [Subject(one.kind, one.id) for one in bearing.subjects([objection])]
 
 
 def took_part(objection: Objection, people: Sequence[int]) -> set[int]:
     """Those of `people` who ever acted on what the objection bears on, or decided it at an earlier level."""
-    bears = select(NoticeSubject.subject_id).where(NoticeSubject.notice_id == objection.notice_id)
-    if objection.subject_id is not None:
-        bears = bears.where(NoticeSubject.subject_id == objection.subject_id)
-    acted = (
-        select(JournalEntry.person_id)
-        .join(
-            SubjectRow,
-            and_(SubjectRow.id == JournalEntry.subject_id, SubjectRow.kind == JournalEntry.subject_kind),
-        )
-        .where(SubjectRow.id.in_(bears), JournalEntry.person_id.in_(people))
-    )
-    decided = select(ObjectionDecision.by_id).where(
-        ObjectionDecision.objection_id == objection.id, ObjectionDecision.by_id.in_(people)
-    )
-    return {p for p in db.session.scalars(acted.union(decided)) if p is not None}
+    return bearing.took_part([objection], people)
 
 
 def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:

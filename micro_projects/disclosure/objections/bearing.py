@@ -1,0 +1,41 @@
+"""What objections to one notice bear on, and who took part in that: asked once, however many they are."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from sqlalchemy import Select, and_, select
+
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.disclosure.log.models import NoticeSubject
+from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
+from micro_projects.extensions import db
+
+
+def subjects(objections: Sequence[Objection]) -> Sequence[SubjectRow]:
+    """Each one's subject; all of the notice's when one is against the procedure."""
+    query = select(SubjectRow).where(SubjectRow.id.in_(_borne(objections))).order_by(SubjectRow.id)
+    return db.session.scalars(query).all()
+
+
+def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int]:
+    """Those of `people` who ever acted on what one of them bears on, or decided one at an earlier level."""
+    acted = (
+        select(JournalEntry.person_id)
+        .join(
+            SubjectRow,
+            and_(SubjectRow.id == JournalEntry.subject_id, SubjectRow.kind == JournalEntry.subject_kind),
+        )
+        .where(SubjectRow.id.in_(_borne(objections)), JournalEntry.person_id.in_(people))
+    )
+    decided = select(ObjectionDecision.by_id).where(
+        ObjectionDecision.objection_id.in_([one.id for one in objections]),
+        ObjectionDecision.by_id.in_(people),
+    )
+    return {p for p in db.session.scalars(acted.union(decided)) if p is not None}
+
+
+def _borne(objections: Sequence[Objection]) -> Select[int]:
+    named = {one.subject_id for one in objections}
+    query = select(NoticeSubject.subject_id).where(NoticeSubject.notice_id == objections[0].notice_id)
+    return query if None in named else query.where(NoticeSubject.subject_id.in_(named))
