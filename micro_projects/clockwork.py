@@ -8,9 +8,13 @@ transaction.
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
-from functools import cache
+from functools import cache, partial
 from threading import Event
 from typing import Any
 
@@ -22,13 +26,15 @@ from micro_projects import packages
 from micro_projects.community.journal import waiting
 from micro_projects.community.journal.models import DueWork
 from micro_projects.extensions import Overtaken, db
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.steady import Steady
 from micro_projects.web.acting import CLOCK_LEAPT, act, leapt, now
 
 log = logging.getLogger(__name__)
 MOST_ROUNDS = 1000
+PACE = 5.0
+"""Seconds between two signs of life of a tick that takes long."""
 LEAPT = (
     "the machine's clock leapt by %s seconds. Nothing is done, by people or by the clock, until it is right again, "
     "or somebody who compared it says that it is right now: micro-projects clock --right"
@@ -90,28 +96,75 @@ def keep_pace(job: Any, seconds: float) -> None:
         job.modify(next_run_time=now_)
 
 
-def tick(app: Flask) -> int:
+def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PACE) -> int:
     """Do all that is due; how many things were done. What one thing makes due is done in the same tick.
 
-    Refused while the machine's clock cannot be believed.
+    Refused while the machine's clock cannot be believed. However long it takes, `alive` is called about every `pace`
+    seconds; as often, one thing that takes long pauses for all work of other kinds.
     """
     require(leapt(app) is None, CLOCK_LEAPT)
-    done = 0
-    refused: set[tuple[str, str]] = set()
-    with app.app_context():
+    return _tick(_Going(app, alive, pace))
+
+
+@dataclass(slots=True)
+class _Going:
+    """A tick under way; one within a pause is `without` the kind of work that pauses."""
+
+    app: Flask
+    alive: Callable[[], None]
+    pace: float
+    without: str = ""
+    done: int = 0
+    seen: float = field(default_factory=time.monotonic)
+
+    def show_life(self) -> bool:
+        """Whether it was time to."""
+        if time.monotonic() - self.seen < self.pace:
+            return False
+        db.session.rollback()
+        self.alive()
+        self.seen = time.monotonic()
+        return True
+
+    def pause(self, job: Job) -> None:
+        """Where it is time to, all that is due of other kinds."""
+        if self.show_life() and not self.without and leapt(self.app) is None:
+            self.done += _tick(_Going(self.app, self.alive, self.pace, job.name))
+            self.seen = time.monotonic()
+
+
+_going: ContextVar[_Going] = ContextVar("tick")
+
+
+def _tick(going: _Going) -> int:
+    left: set[tuple[str, str]] = set()
+    with going.app.app_context(), _set(_going, going), _set(meanwhile, None):
         for _ in range(MOST_ROUNDS):
-            waiting = [(due, job) for due, job in _due(now()) if (job.name, due.key) not in refused]
+            waiting = [(due, job) for due, job in _due(now()) if (job.name, due.key) not in left]
+            waiting = [(due, job) for due, job in waiting if job.name != going.without]
             if not waiting:
                 break
-            first = waiting[0][0].due_at
             for due, job in waiting:
-                if due.due_at > first:
+                if due.due_at > waiting[0][0].due_at:
                     break  # what was just done may have made something due before it
-                if _do(job, due):
-                    done += 1
-                else:
-                    refused.add((job.name, due.key))
-    return done
+                before, done = going.done, _do(job, due)
+                paused = going.done > before
+                going.done += done
+                if not done:
+                    left.add((job.name, due.key))
+                going.show_life()
+                if paused:
+                    break  # some of what waited was done meanwhile
+    return going.done
+
+
+@contextmanager
+def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
+    token = variable.set(value)
+    try:
+        yield
+    finally:
+        variable.reset(token)
 
 
 def _due(at: datetime) -> list[tuple[Due, Job]]:
@@ -142,12 +195,16 @@ def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
 
 
 def _do(job: Job, due: Due) -> bool:
+    going = _going.get()
     try:
         while _one_piece(job, due):
-            pass
-        found = [job.ahead(due)] if job.ahead else []
+            going.show_life()
+        if job.ahead and _is_done(job, due):
+            return False
+        with _set(meanwhile, partial(going.pause, job)):
+            found = [job.ahead(due)] if job.ahead else []
         with act(first=job.first(due, *found) if job.first else None) as at:
-            if db.session.get(DueWork, (job.name, due.key)) is not None:
+            if _is_done(job, due):
                 return False
             _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
             job.run(due, at, *found)
@@ -161,6 +218,10 @@ def _do(job: Job, due: Due) -> bool:
         log.exception("due work failed: %s %s", job.name, due.key)
         return False
     return True
+
+
+def _is_done(job: Job, due: Due) -> bool:
+    return db.session.get(DueWork, (job.name, due.key)) is not None
 
 
 def _one_piece(job: Job, due: Due) -> bool:

@@ -232,11 +232,16 @@ def _clockwork(app: Flask, door: socket.socket) -> None:
     mark: Path = app.extensions["settings"].home / TICK_MARK
     watch = Watch(app, app.extensions["settings"].port)
 
+    def alive() -> None:
+        watch.look()
+        make_due(app)
+        mark.touch()
+
     def work() -> None:
         watch.look()
         with app.app_context(), turn_if_free(db.engine, CLOCK) as ours:
             if ours:
-                tick(app)
+                tick(app, Beat(app, alive))
                 make_due(app)
         mark.touch()
 

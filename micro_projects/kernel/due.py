@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -23,7 +24,7 @@ class Job:
     A `Refused` out of `run` leaves the work for the next tick; anything it returns from counts as done.
     `ahead` does slow reading and figuring before the act begins, so that nobody waits for the lock meanwhile; `run`
     is then given its answer as well, and must see for itself that it still holds. `first` makes of that answer
-    the many rows that `run` is going to write (`act(first=…)`).
+    the many rows that `run` is going to write (`act(first=…)`). One that may take minutes says `pause()` now and then.
 
     `piece` does a short part of what is too much for one act, and says whether there was one. Each is an act of its
     own, before `ahead` and `run`; none is claimed, so each must find for itself what is left. `piece_first`
@@ -42,3 +43,13 @@ class Job:
     piece: Callable[[Due, datetime], bool] | None = None
     first: Callable[[Due, Any], Any] | None = None
     piece_first: Callable[[Due], Any] | None = None
+
+
+meanwhile: ContextVar[Callable[[], None] | None] = ContextVar("meanwhile", default=None)
+"""What the clock does in a pause; set while it waits for an `ahead`."""
+
+
+def pause() -> None:
+    """Let the clock see to its other work; the rows read so far are read again after it. Anywhere else: nothing."""
+    if (other := meanwhile.get()) is not None:
+        other()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
@@ -16,6 +17,7 @@ from micro_projects.voting.freezing import actions as freeze_actions
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.keepers import jobs as keeper_jobs
 from micro_projects.voting.opening import actions as count_actions
+from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.reconciliation import jobs as reconcile_jobs
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as round_files
@@ -104,6 +106,13 @@ def _to_count(round_: Round) -> datetime | None:
     return round_.opened_at if round_.resolve_by == "residents" else None
 
 
+def _uncounted(now: datetime) -> Iterator[Due]:
+    """Once when a round is opened; where that found a tie, once more when the lot is drawn."""
+    for round_id, at in count_queries.uncounted():
+        if at <= now:
+            yield Due(f"{round_id}:{at.isoformat()}", at)
+
+
 def _to_fix_void(round_: Round) -> datetime | None:
     return round_.state_since if result_actions.lacks_roots(round_) else None
 
@@ -158,7 +167,10 @@ JOBS = (
         only=[Round.ballots.is_not(None), Round.opened_at.is_(None)],
         piece=count_actions.drop_some,
     ),
-    _job("round.count", ("reconciled",), _to_count, count_actions.count_round, ahead=count_actions.found),
+    replace(
+        _job("round.count", ("reconciled",), _to_count, count_actions.count_round, ahead=count_actions.found),
+        due=_uncounted,
+    ),
     _job(
         "round.fix_void",
         ("void",),

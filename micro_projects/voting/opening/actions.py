@@ -50,6 +50,8 @@ COUNTED = N_("%(round)s计票完成：%(ballots)d张选票，%(winners)d个项�
 TIE = N_("%(round)s有项目得票和费用都相同，先后由公开抽签决定；签号与项目的对应已公布。")
 AT_ONCE = 2000
 """Sealed ballots that one act deletes: each is written over on the disk."""
+COUNTED_AT_ONCE = 200
+"""Ballots that are counted again by a greedy rule in the act that draws a lot between equals."""
 
 Record = tuple[str, str]
 """A random id, and what a ballot says."""
@@ -160,10 +162,10 @@ def found(round_: Round) -> Found:
     """Count and explain. Records are never changed, so no lock is needed."""
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
     assert round_.opened_at is not None
-    counted = count_queries.counted(round_)
+    counted, opened_at, votes = count_queries.counted(round_), round_.opened_at, recounted(round_)
     with progress.of(round_.code) as report:
         explanations = {} if counted.needs_lot else explain(counted, report)
-    return Found(counted, explanations, round_.opened_at, recounted(round_))
+    return Found(counted, explanations, opened_at, votes)
 
 
 def count_round(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) -> None:
@@ -176,8 +178,9 @@ def count_round(by: Actor, round_: Round, now: datetime, ahead: Found | None = N
 
 
 def lot_drawn(round_: Round, by: Actor, now: datetime) -> None:
-    """The lot between equals was drawn: count again with its order."""
-    if round_.state == "reconciled":
+    """The lot between equals was drawn: count again with its order. What takes longer is left to the clock."""
+    quick = (round_.ballots or 0) <= COUNTED_AT_ONCE and round_.rule.startswith("greedy")
+    if round_.state == "reconciled" and quick:
         _count(by, round_, now)
 
 

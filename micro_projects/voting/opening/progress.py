@@ -8,17 +8,19 @@ from pathlib import Path
 
 from flask import current_app
 
+from micro_projects.kernel.due import pause
 from micro_projects.voting.counting.why.explain import Report
 
 
 @contextmanager
 def of(code: str) -> Iterator[Report]:
-    """Tell it as each project is begun; gone when all are explained."""
+    """Tell it as each project is begun, and let the clock go on meanwhile; gone when all are explained."""
     file = _file(code)
 
     def report(done: int, many: int) -> None:
         file.parent.mkdir(exist_ok=True)
         file.write_text(f"{done} {many}", encoding="utf-8")
+        pause()
 
     try:
         yield report

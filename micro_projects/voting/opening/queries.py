@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from datetime import datetime
 from functools import partial
 
+from sqlalchemy import and_, or_, select
+
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.log.models import LotPlace
+from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.extensions import db
 from micro_projects.voting.counting import Count, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.round_data import Ballot, Number
 from micro_projects.voting.counting.ties import TieRule
@@ -20,6 +24,19 @@ from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import Round, RoundProject
 
 _TIES: dict[str, TieRule] = {"lot": "lot", "file": "file", "cost": "cost", "id": "id"}
+
+
+def uncounted() -> list[tuple[int, datetime]]:
+    """Opened rounds that can be counted, and since when: their opening, or the draw between equals."""
+    tie = and_(Lot.subject_id == Round.id, Lot.subject_kind == "round", Lot.purpose == "tie")
+    query = (
+        select(Round.id, Round.opened_at, Lot.drawn_at)
+        .outerjoin(Lot, tie)
+        .where(Round.state == "reconciled", Round.resolve_by == "residents")
+        .where(or_(Lot.id.is_(None), Lot.drawn_at.is_not(None)))
+        .order_by(Round.id)
+    )
+    return [(key, drawn or opened) for key, opened, drawn in db.session.execute(query) if opened]
 
 
 def counted(round_: Round) -> Count:

@@ -1,0 +1,103 @@
+"""Counting and explaining can take minutes: no act waits for it, nor does the clock's other work."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import event, select
+
+from micro_projects.clockwork import done_work, tick
+from micro_projects.community.letters import actions as letters
+from micro_projects.community.letters.models import Letter
+from micro_projects.community.people.models import Person
+from micro_projects.disclosure.log import lots
+from micro_projects.extensions import db
+from micro_projects.voting.opening import actions as opening
+from micro_projects.voting.opening import progress
+from micro_projects.voting.rounds import queries
+from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
+from support.voting import Story
+
+pytestmark = pytest.mark.each_database
+
+
+def voted(story: Story, rule: str, first: int, second: int) -> None:
+    story.open_cycle(pool=500_000_00, rule=rule)  # 450,000 to decide over
+    story.advance({"一": 300_000, "二": 300_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    one, two = story.codes
+    story.cast_many([[one]] * first + [[two]] * second)
+
+
+def draw(story: Story) -> None:
+    story.to(queries.tie_lot(story.round.id).number_due_at)
+    for login in ("moderator", "affairs"):
+        by = story.actor(login)
+        with act() as now:
+            lots.enter_number(by, queries.tie_lot(story.round.id), "042", now)
+
+
+def test_other_work_is_done_while_a_round_is_explained(story: Story) -> None:
+    voted(story, "mes_add1+greedy", 12, 8)
+    code, seen = story.round.code, []
+    story.clock.move_to(story.round.closes_at)
+    db.session.rollback()
+
+    def alive() -> None:
+        explained = progress.read(code)
+        if explained == (0, 2) and not seen:
+            everybody = db.session.scalars(select(Person.id)).all()
+            with act() as now:
+                letters.send(everybody, say("停水通知"), "/", now)
+        if explained:
+            seen.append(
+                (explained, db.session.scalar(select(Letter.id).filter_by(msgid="停水通知")) is not None)
+            )
+
+    tick(story.app, alive, pace=0)
+    assert seen[0] == ((0, 2), False), "letters to many are left to the clock"
+    assert seen[-1] == ((1, 2), True), "which made them before the last project was explained"
+    db.session.rollback()
+    db.session.expire_all()
+    assert story.round.state == "counted"
+    assert len(done_work("round.count")) == 1
+
+
+@pytest.mark.parametrize(
+    ("rule", "most", "at_once"), [("greedy", 20, True), ("greedy", 19, False), ("mes+greedy", 20, False)]
+)
+def test_after_a_lot_only_a_quick_count_is_done_in_its_act(
+    story: Story, client, monkeypatch: pytest.MonkeyPatch, rule: str, most: int, at_once: bool
+) -> None:
+    monkeypatch.setattr(opening, "COUNTED_AT_ONCE", most)
+    voted(story, rule, 10, 10)
+    page = f"/rounds/{story.close().code}"
+    assert "等待公开抽签" in client.get(page).text
+    draw(story)
+    assert story.round.state == ("counted" if at_once else "reconciled")
+    assert "等待公开抽签" not in client.get(page).text
+    drawn_at = queries.tie_lot(story.round.id).drawn_at
+    story.to(story.clock.now() + timedelta(seconds=5))
+    assert story.round.state == "counted"
+    assert sum(line.allocation.funded for line in queries.result(story.round.id)) == 1
+    assert [work.due_at for work in done_work("round.count")][1:] == ([] if at_once else [drawn_at])
+
+
+def test_a_round_that_waits_for_its_lot_is_not_counted_at_every_tick(story: Story) -> None:
+    voted(story, "greedy", 10, 10)
+    story.close()
+    asked: list[str] = []
+
+    def note(connection, cursor, statement, *more) -> None:
+        asked.append(statement)
+
+    event.listen(db.engine, "before_cursor_execute", note)
+    try:
+        assert tick(story.app) == 0
+    finally:
+        event.remove(db.engine, "before_cursor_execute", note)
+    assert asked
+    assert not [one for one in asked if "FROM cast_vote_record" in one]
