@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 
 import large_crowds as crowds
+import large_mishaps as mishaps
 import large_plays as large
 from acts import Watch, tell
 
@@ -28,7 +29,7 @@ WHY = {
 
 PLAYED = {
     name.removeprefix("play_"): play
-    for name, play in (vars(large) | vars(crowds)).items()
+    for name, play in (vars(large) | vars(crowds) | vars(mishaps)).items()
     if name.startswith("play_")
 }
 

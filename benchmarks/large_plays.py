@@ -89,15 +89,18 @@ def put_on_roll(more: int) -> None:
     renewing.renew(CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False)
 
 
-def cast(round_: Round) -> None:
-    """Ballots as voters cast them, put there in bulk."""
+def cast(round_: Round, *, alike: bool = False) -> None:
+    """Ballots as voters cast them, put there in bulk; `alike`: as many for one project as for the other."""
     drawn = random.Random(1)
     codes = [line.code for line in queries.projects(round_.id)]
     query = select(RoundVoter.entry_id).where(RoundVoter.round_id == round_.id).limit(BALLOTS)
     marks, sealed = [], []
     assert round_.public_key is not None
-    for entry in db.session.scalars(query):
-        said = record_content.Content(Ballot(tuple(drawn.sample(codes, drawn.randrange(1, round_.most + 1)))))
+    for n, entry in enumerate(db.session.scalars(query)):
+        chosen = (
+            [codes[n % len(codes)]] if alike else drawn.sample(codes, drawn.randrange(1, round_.most + 1))
+        )
+        said = record_content.Content(Ballot(tuple(chosen)))
         body = record_content.payload(round_.frozen_hash, said)
         one = {"round_id": round_.id, "entry_id": entry}
         marks.append({**one, "channel": "web", "salt": os.urandom(32)})
@@ -270,7 +273,7 @@ def play_council(watch: Watch) -> None:
 
 
 def play_forum(watch: Watch) -> None:
-    """A forum whose participants are drawn from the whole roll."""
+    """A forum whose participants are drawn from the whole roll; they stay silent, and others are asked."""
     with community(watch) as story:
         soon = story.clock.now() + timedelta(hours=1)
         plan = forums.Plan(
@@ -295,6 +298,7 @@ def play_forum(watch: Watch) -> None:
             with act() as now:
                 lots.enter_number(story.actor(login), db.session.get_one(Lot, lot.id), "47110", now)
         tick(story.app)
+        story.pass_days(4)
 
 
 def play_bank(watch: Watch) -> None:
@@ -331,6 +335,7 @@ def play_bank(watch: Watch) -> None:
             explain_actions.remember(
                 finance, place, keys, ("第7号公司", ""), "other_money", "别的经费。", now, only
             )
+        story.pass_days(35)
 
 
 def play_founding(watch: Watch) -> None:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import nullcontext
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
+from micro_projects.community.letters.actions import together
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import many
 from micro_projects.execution.firms.suspension_actions import suspend
@@ -40,7 +40,7 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
     for one in matters:
         one.overdue_at = one.overdue_at or now
     assign_all(matters, rules.ABOVE[office], now, reporters)
-    with many() if matters[1:] else nullcontext():
+    with many(), together():
         for one in matters:
             journal.write(by, "matter.overdue", one.ref, now, was=office, office=one.office)
             letters.to(reporters[one.id], letters.ON, one, now)

@@ -14,8 +14,8 @@ from micro_projects.neighbourhood.mediation import jobs as mediation
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.troubles import proposing_actions
 
-TOGETHER = 1000
-"""Matters that are passed on in one act at most: nobody waits for it longer than a moment."""
+TOGETHER = 30
+"""Matters that are passed on in one act at most: each has its turn, its entry in the log and its letters."""
 
 
 def late(now: datetime) -> Iterator[Due]:

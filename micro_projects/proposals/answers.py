@@ -164,6 +164,7 @@ ANSWERS = {
     ("agenda_due", "proposal.ratify"): urgent_due,
     ("motion_decided", "proposal.ratify"): urgent_decided,
     ("objection_upheld", "proposal"): disclosure_actions.objection_upheld,
+    ("objection_upheld_each", "proposal"): disclosure_actions.objection_upheld_each,
     ("desk", "proposals"): desk_queries.desk,
 }
 LISTENS = (

@@ -144,7 +144,8 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
     if outcome == "procedure":
         result_actions.void(by, round_, rules.UPHELD, now)
     elif outcome == "fact":
-        result_actions.post_result(by, round_, now, supersedes=notice, reason_code="fact")
+        files = round_files.attached_to(notice)
+        result_actions.post_result(by, round_, now, files, supersedes=notice, reason_code="fact")
 
 
 def round_void(proposal_id: int, notice: Notice, by: Actor, now: datetime) -> None:

@@ -108,14 +108,13 @@ class Neighbourhood(Works):
 _SUBJECTS = """
 INSERT INTO subject (id, kind, code, place_id, path)
 WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < :most)
-SELECT (SELECT MAX(id) FROM subject) + i, s.kind, substr(s.code, 1, instr(s.code, '-M') + 1)
-|| ((SELECT MAX(id) FROM subject) + i), s.place_id, s.path FROM n, subject s WHERE s.id = :id
+SELECT (SELECT MAX(id) FROM subject) + i, s.kind, CAST(:prefix AS TEXT) || ((SELECT MAX(id) FROM subject) + i), s.place_id, s.path FROM n, subject s WHERE s.id = :id
 """
 
 
 def many(like: Matter, most: int) -> None:
-    """As many more of the same, dispatched: rows, without the acts that would have made them. SQLite."""
-    known = {"id": like.id, "most": most}
+    """As many more of the same, dispatched: rows, without the acts that would have made them."""
+    known = {"id": like.id, "most": most, "prefix": like.code.partition("-M")[0] + "-M"}
     with act():
         first = db.session.scalars(db.text("SELECT MAX(id) + 1 FROM subject")).one()
         db.session.execute(db.text(_SUBJECTS), known)
@@ -132,3 +131,5 @@ def many(like: Matter, most: int) -> None:
             db.session.execute(db.text(copied), {"id": like.id, "first": first})
         later = "UPDATE matter SET state = 'dispatched' WHERE id >= :first"
         db.session.execute(db.text(later), {"first": first})
+        if db.engine.dialect.name == "postgresql":
+            db.session.execute(db.text("SELECT setval('subject_id_seq', (SELECT MAX(id) FROM subject))"))

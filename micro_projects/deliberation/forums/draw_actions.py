@@ -161,16 +161,17 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
 def replace(by: Actor, forum: Forum, gone: ForumParticipant, because: str, now: datetime) -> None:
     """Ask the next in the lot's order who fits; disclosed, so that this too can be drawn again."""
     assert forum.lot_id is not None
-    order = queries.lot_order(forum.lot_id)
     cells, dimensions = queries.cells(forum.id), forum.dimensions.split()
     rows = queries.participants(forum.id)
     kept = [p.row.code for p in rows if p.row.state != "out"]
     asked = [p.row.code for p in rows]
     limits = draw_rules.quotas(cells, dimensions, forum.places)
-    next_code = draw_rules.replacement([c for c, _ in order], cells, dimensions, limits, kept, asked)
+    next_code = draw_rules.replacement(
+        queries.lot_codes(forum.lot_id), cells, dimensions, limits, kept, asked
+    )
     if next_code is not None:
         until = rules.reply_until(now, forum.starts_at)
-        person = dict(order)[next_code]
+        person = queries.drawn_as(forum.lot_id, next_code)
         actions.new_participant(forum, now, person_id=person, code=next_code, reply_until=until)
         inbox.send([person], say(letters.DRAWN, until=until), actions.url(forum), now)
     actions.disclose_of(

@@ -105,7 +105,7 @@ def pick(
 
 
 def replacement(
-    order: Sequence[str],
+    order: Iterable[str],
     cells: Mapping[str, Cell],
     dimensions: Sequence[str],
     limits: Sequence[Quota],
@@ -114,17 +114,21 @@ def replacement(
 ) -> str | None:
     """Who is asked next for those that are gone: of whom nobody asked yet the first who fits, lower bounds first."""
     known = set(asked) | set(kept)
-    first = {cells[code]: code for code in reversed(order) if code not in known}  # of a cell all fit, or none
-    fitting = [
-        c for c in sorted(first.values(), key=order.index) if _fits(c, kept, cells, dimensions, limits)
-    ]
+    one_of = {cell: code for code, cell in cells.items() if code not in known}  # of a cell all fit, or none
+    fitting = {cell for cell, code in one_of.items() if _fits(code, kept, cells, dimensions, limits)}
     short = [
         (dimensions.index(q.by), q.category)
         for q in limits
         if _count(kept, cells, dimensions.index(q.by), q.category) < q.least
     ]
-    needed = [c for c in fitting if any(cells[c][at] == category for at, category in short)]
-    return next(iter(needed or fitting), None)
+    needed = {cell for cell in fitting if any(cell[at] == category for at, category in short)}
+    first = None
+    for code in order if fitting else ():
+        if code not in known and cells[code] in fitting:
+            if cells[code] in needed or not needed:
+                return code
+            first = first or code
+    return first
 
 
 def _with(

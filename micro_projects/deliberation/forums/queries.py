@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -28,6 +28,8 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import another, built_once, starts_with
 
 COMING = ("called", "drawing", "open")
+NEAR = 1000
+"""Among the first so many of a lot, somebody to ask next is nearly always found."""
 
 
 class Page(NamedTuple):
@@ -219,6 +221,18 @@ def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
     for row in db.session.scalars(select(ForumCell).where(ForumCell.forum_id == forum_id)):
         found |= dict.fromkeys([row.code, *row.others.split()], tuple(row.cell.split("|")))
     return found
+
+
+def lot_codes(lot_id: int) -> Iterator[str]:
+    """A drawn lot's codes, first drawn first; those far behind are read only when they are asked for."""
+    query = select(LotPlace.code).where(LotPlace.lot_id == lot_id).order_by(LotPlace.rank)
+    for part in (LotPlace.rank <= NEAR, LotPlace.rank > NEAR):
+        yield from db.session.connection().scalars(query.where(part)).all()
+
+
+def drawn_as(lot_id: int, code: str) -> int:
+    """Whose a code of a lot is."""
+    return db.session.get_one(LotPlace, (lot_id, code)).member_id
 
 
 def lot_order(lot_id: int) -> list[tuple[str, int]]:

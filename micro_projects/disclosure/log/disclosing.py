@@ -146,6 +146,8 @@ def _write(row: LogEntry, salted: Salted) -> None:
     ]
     if (run := _run.get()) is not None:
         run.put(row, parts)
+        if row.kind.startswith("notice."):  # the notice's own row is going to name it
+            run.store()
         return
     append(current_log(), row)
     db.session.connection().execute(
@@ -201,16 +203,18 @@ _run: ContextVar[Run | None] = ContextVar("many_disclosures", default=None)
 def many() -> Iterator[None]:
     """Around an act that discloses hundreds of things: each has its entry as always, with far fewer statements.
 
-    The entries come back detached and are stored at the end: nothing inside may read them, or hang a notice on one.
+    The entries come back detached. They are stored at the end, or when a notice is posted or the log is asked for.
     """
     db.session.flush()
+    if _run.get() is not None:
+        yield
+        return
     log = current_log()
     run = Run(log.id, log.size, reader(log.id))
     token = _run.set(run)
     try:
         yield
         run.store()
-        db.session.expire(log, ["size"])
     finally:
         _run.reset(token)
 
@@ -273,6 +277,8 @@ def has_log() -> bool:
 
 def current_log() -> Log:
     """The log written to: the newest."""
+    if (run := _run.get()) is not None:
+        run.store()
     return db.session.scalars(_NEWEST_LOG).one()
 
 

@@ -57,6 +57,13 @@ def _newest(subject_id: int, kind: str) -> Select[Notice, NoticeSubject]:
     )
 
 
+def newest_of_each(subject_ids: Sequence[int], kind: str) -> dict[int, Notice]:
+    """The same of several, by their ids: one statement."""
+    query = select(NoticeSubject.subject_id, Notice).join(Notice, Notice.id == NoticeSubject.notice_id)
+    query = query.where(NoticeSubject.subject_id.in_(subject_ids), Notice.kind == kind)
+    return {row[0]: row[1] for row in db.session.execute(query.order_by(Notice.id))}
+
+
 def next_number(owner_code: str, kind: str) -> int:
     """The how-many-eth notice of this kind the next one is, from 1."""
     return (db.session.scalar(*_next_number(owner_code, kind)) or 0) + 1

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from sqlalchemy.orm import attributes
+
 from micro_projects import bulk
-from micro_projects.disclosure.log.models import ContentPart, LogEntry, LogNode
+from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle
 
@@ -65,3 +67,5 @@ class Run:
         nodes = [(self.log_id, level, index, digest) for (level, index), digest in self._nodes.items()]
         bulk.put(LogNode, "log_id level index hash", nodes)
         bulk.put(ContentPart, "log_id index name media salt body", self._parts)
+        self._entries, self._nodes, self._parts = [], {}, []
+        attributes.set_committed_value(db.session.get_one(Log, self.log_id), "size", self.size)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from sqlalchemy import select
 
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject
@@ -12,19 +14,25 @@ from micro_projects.extensions import db
 
 def corrected_by(notice: Notice, subject_id: int) -> Notice | None:
     """The newest notice that corrects `notice` for a subject, itself or through others; None when none does yet."""
+    return corrected_each(notice, [subject_id]).get(subject_id)
+
+
+def corrected_each(notice: Notice, subject_ids: Sequence[int]) -> dict[int, Notice]:
+    """The same for those of several subjects that have one: one statement."""
     query = (
-        select(Notice, LogEntry.supersedes)
+        select(NoticeSubject.subject_id, Notice, LogEntry.supersedes)
+        .select_from(Notice)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-        .where(Notice.kind == notice.kind, NoticeSubject.subject_id == subject_id)
+        .where(Notice.kind == notice.kind, NoticeSubject.subject_id.in_(subject_ids))
         .where(Notice.log_id == notice.log_id, Notice.id > notice.id)
         .order_by(Notice.id)
     )
-    chain, newest = {notice.log_index}, None
-    for later, corrects in db.session.execute(query):
-        if corrects in chain:
-            chain.add(later.log_index)
-            newest = later
+    chains, newest = {one: {notice.log_index} for one in subject_ids}, {}
+    for subject_id, later, corrects in db.session.execute(query):
+        if corrects in chains[subject_id]:
+            chains[subject_id].add(later.log_index)
+            newest[subject_id] = later
     return newest
 
 

@@ -223,10 +223,21 @@ def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) 
 
 def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: str, now: datetime) -> None:
     """What follows, once for each thing they bear on. What was corrected already is not corrected again."""
+    by_kind: dict[str, list[int]] = {}
     for subject in bearing.subjects(upheld):
-        bears = corrections.corrected_by(notice, subject.id) if outcome == "fact" else None
-        if bears is None or not corrections.said_before(upheld[0], notice, subject.id):
-            calls("objection_upheld", subject.kind, subject.id, bears or notice, outcome, by, now)
+        by_kind.setdefault(subject.kind, []).append(subject.id)
+    for kind, ids in by_kind.items():
+        corrected = corrections.corrected_each(notice, ids) if outcome == "fact" else {}
+        borne: dict[Notice, list[int]] = {}
+        for one in ids:
+            if one not in corrected or not corrections.said_before(upheld[0], notice, one):
+                borne.setdefault(corrected.get(one, notice), []).append(one)
+        for bears, some in borne.items():
+            if calls.knows("objection_upheld_each", kind):
+                calls("objection_upheld_each", kind, some, bears, outcome, by, now)
+                continue
+            for one in some:
+                calls("objection_upheld", kind, one, bears, outcome, by, now)
 
 
 def _set(objections: Sequence[Objection], **values: Any) -> None:

@@ -8,6 +8,7 @@ from typing import Any
 
 from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log import queries as notices
@@ -28,10 +29,10 @@ from micro_projects.proposals.proposal.models import (
     Rerun,
     Screening,
 )
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import take, take_each
 from micro_projects.proposals.proposal.text_fields import SAID
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.sentence import Sentence, say
 
 D1_TEXT = N_(
     "提议公开：%(year)d年周期共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
@@ -42,6 +43,10 @@ SUPPLEMENT = {
     "fact": N_("补充公示：提案%(code)s《%(title)s》的公示内容有误，现予更正，公示期重新计算。"),
     "substance": N_("补充公示：提案%(code)s《%(title)s》因异议成立，文本已修改为第%(version)d版。"),
     "procedure": N_("补充公示：提案%(code)s《%(title)s》的公示程序有误，现重新公示。"),
+}
+SUPPLEMENT_OF_SEVERAL = {
+    "fact": N_("补充公示：%(count)d件提案的公示内容有误，现予更正，公示期重新计算。"),
+    "procedure": N_("补充公示：%(count)d件提案的公示程序有误，现重新公示。"),
 }
 
 
@@ -91,33 +96,53 @@ def supplement(
     by: Actor, kind: str, proposal: Proposal, now: datetime, *, why: str, correction: str | None = None
 ) -> Notice:
     """Post the notice of `kind` anew for one proposal: only what changed, in full length."""
-    cycle = queries.cycle_of(proposal)
-    version = queries.version(proposal.id, proposal.version)
-    before = notices.newest(proposal.id, kind)
-    extra = calls("disclosed_facts", "proposal", [proposal.id])[proposal.id] if _answered(kind) else {}
-    return post_notice(
-        by,
-        kind,
-        cycle.subject,
-        [proposal.ref],
-        say(SUPPLEMENT[why], code=proposal.code, title=proposal.title, **_version_of(why, proposal)),
-        now,
-        facts={
-            "supplement": why,
-            "correction": correction,
-            "proposals": [_facts(proposal, version, queries.screening(proposal.id)) | extra],
-        },
-        supersedes=before[0] if before else queries.first_notice(cycle.id, kind),
-        reason_code=why,
-    )
+    return _supplements(by, kind, [proposal], now, why, correction)[0]
+
+
+def _supplements(
+    by: Actor,
+    kind: str,
+    proposals: Sequence[Proposal],
+    now: datetime,
+    why: str,
+    correction: str | None = None,
+) -> list[Notice]:
+    """Those that stood on one sheet stand on one again."""
+    newest = notices.newest_of_each([one.id for one in proposals], kind)
+    together: dict[Notice | None, list[Proposal]] = {}
+    for one in proposals:
+        together.setdefault(newest.get(one.id), []).append(one)
+    posted = []
+    for before, some in together.items():
+        cycle, ids = queries.cycle_of(some[0]), [one.id for one in some]
+        versions, screenings = queries.versions(ids), page_queries.screenings(ids)
+        extra = calls("disclosed_facts", "proposal", ids) if _answered(kind) else {}
+        told = [_facts(p, versions[p.id], screenings.get(p.id)) | extra.get(p.id, {}) for p in some]
+        notice = post_notice(
+            by,
+            kind,
+            cycle.subject,
+            [one.ref for one in some],
+            _why(why, some),
+            now,
+            facts={"supplement": why, "correction": correction, "proposals": told},
+            supersedes=before or queries.first_notice(cycle.id, kind),
+            reason_code=why,
+        )
+        posted.append(notice)
+    return posted
 
 
 def _answered(kind: str) -> bool:
     return kind == "D2" and calls.knows("disclosed_facts", "proposal")
 
 
-def _version_of(why: str, proposal: Proposal) -> dict[str, int]:
-    return {"version": proposal.version} if why == "substance" else {}
+def _why(why: str, proposals: Sequence[Proposal]) -> Sentence:
+    if proposals[1:]:
+        return say(SUPPLEMENT_OF_SEVERAL[why], count=len(proposals))
+    (one,) = proposals
+    version = {"version": one.version} if why == "substance" else {}
+    return say(SUPPLEMENT[why], code=one.code, title=one.title, **version)
 
 
 def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
@@ -155,51 +180,50 @@ def begin(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
     """What an upheld objection against D1, D2 or D3 leads to for one proposal (procedure: the table)."""
-    proposal = queries.by_id(subject_id)
-    journal.write(by, "proposal.objection_upheld", proposal.ref, now, notice=notice.code, outcome=outcome)
+    objection_upheld_each([subject_id], notice, outcome, by, now)
+
+
+def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
+    """The same for several that one notice speaks of, by one answer."""
+    proposals = queries.by_ids(ids)
+    for one in proposals:
+        journal.write(by, "proposal.objection_upheld", one.ref, now, notice=notice.code, outcome=outcome)
     if notice.kind == "E8":
-        take(proposal, "stop", by=by, at=now, notice=notice.code)
-        return
-    if outcome == "fact":
-        supplement(by, notice.kind, proposal, now, why="fact", correction=_correction(notice, subject_id))
+        for one in proposals:
+            take(one, "stop", by=by, at=now, notice=notice.code)
+    elif outcome == "fact":  # the decision's own words say what is right
+        _supplements(by, notice.kind, proposals, now, "fact", objections.upheld_answer(notice.id, ids[0]))
+    elif notice.kind == "D1" and outcome == "substance":
+        _owe(proposals, notice, now)
     elif notice.kind == "D1":
-        _d1_upheld(proposal, notice, outcome, by, now)
+        _supplements(by, "D1", _in(proposals, "screened_in"), now, "procedure")
     elif notice.kind == "D2":
-        _d2_upheld(proposal, notice, outcome, by, now)
+        _owe(proposals if outcome == "substance" else [], notice, now)
+        back = _in(proposals, "advanced", "deferred")
+        take_each(back, "return", by=by, at=now, notice=notice.code, outcome=outcome)
     elif outcome == "substance":
-        if proposal.state == "selected":
-            take(proposal, "defer", by=by, at=now, notice=notice.code)
-            letters.send([proposal.author_id], letters.DEFERRED, proposal, now)
+        take_each(selected := _in(proposals, "selected"), "defer", by=by, at=now, notice=notice.code)
+        _tell_authors(selected, letters.DEFERRED, now)
     else:
-        calls.emit("round_void", "proposal", subject_id, notice, by, now)
+        for one in proposals:
+            calls.emit("round_void", "proposal", one.id, notice, by, now)
 
 
-def _d1_upheld(proposal: Proposal, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    if outcome == "substance":
-        _owe(proposal, notice, now)
-    elif proposal.state == "screened_in":
-        supplement(by, "D1", proposal, now, why="procedure")
+def _in(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
+    return [one for one in proposals if one.state in states]
 
 
-def _d2_upheld(proposal: Proposal, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    if outcome == "substance":
-        _owe(proposal, notice, now)
-    if proposal.state in ("advanced", "deferred"):
-        take(proposal, "return", by=by, at=now, notice=notice.code, outcome=outcome)
+def _owe(proposals: Sequence[Proposal], notice: Notice, now: datetime) -> None:
+    at = bulk.stored(now)
+    rows = [(one.id, notice.id, notice.kind, one.version, at) for one in proposals]
+    bulk.put(Rerun, "proposal_id notice_id kind version at", rows)
+    _tell_authors(proposals, letters.AMEND, now)
 
 
-def _owe(proposal: Proposal, notice: Notice, now: datetime) -> None:
-    db.session.add(
-        Rerun(
-            proposal_id=proposal.id,
-            notice_id=notice.id,
-            kind=notice.kind,
-            version=proposal.version,
-            at=now,
-        )
-    )
-    db.session.flush()
-    letters.send([proposal.author_id], letters.AMEND, proposal, now)
+def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
+    with inbox.together():
+        for one in proposals:
+            letters.send([one.author_id], msgid, one, now)
 
 
 def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -213,11 +237,6 @@ def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
     journal.write(by, "proposal.settle", proposal.ref, now, version=proposal.version)
     if proposal.state == "screened_in":
         supplement(by, "D1", proposal, now, why="substance")
-
-
-def _correction(notice: Notice, subject_id: int) -> str | None:
-    """The decision's own words say what is right."""
-    return objections.upheld_answer(notice.id, subject_id)
 
 
 def close_appeals(by: Actor, cycle: Cycle, now: datetime) -> None:

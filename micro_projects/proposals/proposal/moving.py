@@ -7,7 +7,9 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.community.letters.actions import together
+from micro_projects.community.letters.queries import followers_of
+from micro_projects.disclosure.log.disclosing import disclose_about, many
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
@@ -68,6 +70,16 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
         if act in STEPPED and (before, act) not in QUIET:
             _disclose(proposal, act, before, at)
         calls.emit("proposal_moved", "proposal", proposal, act, at)
+
+
+def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
+    """`take_all` whatever states they are in; entries and letters are written together."""
+    by_state: dict[str, list[Proposal]] = {}
+    for one in proposals:
+        by_state.setdefault(one.state, []).append(one)
+    with many(), together(), followers_of([one.id for one in proposals]):
+        for alike in by_state.values():
+            take_all(alike, act, by=by, at=at, **facts)
 
 
 def _disclose(proposal: Proposal, act: str, before: str, at: datetime) -> None:

@@ -9,7 +9,6 @@ from typing import Any
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import together
-from micro_projects.community.letters.queries import followers_of
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.extensions import db
@@ -19,7 +18,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import take_each
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation import rules as reconcile_rules
@@ -144,10 +143,10 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     if few:
         drop_sealed(round_)
     proposals = queries.proposals_of(round_.id)
-    with followers_of([one.id for one in proposals]), together():
+    standing = [one for one in proposals if PROPOSAL.can(one.state, "void")]
+    with together():
+        take_each(standing, "void", by=by, at=now, round=round_.code)
         for proposal in proposals:
-            if PROPOSAL.can(proposal.state, "void"):
-                take(proposal, "void", by=by, at=now, round=round_.code)
             letters.again(proposal, round_, now)
     disclose_step(
         round_,

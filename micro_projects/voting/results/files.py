@@ -7,6 +7,8 @@ import io
 import json
 from collections.abc import Sequence
 
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel import csv_file
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, require
@@ -124,6 +126,7 @@ def explained(round_: Round, counted: Count) -> str:
 
 Attachments = dict[str, tuple[str, bytes]]
 """Name → media type and bytes."""
+ATTACHED = ("explanations", "result.json", "records.csv", "round.json", "records.pb")
 
 
 def attachments(round_: Round) -> Attachments:
@@ -143,6 +146,13 @@ def attachments(round_: Round) -> Attachments:
         except Refused:
             pass  # the format has no word for it; the CSV says the same
     return parts
+
+
+def attached_to(notice: Notice) -> Attachments | None:
+    """What went with an earlier D3 of a round, and is as true now; None when any of it is withheld."""
+    parts = [one for one in notices.parts(notices.entry_of(notice)) if one.name in ATTACHED]
+    kept = {one.name: (one.media, one.body) for one in parts if one.body is not None}
+    return kept if kept and len(kept) == len(parts) else None
 
 
 def export(round_: Round, format_: str) -> str:

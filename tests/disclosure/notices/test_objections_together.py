@@ -12,12 +12,15 @@ from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import letters as words
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import actions as objections
+from micro_projects.disclosure.objections import deciding
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
 from support.founded import PASSWORD
+from support.statements import counted
 
 pytestmark = pytest.mark.founded
 ANSWER = {"outcome": "substance", "answer": "三号楼确实没有征求过意见，退回修改。"}
@@ -144,3 +147,28 @@ def test_a_slip_for_the_objector_also_without_an_account(d1, client):
     own = file(d1)
     sign_in(client, "resident01")
     assert client.get(f"/objections/{own.code}/slip").status_code == 200
+
+
+@pytest.mark.each_database
+def test_twenty_together_take_as_many_questions_as_two(d1):
+    def asked(made):
+        by = d1.actor(handler(d1, made[0]))
+        with counted() as statements:
+            with act() as now:
+                deciding.acknowledge_together(by, made, now)
+            with act() as now:
+                deciding.decide_together(by, made, "rejected", "没有根据。", now)
+        assert {(one.state, one.outcome) for one in made} == {("rejected", "rejected")}
+        own = (
+            "FROM objection WHERE objection.id =",
+            "FROM log_node",
+        )  # read again after each act; the tree's edge
+        return sum(
+            one.startswith("SELECT") and not any(part in " ".join(one.split()) for part in own)
+            for one in statements
+        )
+
+    two = asked([file(d1, f"resident{n:02d}") for n in (1, 2)])
+    assert asked([file(d1, f"resident{n:02d}", about=1) for n in range(3, 23)]) <= two
+    for kind in ("objection.acknowledged", "objection.decided"):
+        assert len(db.session.scalars(select(LogEntry.index).where(LogEntry.kind == kind)).all()) == 22

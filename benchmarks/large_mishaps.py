@@ -1,0 +1,122 @@
+"""What goes wrong, or is left lying, in a community ten times as large: for `large_acts.py`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import timedelta
+
+from acts import Watch
+from large_plays import PROJECTS, PROPOSALS, cast, community, opened
+
+from makers.troubles import Neighbourhood, many
+from micro_projects.disclosure.log import lots
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.objections import actions as objections
+from micro_projects.disclosure.objections import deciding
+from micro_projects.kernel.subject import Subject
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.voting.results import actions as results
+from micro_projects.voting.rounds import queries
+from micro_projects.web.acting import act
+from support import boards
+from support.voting import Story
+
+LATE = 1000
+"""Troubles that one office lets lie until the same moment."""
+
+
+def upheld(story: Story, notice: Notice, against: Subject | None, outcome: str) -> None:
+    """Somebody objects to one thing of a notice, or to its procedure, and is right."""
+    with act() as now:
+        made = objections.file_objection(
+            story.actor("resident02"), notice, objections.Said(against, "没有按规定办"), now
+        )
+    by = next(
+        one for one in map(story.actor, ("officer", "officer2", "district")) if one.id == made.handler_id
+    )
+    with act() as now:
+        deciding.acknowledge(by, made, now)
+    with act() as now:
+        deciding.decide(by, made, outcome, "属实。", now)
+    story.to(story.clock.now())
+
+
+def newest(proposals: Sequence[Proposal], kind: str) -> Notice:
+    """The notice of that kind about them."""
+    found = notices.newest(proposals[0].id, kind)
+    assert found is not None
+    return found[0]
+
+
+def play_upheld(watch: Watch) -> None:
+    """An objection to the procedure is upheld: against the notice of all proposals, and that of an agenda's."""
+    for outcome in ("fact", "substance", "procedure"):
+        with community(watch, 0) as story, boards.at_once():
+            with watch.away():
+                story.open_cycle()
+                made = [story.propose(f"项目{n}", 10_000) for n in range(PROPOSALS)]
+                notice = story.disclose("D1", made)
+            upheld(story, notice, None, outcome)
+        with community(watch, 0) as story, boards.at_once():
+            with watch.away():
+                story.open_cycle()
+                made = story.advance({f"项目{n}": 10_000 for n in range(PROJECTS)})
+            upheld(story, newest(made, "D2"), None, outcome)
+
+
+def play_result(watch: Watch) -> None:
+    """A published result is corrected, then falls."""
+    with community(watch) as story:
+        opened(watch, story)
+        story.close()
+        round_ = story.adopt()
+        upheld(story, queries.notice_of(round_.id), round_.ref, "fact")
+        upheld(story, queries.notice_of(round_.id), None, "procedure")
+        assert queries.by_id(round_.id).state == "void"
+
+
+def play_tie(watch: Watch) -> None:
+    """Two projects have the same votes and cost, and money is there for one; by equal shares."""
+    with community(watch) as story, boards.at_once():
+        with watch.away():
+            story.open_cycle(pool=500_000_00, rule="mes_add1+greedy")
+            story.advance({"一": 300_000, "二": 300_000})
+            story.freeze()
+            story.to(story.round.opens_at)
+            cast(story.round, alike=True)
+        lot = queries.tie_lot(story.close().id)
+        story.to(lot.number_due_at)
+        for by in map(story.actor, ("moderator", "affairs")):
+            with act() as now:
+                lots.enter_number(by, lot, "042", now)
+        story.to(story.clock.now())
+        assert story.round.state == "counted"
+
+
+def play_few(watch: Watch) -> None:
+    """Too few voted: the council resolves in their place."""
+    with community(watch) as story, boards.at_once():
+        with watch.away():
+            story.open_cycle(min_turnout=5_000)
+            made = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
+            story.freeze()
+            story.to(story.round.opens_at)
+            cast(story.round)
+        story.close()
+        story.close()  # it was extended once
+        for one in made:
+            with act() as now:
+                results.resolve_one(story.actor("moderator"), one.id, True, now)
+        story.to(story.clock.now())
+        assert story.round.state == "adopted"
+
+
+def play_late(watch: Watch) -> None:
+    """Many troubles are not answered in time, by one office after the other."""
+    with community(watch, 0) as story:
+        here = Neighbourhood(story.app, story.clock, story.founded)
+        with watch.away():
+            many(here.listed().trouble(), LATE - 1)
+        for _ in range(3):
+            story.to(story.clock.now() + timedelta(days=7))

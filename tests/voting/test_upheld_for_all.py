@@ -1,0 +1,120 @@
+"""An objection to a notice's procedure bears on all that it speaks of: what follows is done for all at once."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from sqlalchemy import select
+
+from micro_projects.disclosure.log import disclosing
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.objections import actions as objections
+from micro_projects.disclosure.objections import deciding
+from micro_projects.extensions import db
+from micro_projects.kernel.tlog import merkle
+from micro_projects.voting.rounds import queries
+from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
+from support.statements import counted
+from support.voting import Story
+
+pytestmark = pytest.mark.each_database
+
+
+def uphold(story: Story, notice: Notice, against, outcome: str, answer: str = "属实。", who="resident02"):
+    """The statements of the decision."""
+    with act() as now:
+        made = objections.file_objection(story.actor(who), notice, objections.Said(against, "不合规定"), now)
+    by = next(
+        one for one in map(story.actor, ("officer", "officer2", "district")) if one.id == made.handler_id
+    )
+    with act() as now:
+        deciding.acknowledge(by, made, now)
+    with counted() as statements, act() as now:
+        deciding.decide(by, made, outcome, answer, now)
+    return statements
+
+
+def sheets(kind: str) -> dict[str, list[str]]:
+    posted = db.session.scalars(select(Notice).where(Notice.kind == kind).order_by(Notice.id))
+    return {one.code[11:]: [line.code[-3:] for line in notices.subjects(one.id)] for one in posted}
+
+
+def parts(notice: Notice) -> dict[str, bytes]:
+    return {one.name: one.body for one in notices.parts(notices.entry_of(notice))}
+
+
+def three(story: Story):
+    story.open_cycle()
+    made = [story.propose(title, 10_000) for title in "甲乙丙"]
+    return made, story.disclose("D1", made)
+
+
+@pytest.mark.parametrize(("outcome", "words"), [("fact", "公示内容有误"), ("procedure", "公示程序有误")])
+def test_what_stood_on_one_sheet_stands_on_one_again(story: Story, client, outcome: str, words: str) -> None:
+    made, first = three(story)
+    uphold(story, first, None, outcome)
+    assert sheets("D1") == {"D1": ["001", "002", "003"], "D1.2": ["001", "002", "003"]}
+    second, _ = notices.newest(made[0].id, "D1")
+    assert notices.entry_of(second).supersedes == first.log_index
+    facts = json.loads(parts(second)["facts"])
+    assert [one["proposal"] for one in facts["proposals"]] == [one.code for one in made]
+    assert facts["correction"] == ("属实。" if outcome == "fact" else None)
+    assert f"3件提案的{words}" in client.get(f"/notices/{second.code}").text
+    story.wait_for("D1", made)
+    story.pass_days(1)
+    assert {one.state for one in made} == {"deliberating"}
+
+
+def test_what_was_corrected_before_is_corrected_where_it_stands_now(story: Story) -> None:
+    made, first = three(story)
+    uphold(story, first, made[1].ref, "fact", "乙的位置写错了。")
+    uphold(story, first, None, "fact", "估价都少了一位。", who="resident03")
+    assert sheets("D1") == {
+        "D1": ["001", "002", "003"],
+        "D1.2": ["002"],
+        "D1.3": ["001", "003"],
+        "D1.4": ["002"],
+    }
+    corrects = {
+        code: notices.entry_of(notices.notice(f"FT-LH-2026-{code}")).supersedes for code in sheets("D1")
+    }
+    assert corrects["D1.3"] == first.log_index
+    assert corrects["D1.4"] == notices.notice("FT-LH-2026-D1.2").log_index
+
+
+@pytest.mark.parametrize("outcome", ["fact", "substance", "procedure"])
+def test_ten_times_the_proposals_take_few_statements_more(story: Story, outcome: str) -> None:
+    _, first = three(story)
+    more = [story.propose(f"项目{n}", 10_000) for n in range(30)]
+    taken = [uphold(story, one, None, outcome) for one in (first, story.disclose("D1", more))]
+    few, many = (sum("INSERT INTO journal" not in said for said in each) for each in taken)
+    assert many <= few + 5
+
+
+def test_a_corrected_result_has_its_files_without_counting_again(voting: Story) -> None:
+    voting.cast_many([[voting.codes[0]]] * 16)
+    voting.close()
+    round_ = voting.adopt()
+    first = queries.notice_of(round_.id)
+    statements = uphold(voting, first, round_.ref, "fact")
+    assert not [one for one in statements if "FROM cast_vote_record" in one]
+    was, now = parts(first), parts(queries.notice_of(round_.id))
+    assert was.pop("facts") != now.pop("facts")
+    assert "explanations" in now
+    assert was == now
+
+
+def test_within_a_run_of_entries_the_log_is_whole_for_whoever_asks(story: Story) -> None:
+    made, _ = three(story)
+    with act() as now, disclosing.many():
+        said = say("公开")
+        entries = [disclosing.disclose_about(one, "proposal.moved", said, now) for one in made]
+        log = disclosing.current_log()
+        assert log.size == entries[-1].index + 1
+        within = disclosing.root(log)
+        last = disclosing.disclose_about(made[0], "proposal.moved", said, now)
+    assert last.index + 1 == log.size == disclosing.current_log().size
+    assert within == merkle.root(last.index, disclosing.reader(log.id))
