@@ -16,7 +16,8 @@ from sqlalchemy.orm import Session
 
 from machine import show, table
 from micro_projects import packages
-from micro_projects.community.journal.models import DueWork, JournalEntry
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal.models import DueWork
 from micro_projects.serving import GARBAGE
 from micro_projects.web import acting
 from support import rundir, year
@@ -43,15 +44,18 @@ class Watch:
         self._ends: list[tuple[float, float]] = []
         self._away = False
         self._inner = acting.write_transaction
-        event.listen(
-            JournalEntry, "before_insert", lambda mapper, connection, row: self._acts.append(row.act)
-        )
+        self._row, journal._row = journal._row, self.row
         event.listen(DueWork, "before_insert", lambda mapper, connection, row: self._jobs.append(row.job))
         event.listen(Session, "after_commit", lambda session: self._ends.append(_clocks()))
         acting.write_transaction = self.write_transaction
         list(packages.blueprints())
         gc.freeze()  # as `serve` does with all that it has loaded
         gc.set_threshold(*GARBAGE)
+
+    def row(self, by: Any, act: str, *more: Any) -> Any:
+        """Stands in for what makes each row of the journal."""
+        self._acts.append(act)
+        return self._row(by, act, *more)
 
     @contextmanager
     def write_transaction(self, session: Session, **how: Any) -> Iterator[None]:

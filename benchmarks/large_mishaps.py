@@ -7,23 +7,28 @@ from datetime import timedelta
 
 from acts import Watch
 from large_plays import PROJECTS, PROPOSALS, cast, community, opened
+from sqlalchemy import select
 
+from makers.oversight import Watched
 from makers.troubles import Neighbourhood, many
+from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding
+from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.supervision.oversight.models import Consent
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
 from support import boards
 from support.voting import Story
 
-LATE = 1000
-"""Troubles that one office lets lie until the same moment."""
+LATE, VOLUNTEERS = 1000, 200
+"""Troubles that one office lets lie until the same moment; residents who would supervise one project."""
 
 
 def upheld(story: Story, notice: Notice, against: Subject | None, outcome: str) -> None:
@@ -110,6 +115,23 @@ def play_few(watch: Watch) -> None:
                 results.resolve_one(story.actor("moderator"), one.id, True, now)
         story.to(story.clock.now())
         assert story.round.state == "adopted"
+
+
+def play_volunteers(watch: Watch) -> None:
+    """Many put themselves forward to supervise one project."""
+    with community(watch, VOLUNTEERS) as story, boards.at_once():
+        watched = Watched(story.app, story.clock, story.founded)
+        with watch.away():
+            watched.begin().born()
+            there = select(RollEntry.person_id).order_by(RollEntry.id.desc()).limit(VOLUNTEERS)
+            with act() as now:
+                db.session.add_all(
+                    Consent(project_id=watched.project.id, person_id=one, at=now)
+                    for one in db.session.scalars(there).all()
+                )
+        watched.pass_days(5)
+        watched.numbered(watched.prepared())
+        watched.pass_days(30)
 
 
 def play_late(watch: Watch) -> None:

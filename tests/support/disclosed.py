@@ -14,7 +14,6 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-import sqlalchemy as sa
 from jsonschema_rs import Draft202012Validator
 
 from support.code import ROOT
@@ -41,30 +40,26 @@ def faults(name: str, value: Any) -> list[str]:
 
 def watch(folder: Path) -> None:
     """Look at every entry this process writes to a log from now on."""
-    from micro_projects.disclosure.log.models import ContentPart, LogEntry
+    from micro_projects.disclosure.log import disclosing
 
     noted: set[str] = set()
+    write = disclosing._write
 
-    @sa.event.listens_for(LogEntry, "before_insert")
-    def entry(mapper: Any, connection: Any, row: LogEntry) -> None:
-        if _made_up():
-            return
-        if row.kind not in noted:
-            noted.add(row.kind)
-            with (folder / "kinds-made").open("a") as kinds:
-                kinds.write(f"{row.kind}\n")
-        wrong = faults("entry", json.loads(row.entry)) + faults("manifest", json.loads(row.manifest))
-        assert not wrong, "\n".join(wrong)
-
-    @sa.event.listens_for(ContentPart, "before_insert")
-    def part(mapper: Any, connection: Any, row: ContentPart) -> None:
-        if row.name == "facts" and row.body is not None and not _made_up():
-            found = sa.orm.object_session(row).get(LogEntry, (row.log_id, row.index))  # type: ignore[union-attr]
-            said = json.loads(row.body)
+    def looked_at(row: Any, salted: Any) -> None:
+        if not _made_up():
+            if row.kind not in noted:
+                noted.add(row.kind)
+                with (folder / "kinds-made").open("a") as kinds:
+                    kinds.write(f"{row.kind}\n")
+            said = json.loads(salted["facts"][2])
             if said.get("purpose") in OF_TESTS:
                 said["purpose"] = "tie"
-            wrong = faults(found.kind, said)
+            wrong = faults("entry", json.loads(row.entry)) + faults("manifest", json.loads(row.manifest))
+            wrong += faults(row.kind, said)
             assert not wrong, "\n".join(wrong)
+        write(row, salted)
+
+    disclosing._write = looked_at  # every entry comes by here, however its rows are inserted
 
 
 def only_made_up() -> None:

@@ -110,11 +110,11 @@ def test_a_corrected_result_has_its_files_without_counting_again(voting: Story) 
 def test_within_a_run_of_entries_the_log_is_whole_for_whoever_asks(story: Story) -> None:
     made, _ = three(story)
     with act() as now, disclosing.many():
-        said = say("公开")
-        entries = [disclosing.disclose_about(one, "proposal.moved", said, now) for one in made]
+        where = {"place_id": made[0].place_id, "path": made[0].path, "at": now}
+        entries = [disclosing.disclose("proposal.moved", say("公开"), **where) for _ in made]
         log = disclosing.current_log()
         assert log.size == entries[-1].index + 1
         within = disclosing.root(log)
-        last = disclosing.disclose_about(made[0], "proposal.moved", said, now)
+        last = disclosing.disclose("proposal.moved", say("公开"), **where)
     assert last.index + 1 == log.size == disclosing.current_log().size
     assert within == merkle.root(last.index, disclosing.reader(log.id))

@@ -119,12 +119,9 @@ def _by_message(
     if not reached:
         return
     lines: list[canonical.Value] = [{"facts": facts, "msgid": announcement.msgid, "url": announcement.url}]
+    alike = _dispatch("", "", lines, announcement.until, now)
     rows = [
-        {
-            "person_id": person_id,
-            "place_id": None,
-            **_dispatch(f"{announcement.key}-{person_id}", channel, lines, announcement.until, now),
-        }
+        alike | {"key": f"{announcement.key}-{person_id}", "channel": channel, "person_id": person_id}
         for person_id, channel in reached.items()
     ]
     db.session.execute(insert(Dispatch), rows)

@@ -10,6 +10,7 @@ from typing import Any, cast
 from sqlalchemy import Table, Update, bindparam, update
 from sqlalchemy.orm import attributes
 
+from micro_projects import bulk
 from micro_projects.community.journal.belonging import belongs
 from micro_projects.community.journal.models import HasState, JournalEntry, SubjectRow
 from micro_projects.extensions import db
@@ -20,12 +21,27 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 from micro_projects.statements import insert_few
 
+FEW = 5
+
 
 def write(
     by: Actor, act: str, ref: Subject | None, at: datetime, *, on_behalf_of: int | None = None, **facts: Any
 ) -> None:
     """One journal row. `facts` hold codes, ids, numbers; never a name, a text, or a ballot's choice."""
     db.session.add(JournalEntry(**_row(by, act, ref, at, on_behalf_of, facts)))
+
+
+def write_each(
+    by: Actor, act: str, about: Sequence[tuple[Subject | None, int | None]], at: datetime, /, **facts: Any
+) -> None:
+    """`write` for each subject, on behalf of the person beside it; more than a few without an object for each."""
+    rows = [_row(by, act, ref, at, person, facts) for ref, person in about]
+    if len(rows) <= FEW:
+        db.session.add_all(JournalEntry(**row) for row in rows)
+        return
+    db.session.flush()  # what was written before stands before
+    stored = {"at": bulk.stored(at)}
+    bulk.put(JournalEntry, " ".join(rows[0]), [tuple((row | stored).values()) for row in rows])
 
 
 def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> None:
@@ -113,8 +129,9 @@ def move_all(
     step = {"the_rows": keys, "from_state": source, "to_state": target, "since": at}
     changed = db.session.connection().execute(_swap(cast(Any, type(rows[0]))), step)
     require(changed.rowcount == len(rows), WRONG_STATE, state=source, act=act)
-    said: dict[str, Any] = {"from": source, "to": target, **facts}
-    for row, key in zip(rows, keys, strict=True):
+    for row in rows:
         attributes.set_committed_value(row, "state", target)
         attributes.set_committed_value(row, "state_since", at)
-        write(by, f"{machine.kind}.{act}", Subject(machine.kind, key), at, on_behalf_of=on_behalf_of, **said)
+    said: dict[str, Any] = {"from": source, "to": target, **facts}
+    about = [(Subject(machine.kind, key), on_behalf_of) for key in keys]
+    write_each(by, f"{machine.kind}.{act}", about, at, **said)

@@ -94,9 +94,9 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     db.session.add(forum)
     db.session.flush()
     db.session.add_all(ForumPart(forum_id=forum.id, part=part, name=name) for part, name in plan.parts)
-    for name, why in plan.invited if plan.chosen == "invited" else ():
-        invited = new_participant(forum, now, name=name, why=why, by=by)
-        journal.move(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
+    named = plan.invited if plan.chosen == "invited" else ()
+    invited = [new_participant(forum, now, name=name, why=why, by=by, flush=False) for name, why in named]
+    journal.move_all(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
     journal.write(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
     _tell_called(forum, plan, now)
     return forum

@@ -186,8 +186,8 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
 def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
     """The same for several that one notice speaks of, by one answer."""
     proposals = queries.by_ids(ids)
-    for one in proposals:
-        journal.write(by, "proposal.objection_upheld", one.ref, now, notice=notice.code, outcome=outcome)
+    about = [(one.ref, None) for one in proposals]
+    journal.write_each(by, "proposal.objection_upheld", about, now, notice=notice.code, outcome=outcome)
     if notice.kind == "E8":
         for one in proposals:
             take(one, "stop", by=by, at=now, notice=notice.code)

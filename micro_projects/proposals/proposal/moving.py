@@ -74,6 +74,8 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
 
 def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
     """`take_all` whatever states they are in; entries and letters are written together."""
+    if not proposals:
+        return
     by_state: dict[str, list[Proposal]] = {}
     for one in proposals:
         by_state.setdefault(one.state, []).append(one)

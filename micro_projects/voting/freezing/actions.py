@@ -24,7 +24,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.proposals.proposal.moving import take, take_all
+from micro_projects.proposals.proposal.moving import take_all, take_each
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, frozen
 from micro_projects.voting.freezing.queries import Candidate
@@ -67,9 +67,11 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     require(may_freeze(cycle, candidates, now), rules.NOT_ROUND_YET)
     require(not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
     ready = [c.proposal for c in candidates if c.standing.ready]
-    for late in [c for c in candidates if c.standing.waits and c.proposal.state == "advanced"]:
-        take(late.proposal, "defer", by=by, at=now)
-        letters.deferred(late.proposal, late.standing, now)
+    held = [c for c in candidates if c.standing.waits and c.proposal.state == "advanced"]
+    with together():
+        take_each([c.proposal for c in held], "defer", by=by, at=now)
+        for late in held:
+            letters.deferred(late.proposal, late.standing, now)
     place = db.session.get_one(Place, cycle.place_id)
     number = queries.next_number(place.id, cycle.id)
     subject = journal.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)

@@ -86,9 +86,9 @@ def let_serve(
         for person_id, mac in macs.items()
     ]
     db.session.add_all(made)
-    for one in made:
-        act = "people.send_code" if one.channel else "people.print_slip"
-        journal.write(by, act, None, now, on_behalf_of=one.person_id, place=place_id)
+    for act, sent in (("people.send_code", True), ("people.print_slip", False)):
+        whose = [(None, one.person_id) for one in made if bool(one.channel) == sent]
+        journal.write_each(by, act, whose, now, place=place_id)
     db.session.flush()
     return made
 

@@ -7,7 +7,7 @@ from datetime import date, datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send, together
 from micro_projects.community.people.actions import hold
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
@@ -100,8 +100,10 @@ def _disclose_population(
         "tiers": {code: one.tier for code, one in by_code.items()},
     }
     disclose_about(project, "supervision.population", sentence, at=now, facts=facts)
-    for code, one in by_code.items():
-        send([one.person_id], say(letters.IN_LOT, **named(project), lot_code=code), url(project), now)
+    which, where = named(project), url(project)
+    with together():
+        for code, one in by_code.items():
+            send([one.person_id], say(letters.IN_LOT, **which, lot_code=code), where, now)
 
 
 def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
