@@ -123,12 +123,10 @@ def play_volunteers(watch: Watch) -> None:
         watched = Watched(story.app, story.clock, story.founded)
         with watch.away():
             watched.begin().born()
-            there = select(RollEntry.person_id).order_by(RollEntry.id.desc()).limit(VOLUNTEERS)
+            newest = select(RollEntry.person_id).order_by(RollEntry.id.desc()).limit(VOLUNTEERS)
+            there, project = db.session.scalars(newest).all(), watched.project.id
             with act() as now:
-                db.session.add_all(
-                    Consent(project_id=watched.project.id, person_id=one, at=now)
-                    for one in db.session.scalars(there).all()
-                )
+                db.session.add_all(Consent(project_id=project, person_id=one, at=now) for one in there)
         watched.pass_days(5)
         watched.numbered(watched.prepared())
         watched.pass_days(30)

@@ -239,7 +239,7 @@ def play_staff(watch: Watch) -> None:
 
 
 def play_council(watch: Watch) -> None:
-    """From the notice of all proposals, through one session that advances some of them, to the notice of those."""
+    """From the notice of all proposals, through a session left open and one that advances some, to their notice."""
     with community(watch, 0) as story:
         calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
         with watch.away():
@@ -251,9 +251,11 @@ def play_council(watch: Watch) -> None:
             with watch.away(), act() as now:
                 opine(story.actor("officer"), proposal, proposal.estimate, now)
         council = Council(story.app, story.clock, story.founded)
-        convening.due_motions(story.founded.place().id, story.clock.now())  # as its view does
-        council.convene()
-        council.open(21)
+        for forgotten in (True, False):
+            convening.due_motions(story.founded.place().id, story.clock.now())  # as its view does
+            council.convene()
+            council.open(21)
+            story.pass_days(2 * forgotten)
         for number in range(1, PROJECTS + 1):
             council.open_item(number)
             council.call(number)

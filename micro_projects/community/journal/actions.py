@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from functools import cache
+from itertools import groupby
 from typing import Any, cast
 
 from sqlalchemy import Table, Update, bindparam, update
@@ -106,6 +107,12 @@ def move(
     Refused (`WRONG_STATE`) when the table has no such step, or somebody else just took one.
     """
     move_all([row], machine, act, by=by, at=at, on_behalf_of=on_behalf_of, **facts)
+
+
+def move_each(rows: Iterable[HasState], machine: Machine, act: str, *, by: Actor, at: datetime) -> None:
+    """`move` for rows of one table, in their order: those that follow each other in one state by one statement."""
+    for alike in [list(same) for _, same in groupby(rows, lambda one: one.state)]:
+        move_all(alike, machine, act, by=by, at=at)
 
 
 def move_all(

@@ -138,8 +138,7 @@ def decide_in_office(
 
 def void(by: Actor, motions: list[Motion], now: datetime) -> None:
     """An objection was upheld: results are void, and what they were about waits for the council again."""
-    for motion in motions:
-        journal.move(motion, rules.MOTION, "void", by=by, at=now)
+    journal.move_each(motions, rules.MOTION, "void", by=by, at=now)
 
 
 def void_session(by: Actor, session_id: int, now: datetime) -> None:

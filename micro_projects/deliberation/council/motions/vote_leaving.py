@@ -34,7 +34,8 @@ def has_voted_now(hall: Hall, person_id: int) -> bool:
 
 def lapse(by: Actor, motions: Iterable[Motion], now: datetime) -> None:
     """Motions that were not decided end here; what was cast secretly on one is dropped unread."""
-    for motion in motions:
+    left = list(motions)
+    for motion in left:
         if motion.state == "voting" and motion.form == "secret":
             secret_actions.drop(motion)
-        journal.move(motion, rules.MOTION, "lapse", by=by, at=now)
+    journal.move_each(left, rules.MOTION, "lapse", by=by, at=now)

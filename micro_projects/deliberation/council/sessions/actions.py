@@ -285,9 +285,6 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
 
 
 def _leave_rest(by: Actor, hall: Hall, now: datetime) -> None:
-    for item in hall.items:
-        if item.state == "open" or (item.state == "waiting" and hall.pending(item)):
-            leave_item(by, hall, item, now)
-    journal.move_all(
-        [one for one in hall.items if one.state == "waiting"], rules.ITEM, "put_off", by=by, at=now
-    )
+    left = [item for item in hall.items if item.state in ("waiting", "open")]
+    lapse(by, [motion for item in left for motion in hall.pending(item)], now)
+    journal.move_each(left, rules.ITEM, "put_off", by=by, at=now)

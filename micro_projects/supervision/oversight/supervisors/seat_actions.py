@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.letters.actions import send, together
@@ -113,24 +114,9 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     kept_out = interested(project) | queries.busy(project.path, now)
     first = len(queries.seats(project.id)) + 1
     order = [person for person in seat_rules.ranked(members, tiers) if person not in kept_out]
-    db.session.add_all(
-        Supervisor(
-            project_id=project.id,
-            person_id=person,
-            lot_id=lot.id,
-            tier=tiers[person],
-            rank=rank,
-            holding_id=None,
-            left_for=None,
-            read_at=None,
-            asked_at=None,
-            reminded_at=None,
-            state=SEAT.start,
-            state_since=now,
-        )
-        for rank, person in enumerate(order, first)
-    )
-    db.session.flush()
+    since = SEAT.start, bulk.stored(now)
+    rows = [(project.id, one, lot.id, tiers[one], rank, *since) for rank, one in enumerate(order, first)]
+    bulk.put(Supervisor, "project_id person_id lot_id tier rank state state_since", rows)
     _fill(by, project, now)
     _disclose_seats(project, SEATED, now, lot=lot.code)
 
