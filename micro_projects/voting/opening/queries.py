@@ -12,6 +12,7 @@ from sqlalchemy import and_, or_, select
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.extensions import db
+from micro_projects.kernel.due import pause
 from micro_projects.voting.counting import Count, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.round_data import Ballot, Number
 from micro_projects.voting.counting.ties import TieRule
@@ -50,7 +51,7 @@ def could_change(round_: Round, missing: int, surplus: int) -> Verdict:
     data, rule, ties = what_is_counted(round_)
     allowed = Allowed(round_.most, round_.points, round_.form == "budgeted")
     least = partial(_frozen_least, round_)  # it moves with the number of ballots
-    return judge(data, rule, ties, allowed, missing=missing, surplus=surplus, least=least)
+    return judge(data, rule, ties, allowed, missing=missing, surplus=surplus, least=least, between=pause)
 
 
 def what_is_counted(round_: Round) -> tuple[RoundData, Rule, Ties]:

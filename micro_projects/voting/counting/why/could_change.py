@@ -12,7 +12,7 @@ excluded, and is treated as if it could.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from itertools import combinations, combinations_with_replacement, islice, permutations, product
 from math import comb, perm
@@ -69,15 +69,17 @@ def could_change(
     missing: int,
     surplus: int,
     least: Least | None = None,
+    between: Callable[[], None] = lambda: None,
 ) -> Verdict:
     """Whether an assignment of up to `missing` and up to `surplus` ballots funds others than the count of `data`.
 
     `least` gives the threshold for so many ballots; without it the rule's own holds for any number.
+    `between` is called before each recount: there may be thousands.
     """
     if missing == surplus == 0:
         return Verdict(False)
     surplus = min(surplus, data.cast)
-    recounts = _Recounts(data, rule, ties, least or (lambda cast: rule.min_score))
+    recounts = _Recounts(data, rule, ties, least or (lambda cast: rule.min_score), between)
     if recounts.base.needs_lot:
         return Verdict(True, exact=False)
     threshold = recounts.least if rule.name in THRESHOLD else (lambda cast: None)
@@ -105,12 +107,15 @@ def _first(recounts: _Recounts, tried: Iterable[Assignment]) -> Verdict | None:
 class _Recounts:
     """The count of the data as they are, and with an assignment."""
 
-    def __init__(self, data: RoundData, rule: Rule, ties: Ties, least: Least) -> None:
-        self.data, self.rule, self.ties, self.least = data, rule, ties, least
+    def __init__(
+        self, data: RoundData, rule: Rule, ties: Ties, least: Least, between: Callable[[], None]
+    ) -> None:
+        self.data, self.rule, self.ties, self.least, self.between = data, rule, ties, least, between
         self.base = self._counted(data)
 
     def of(self, assignment: Assignment) -> Count:
         """The recount, in full."""
+        self.between()
         ballots = Counter(dict(self.data.ballots))
         ballots.subtract(assignment.removed)
         ballots.update(assignment.added)
