@@ -22,6 +22,7 @@ WHY = {
     "bank.import_statement": "a statement is taken over whole or not at all, and its lines are matched",
     "objection.acknowledge": "all that were ticked are taken up, or none; each has its entry in the log",
     "objection.reject": "one answer to all that were ticked, shown first as one; each has its entry in the log",
+    "objection.uphold": "what follows for each proposal of the notice is done with the answer",
     "places.add": "the first act of a founding: the calendar of three years, the log, the administrator",
 }
 """What an act that takes longer cannot leave to others."""
@@ -46,8 +47,9 @@ def main(kind: str = "sqlite") -> None:
         f"a table of {large.STAFF} staff, a workbook with {large.SEATS:,} council seats; "
         f"{crowds.FOLLOWERS} who follow each project, {crowds.ARGUMENTS} arguments marked by {3 * crowds.FOLLOWERS}, "
         f"{crowds.OBJECTIONS} objections; codes, slips and messages for that roll; a published round of "
-        f"{crowds.PUBLISHED:,}; a list, a calendar and a map at their limits; the demo's whole year on "
-        "that roll. What takes longer says why."
+        f"{crowds.PUBLISHED:,}; a list, a calendar and a map at their limits; objections upheld against whole "
+        f"notices, a tie, too few voters, {mishaps.LATE:,} late troubles, {mishaps.VOLUNTEERS} who would supervise; "
+        "the demo's whole year on that roll. What takes longer says why."
     )
     tell(watch, WHY)
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import timedelta
 
 from acts import Watch
-from large_plays import PROJECTS, PROPOSALS, cast, community, opened
+from large_plays import BALLOTS, PROJECTS, PROPOSALS, cast, community, opened
 from sqlalchemy import select
 
 from makers.oversight import Watched
@@ -83,7 +83,7 @@ def play_result(watch: Watch) -> None:
 
 def play_tie(watch: Watch) -> None:
     """Two projects have the same votes and cost, and money is there for one; by equal shares."""
-    with community(watch) as story, boards.at_once():
+    with community(watch, BALLOTS) as story, boards.at_once():
         with watch.away():
             story.open_cycle(pool=500_000_00, rule="mes_add1+greedy")
             story.advance({"一": 300_000, "二": 300_000})
@@ -101,9 +101,9 @@ def play_tie(watch: Watch) -> None:
 
 def play_few(watch: Watch) -> None:
     """Too few voted: the council resolves in their place."""
-    with community(watch) as story, boards.at_once():
+    with community(watch, BALLOTS) as story, boards.at_once():
         with watch.away():
-            story.open_cycle(min_turnout=5_000)
+            story.open_cycle(min_turnout=10_000)
             made = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
             story.freeze()
             story.to(story.round.opens_at)

@@ -18,7 +18,7 @@ from sqlalchemy.engine import Connection, Dialect, Engine
 from sqlalchemy.exc import DBAPIError, InvalidatePoolError, OperationalError
 from sqlalchemy.orm import DeclarativeBase, QueryableAttribute, Session, registry
 
-from micro_projects import sqlite
+from micro_projects import precedence, sqlite
 from micro_projects.kernel.machine import Machine
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
@@ -143,6 +143,8 @@ def write_transaction(
             connection = _begin(session, engine, shared)
             if connection.dialect.name == "postgresql" and not (early and _turn_after(early, session)):
                 _postgresql().take_turn(_begin(session, engine, shared) if early else connection, shared)
+            if not shared:
+                afterwards.enter_context(precedence.taken())
             if not shared and gc.isenabled():
                 gc.disable()  # looking for garbage can take longer than any act, and everybody would wait for it
                 afterwards.callback(gc.enable)

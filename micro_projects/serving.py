@@ -19,7 +19,7 @@ from flask import Flask
 from gunicorn.app.base import BaseApplication
 from sqlalchemy.orm import configure_mappers
 
-from micro_projects import cores, memory
+from micro_projects import cores, memory, precedence
 from micro_projects.app import TICK_MARK
 from micro_projects.community.people.roll.clue_rules import initials
 from micro_projects.disclosure.periods.uptime_watch import Watch
@@ -58,6 +58,7 @@ def serve(app: Flask) -> int:
         print(exposed, file=sys.stderr)  # noqa: T201 - for the person who started it
         return 2
     configure_mappers()  # once, not in each process at its first request
+    precedence.give()
     gc.freeze()
     gc.set_threshold(*GARBAGE)
     with app.app_context():

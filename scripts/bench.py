@@ -20,7 +20,7 @@ from time import perf_counter, strftime
 
 ROOT = Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "benchmarks"
-PARTS = ("copying", "filled", "founded", "large_crowds", "large_plays", "machine")
+PARTS = ("copying", "filled", "founded", "large_crowds", "large_mishaps", "large_plays", "machine")
 """What benchmarks are made of."""
 SHORTER = {
     "ballots": ("9",),

@@ -10,6 +10,7 @@ import threading
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 
+from micro_projects import precedence
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 SEATS = 2
@@ -62,6 +63,7 @@ class Seated:
         return self
 
     def __next__(self) -> bytes:
+        precedence.give_way()
         try:
             return next(self._pieces)
         except BaseException:

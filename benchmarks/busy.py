@@ -1,0 +1,125 @@
+"""How long an act holds the lock in a web worker that has other things to do. Target: not over 50 ms."""
+
+from __future__ import annotations
+
+import fcntl
+import time
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from itertools import cycle
+from pathlib import Path
+from threading import Event
+
+import httpx
+from pages import ENDED, PAGES
+
+from machine import Times, table
+from micro_projects.demo.visitor import Visitor
+from support import ballot, rundir, year
+from support.databases import Databases
+from support.founded import PASSWORD
+from support.serving import PATIENCE, Served
+
+ACTS, NOTICED = 15, 0.002
+"""Troubles that are reported in each case; seconds from which the lock is taken to have been held."""
+ANEW = httpx.Limits(max_keepalive_connections=0)
+USUAL = (*PAGES.values(), *ENDED.values())
+BUNDLE = ("/evidence/FT-LH/2026.zip",)
+CASES = {
+    "nothing": [],
+    "four read pages, without a pause": [USUAL] * 4,
+    "two fetch an evidence bundle": [BUNDLE] * 2,
+    "both, in all five other threads": [USUAL] * 3 + [BUNDLE] * 2,
+}
+
+
+def read(address: str, paths: Sequence[str], stop: Event) -> int:
+    """Again and again until told to stop; how many came."""
+    came = 0
+    with httpx.Client(base_url=address, timeout=PATIENCE) as client:
+        for path in cycle(paths):
+            if stop.is_set():
+                return came
+            came += client.get(path).status_code == 200
+    return came
+
+
+def waits(queue: Path, stop: Event) -> list[float]:
+    """Ask for the turn every millisecond, as another worker would: how long each time that somebody had it."""
+    found = []
+    with queue.open("a", encoding="utf-8") as turn:
+        while not stop.wait(0.001):
+            began = time.perf_counter()
+            fcntl.flock(turn, fcntl.LOCK_EX)
+            fcntl.flock(turn, fcntl.LOCK_UN)
+            found.append(time.perf_counter() - began)
+    return [one for one in found if one > NOTICED]
+
+
+def case(
+    served: Served, queue: Path, residents: Sequence[Visitor], readers: Sequence[Sequence[str]]
+) -> list[object]:
+    """The acts of one case: how long the lock was held, and what the readers got meanwhile."""
+    stop, began = Event(), time.perf_counter()
+    with ThreadPoolExecutor(len(readers) + 1) as pool:
+        reading = [pool.submit(read, served.address, paths, stop) for paths in readers]
+        waited = pool.submit(waits, queue, stop)
+        try:
+            for resident in residents:
+                resident.submit(
+                    "/c/FT-LH/matters/new", "/matters/new", text=f"第{time.time_ns() % 997}盏路灯不亮"
+                )
+        finally:
+            stop.set()
+    came = sum(one.result() for one in reading)
+    return [
+        Times(tuple(sorted(waited.result())[-ACTS:]), 0),
+        f"{came / (time.perf_counter() - began):.1f}" if readers else "",
+    ]
+
+
+def main() -> None:
+    """One worker on SQLite, over a played year."""
+    folder = rundir.make()
+    home = folder / "home"
+    try:
+        url = year.url(Databases(folder), "sqlite", folder, home)
+        ballot.stamp(url)
+        environment = {
+            "MICRO_PROJECTS_HOME": str(home),
+            "MICRO_PROJECTS_DATABASE_URL": url,
+            "MICRO_PROJECTS_WORKERS": "1",
+        }
+        served, queue = (
+            Served(environment, folder / "serve.log", year.ended(folder)),
+            Path(f"{url[10:]}.queue"),
+        )
+        served.start()
+        try:
+            clients = [
+                httpx.Client(base_url=served.address, timeout=PATIENCE, limits=ANEW) for _ in range(ACTS)
+            ]
+            residents = [
+                Visitor(one, f"resident{n:02d}").sign_in(PASSWORD) for n, one in enumerate(clients, 1)
+            ]
+            case(served, queue, residents[:3], [USUAL, BUNDLE])
+            rows = [[name, *case(served, queue, residents, readers)] for name, readers in CASES.items()]
+        finally:
+            served.stop()
+    finally:
+        rundir.remove(folder)
+    print(f"A trouble is reported {ACTS} times; the lock as another process finds it.\n")
+    print(
+        table(
+            [
+                "meanwhile in the same worker",
+                "lock held (least / median / most)",
+                "answers to readers a second",
+            ],
+            rows,
+        )
+    )
+
+
+if __name__ == "__main__":
+    main()
