@@ -143,7 +143,7 @@ def write_transaction(
             connection = _begin(session, engine, shared)
             if connection.dialect.name == "postgresql" and not (early and _turn_after(early, session)):
                 _postgresql().take_turn(_begin(session, engine, shared) if early else connection, shared)
-            if not shared:
+            if not shared or engine.dialect.name == "sqlite":
                 afterwards.enter_context(precedence.taken())
             if not shared and gc.isenabled():
                 gc.disable()  # looking for garbage can take longer than any act, and everybody would wait for it

@@ -55,9 +55,15 @@ def test_an_act_that_waits_for_a_reader_gets_its_answer(inside, given) -> None:
         assert others.submit(read, inside, threading.Event()).result(LONG) is True
 
 
-def test_ballots_and_refused_acts_leave_nobody_waiting(inside, given, monkeypatch) -> None:
+def test_a_refused_act_leaves_nobody_waiting(inside, given, monkeypatch) -> None:
     monkeypatch.setattr(precedence, "PATIENCE", 2 * LONG)
     with pytest.raises(KeyError), act():
         raise KeyError
-    with ThreadPoolExecutor() as others, act(shared=True):
+    with ThreadPoolExecutor() as others:
         assert others.submit(read, inside, threading.Event()).result(LONG) is False
+
+
+def test_ballots_go_first_only_where_they_keep_others_out(inside, given) -> None:
+    with ThreadPoolExecutor() as others, act(shared=True):
+        went_first = others.submit(read, inside, threading.Event()).result(LONG)
+    assert went_first == (db.engine.dialect.name == "sqlite")
