@@ -30,17 +30,22 @@ CASES = {
     "four read pages, without a pause": [USUAL] * 4,
     "two fetch an evidence bundle": [BUNDLE] * 2,
     "both, in all five other threads": [USUAL] * 3 + [BUNDLE] * 2,
+    "five sign in": [(f"resident{n}",) for n in range(30, 35)],
 }
 
 
 def read(address: str, paths: Sequence[str], stop: Event) -> int:
-    """Again and again until told to stop; how many came."""
+    """Again and again until told to stop; how many came. What is no path is an account to sign in to."""
     came = 0
     with httpx.Client(base_url=address, timeout=PATIENCE) as client:
         for path in cycle(paths):
             if stop.is_set():
                 return came
-            came += client.get(path).status_code == 200
+            if path.startswith("/"):
+                came += client.get(path).status_code == 200
+            else:
+                client.cookies.clear()
+                came += bool(Visitor(client, path).sign_in(PASSWORD))
     return came
 
 
@@ -114,7 +119,7 @@ def main() -> None:
             [
                 "meanwhile in the same worker",
                 "lock held (least / median / most)",
-                "answers to readers a second",
+                "answers to those a second",
             ],
             rows,
         )
