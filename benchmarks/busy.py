@@ -11,12 +11,12 @@ from pathlib import Path
 from threading import Event
 
 import httpx
+from founded import one_worker
 from pages import ENDED, PAGES
 
 from machine import Times, table
 from micro_projects.demo.visitor import Visitor
-from support import ballot, rundir, year
-from support.databases import Databases
+from support import rundir
 from support.founded import PASSWORD
 from support.serving import PATIENCE, Served
 
@@ -86,19 +86,9 @@ def case(
 def main() -> None:
     """One worker on SQLite, over a played year."""
     folder = rundir.make()
-    home = folder / "home"
     try:
-        url = year.url(Databases(folder), "sqlite", folder, home)
-        ballot.stamp(url)
-        environment = {
-            "MICRO_PROJECTS_HOME": str(home),
-            "MICRO_PROJECTS_DATABASE_URL": url,
-            "MICRO_PROJECTS_WORKERS": "1",
-        }
-        served, queue = (
-            Served(environment, folder / "serve.log", year.ended(folder)),
-            Path(f"{url[10:]}.queue"),
-        )
+        served, url = one_worker(folder)
+        queue = Path(url.removeprefix("sqlite:///") + ".queue")
         served.start()
         try:
             clients = [

@@ -12,8 +12,9 @@ from flask import Flask
 from config import from_environment
 from micro_projects.app import create_app
 from micro_projects.kernel.clock import Clock
-from support import founded, rundir
+from support import ballot, founded, rundir, year
 from support.databases import Databases
+from support.serving import Served
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,3 +54,15 @@ def founded_application(
     finally:
         databases.drop_all()
         rundir.remove(folder)
+
+
+def one_worker(folder: Path) -> tuple[Served, str]:
+    """`serve` with one web worker over a played year on SQLite, not started yet; and its database."""
+    url = year.url(Databases(folder), "sqlite", folder, folder / "home")
+    ballot.stamp(url)
+    environment = {
+        "MICRO_PROJECTS_HOME": str(folder / "home"),
+        "MICRO_PROJECTS_DATABASE_URL": url,
+        "MICRO_PROJECTS_WORKERS": "1",
+    }
+    return Served(environment, folder / "serve.log", year.ended(folder)), url

@@ -10,13 +10,13 @@ from itertools import cycle, islice
 from pathlib import Path
 
 import httpx
+from founded import one_worker
 from pages import ENDED, PAGES, STAFF, application
 from watchers import memory
 
 from machine import table
 from micro_projects.demo.visitor import Visitor
-from support import ballot, rundir, year
-from support.databases import Databases
+from support import rundir, year
 from support.founded import PASSWORD
 from support.routes import addresses
 from support.serving import PATIENCE, Served
@@ -58,17 +58,9 @@ def opens(clients: list[httpx.Client], path: str) -> bool:
 def main() -> None:
     """Over a played year; each address is opened by the first of the readers who may."""
     folder = rundir.make()
-    home = folder / "home"
     try:
-        url = year.url(Databases(folder), "sqlite", folder, home)
-        ballot.stamp(url)
-        paths = [path for _, path in addresses(application(url, home, year.ended(folder))) if path]
-        environment = {
-            "MICRO_PROJECTS_HOME": str(home),
-            "MICRO_PROJECTS_DATABASE_URL": url,
-            "MICRO_PROJECTS_WORKERS": "1",
-        }
-        served = Served(environment, folder / "serve.log", year.ended(folder))
+        served, url = one_worker(folder)
+        paths = [path for _, path in addresses(application(url, folder / "home", year.ended(folder))) if path]
         program = Path(sys.executable).with_name("micro-projects")
         served.command = (str(program),)  # not forked: nothing of this process is in it
         served.start()

@@ -68,3 +68,11 @@ def test_ticks_at_once_do_nothing_twice(inside, founded, clock):
     released = [row for row in history(cycle.ref) if row.act == "notice.release"]
     assert len(released) == 1
     assert len(done_work("notice.gate")) == 1
+
+
+def test_a_long_tick_shows_life_between_two_things(inside, founded, clock):
+    opened(founded, clock.now())
+    clock.forward(timedelta(days=40))
+    signs: list[None] = []
+    done = tick(inside, lambda: signs.append(None), pace=0)
+    assert len(signs) >= done > 1

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextvars import copy_context
 from datetime import timedelta
 
 import pytest
@@ -13,8 +14,10 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import Person
 from micro_projects.disclosure.log import lots
 from micro_projects.extensions import db
+from micro_projects.kernel.due import meanwhile
 from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.opening import progress
+from micro_projects.voting.opening import queries as opening_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
@@ -101,3 +104,12 @@ def test_a_round_that_waits_for_its_lot_is_not_counted_at_every_tick(story: Stor
         event.remove(db.engine, "before_cursor_execute", note)
     assert asked
     assert not [one for one in asked if "FROM cast_vote_record" in one]
+
+
+def test_a_proof_by_recounts_pauses_before_each(story: Story) -> None:
+    voted(story, "mes+greedy", 14, 6)
+    round_, pauses = story.close(), []
+    context = copy_context()
+    context.run(meanwhile.set, lambda: pauses.append(db.session.rollback()))
+    assert not context.run(opening_queries.could_change, round_, 1, 0).could
+    assert len(pauses) == 4, "no ballot more, or one for either project, or for both"

@@ -23,6 +23,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.statements import insert_few
 
 FEW = 5
+"""Rows of the journal that wait for the session's next flush; more are written at once."""
 
 
 def write(
