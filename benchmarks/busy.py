@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import fcntl
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from functools import partial
 from itertools import cycle
 from pathlib import Path
 from threading import Event
@@ -13,10 +15,12 @@ from threading import Event
 import httpx
 from founded import one_worker
 from pages import ENDED, PAGES
+from sqlalchemy import NullPool, create_engine
 
 from machine import Times, table
 from micro_projects.demo.visitor import Visitor
-from support import rundir
+from micro_projects.turns import ACTS as TURN
+from support import postgres, rundir
 from support.founded import PASSWORD
 from support.serving import PATIENCE, Served
 
@@ -29,7 +33,7 @@ CASES = {
     "nothing": [],
     "four read pages, without a pause": [USUAL] * 4,
     "two fetch an evidence bundle": [BUNDLE] * 2,
-    "both, in all five other threads": [USUAL] * 3 + [BUNDLE] * 2,
+    "three read pages, two fetch a bundle": [USUAL] * 3 + [BUNDLE] * 2,
     "five sign in": [(f"resident{n}",) for n in range(30, 35)],
 }
 
@@ -49,26 +53,40 @@ def read(address: str, paths: Sequence[str], stop: Event) -> int:
     return came
 
 
-def waits(queue: Path, stop: Event) -> list[float]:
-    """Ask for the turn every millisecond, as another worker would: how long each time that somebody had it."""
+@contextmanager
+def turns(url: str) -> Iterator[Callable[[], object]]:
+    """What waits for the turn as another worker would, and gives it back at once."""
+    if url.startswith("sqlite"):
+        with Path(url.removeprefix("sqlite:///") + ".queue").open("a", encoding="utf-8") as queue:
+            yield lambda: [fcntl.flock(queue, how) for how in (fcntl.LOCK_EX, fcntl.LOCK_UN)]
+        return
+    with create_engine(
+        url, poolclass=NullPool
+    ).connect() as connection:  # in no transaction but the statement's
+        yield partial(
+            connection.connection.driver_connection.execute, f"SELECT pg_advisory_xact_lock({TURN})"
+        )
+
+
+def waits(url: str, stop: Event) -> list[float]:
+    """Ask for the turn every millisecond: how long each time that somebody had it."""
     found = []
-    with queue.open("a", encoding="utf-8") as turn:
+    with turns(url) as take:
         while not stop.wait(0.001):
             began = time.perf_counter()
-            fcntl.flock(turn, fcntl.LOCK_EX)
-            fcntl.flock(turn, fcntl.LOCK_UN)
+            take()
             found.append(time.perf_counter() - began)
     return [one for one in found if one > NOTICED]
 
 
 def case(
-    served: Served, queue: Path, residents: Sequence[Visitor], readers: Sequence[Sequence[str]]
+    served: Served, url: str, residents: Sequence[Visitor], readers: Sequence[Sequence[str]]
 ) -> list[object]:
     """The acts of one case: how long the lock was held, and what the readers got meanwhile."""
     stop, began = Event(), time.perf_counter()
     with ThreadPoolExecutor(len(readers) + 1) as pool:
         reading = [pool.submit(read, served.address, paths, stop) for paths in readers]
-        waited = pool.submit(waits, queue, stop)
+        waited = pool.submit(waits, url, stop)
         try:
             for resident in residents:
                 resident.submit(
@@ -83,37 +101,29 @@ def case(
     ]
 
 
-def main() -> None:
-    """One worker on SQLite, over a played year."""
+def rows(kind: str) -> list[list[object]]:
+    """One worker over a played year, in each case."""
     folder = rundir.make()
     try:
-        served, url = one_worker(folder)
-        queue = Path(url.removeprefix("sqlite:///") + ".queue")
+        served, url = one_worker(folder, kind)
         served.start()
         try:
-            clients = [
-                httpx.Client(base_url=served.address, timeout=PATIENCE, limits=ANEW) for _ in range(ACTS)
-            ]
-            residents = [
-                Visitor(one, f"resident{n:02d}").sign_in(PASSWORD) for n, one in enumerate(clients, 1)
-            ]
-            case(served, queue, residents[:3], [USUAL, BUNDLE])
-            rows = [[name, *case(served, queue, residents, readers)] for name, readers in CASES.items()]
+            client = partial(httpx.Client, base_url=served.address, timeout=PATIENCE, limits=ANEW)
+            residents = [Visitor(client(), f"resident{n + 1:02d}").sign_in(PASSWORD) for n in range(ACTS)]
+            case(served, url, residents[:3], [USUAL, BUNDLE])
+            return [[kind, name, *case(served, url, residents, readers)] for name, readers in CASES.items()]
         finally:
             served.stop()
     finally:
         rundir.remove(folder)
-    print(f"A trouble is reported {ACTS} times; the lock as another process finds it.\n")
-    print(
-        table(
-            [
-                "meanwhile in the same worker",
-                "lock held (least / median / most)",
-                "answers to those a second",
-            ],
-            rows,
-        )
-    )
+
+
+def main() -> None:
+    """SQLite, then PostgreSQL where its binaries are."""
+    found = [row for kind in ("sqlite", "postgres")[: 1 + bool(postgres.binaries())] for row in rows(kind)]
+    print(f"A trouble is reported {ACTS} times; the lock as another process finds it, no disk is measured.\n")
+    heads = ["database", "meanwhile in the same worker", "lock held (least / median / most)"]
+    print(table([*heads, "answers to those a second"], found))
 
 
 if __name__ == "__main__":

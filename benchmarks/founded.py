@@ -56,9 +56,9 @@ def founded_application(
         rundir.remove(folder)
 
 
-def one_worker(folder: Path) -> tuple[Served, str]:
-    """`serve` with one web worker over a played year on SQLite, not started yet; and its database."""
-    url = year.url(Databases(folder), "sqlite", folder, folder / "home")
+def one_worker(folder: Path, kind: str = "sqlite") -> tuple[Served, str]:
+    """`serve` with one web worker over a played year, not started yet; and its database."""
+    url = year.url(Databases(folder), kind, folder, folder / "home")
     ballot.stamp(url)
     environment = {
         "MICRO_PROJECTS_HOME": str(folder / "home"),

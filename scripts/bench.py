@@ -37,7 +37,15 @@ WHOLE = "*district.py 100,"
 """A section that only its own long run writes anew: a short one says less."""
 BY_NAME = ("large_acts_postgresql",)
 """Those for which there is no time among the others."""
-PLAYED = ("sqlite-template_*", "template_*", "voting-opens*", "ballot-*", "year-*", "stations", "founded-*")
+PLAYED = (
+    "sqlite-template_*",
+    "template_*",
+    "voting-opens*",
+    "ballot-*",
+    "year-*",
+    "stations",
+    "founded-sqlite",
+)
 """What `tests/support` keeps of the year in a run's folder."""
 
 
