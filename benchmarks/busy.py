@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from functools import partial
-from itertools import cycle
+from itertools import count, cycle
 from pathlib import Path
 from threading import Event
 
@@ -26,6 +26,7 @@ from support.serving import PATIENCE, Served
 
 ACTS, NOTICED = 15, 0.002
 """Troubles that are reported in each case; seconds from which the lock is taken to have been held."""
+LAMPS = count(1)
 ANEW = httpx.Limits(max_keepalive_connections=0)
 USUAL = (*PAGES.values(), *ENDED.values())
 BUNDLE = ("/evidence/FT-LH/2026.zip",)
@@ -89,9 +90,7 @@ def case(
         waited = pool.submit(waits, url, stop)
         try:
             for resident in residents:
-                resident.submit(
-                    "/c/FT-LH/matters/new", "/matters/new", text=f"第{time.time_ns() % 997}盏路灯不亮"
-                )
+                resident.submit("/c/FT-LH/matters/new", "/matters/new", text=f"第{next(LAMPS)}盏路灯不亮")
         finally:
             stop.set()
     came = sum(one.result() for one in reading)
