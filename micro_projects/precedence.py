@@ -1,6 +1,6 @@
 """The act that has the district's turn goes first in its process: everybody else is waiting for it.
 
-Threads run one at a time, and an act hands over at every statement: among busy ones it would take ten times as long.
+Threads run one at a time, and an act hands over at every statement: among busy ones it would take many times as long.
 So the others wait for it before their next statement, and one that asks nothing is interrupted sooner.
 """
 
@@ -20,6 +20,7 @@ PATIENCE = 0.25
 """Seconds from its beginning for which an act is waited for: it may need what the other has, or be a long one."""
 SWITCH = 0.0005
 """Seconds for which a thread runs meanwhile while another is ready; usually 5 ms."""
+_USUAL = sys.getswitchinterval()
 
 
 class _Act(NamedTuple):
@@ -64,6 +65,3 @@ def give_way(*statement: object) -> None:
     """Wait for the act of another thread, if there is one."""
     if (act := _going) is not None and act.thread != threading.get_ident():
         act.over.wait(max(0.0, act.until - time.monotonic()))
-
-
-_USUAL = sys.getswitchinterval()

@@ -202,8 +202,7 @@ def put_off(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime)
 
 def leave_item(by: Actor, hall: Hall, item: AgendaItem, now: datetime) -> None:
     """An item that is not decided stays for the next session."""
-    lapse(by, hall.pending(item), now)
-    journal.move(item, rules.ITEM, "put_off", by=by, at=now)
+    _leave(by, hall, [item], now)
 
 
 @in_session
@@ -285,6 +284,9 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
 
 
 def _leave_rest(by: Actor, hall: Hall, now: datetime) -> None:
-    left = [item for item in hall.items if item.state in ("waiting", "open")]
-    lapse(by, [motion for item in left for motion in hall.pending(item)], now)
-    journal.move_each(left, rules.ITEM, "put_off", by=by, at=now)
+    _leave(by, hall, [item for item in hall.items if item.state in ("waiting", "open")], now)
+
+
+def _leave(by: Actor, hall: Hall, items: Sequence[AgendaItem], now: datetime) -> None:
+    lapse(by, [motion for item in items for motion in hall.pending(item)], now)
+    journal.move_each(items, rules.ITEM, "put_off", by=by, at=now)
