@@ -31,14 +31,27 @@ def _clocks() -> tuple[float, float]:
     return time.perf_counter(), time.thread_time()
 
 
-class Watch:
-    """Stands in for `write_transaction`: from the lock held until committed or undone, by the first act journalled."""
+class Held:
+    """Seconds of the lock, and of the CPU in them, by the first that each act journalled."""
 
-    def __init__(self, kind: str = "sqlite") -> None:
-        self.kind = kind
-        """Of the database that is watched."""
+    def __init__(self) -> None:
         self.held: dict[str, list[float]] = defaultdict(list)
         self.cpu: dict[str, list[float]] = defaultdict(list)
+
+    def keep(self, kinds: list[str], held: float, cpu: float) -> None:
+        """One act."""
+        name = next(iter(kinds), "(nothing journalled)")
+        self.held[name].append(held)
+        self.cpu[name].append(cpu)
+
+
+class Watch(Held):
+    """Stands in for `write_transaction`: from the lock held until committed or undone."""
+
+    def __init__(self, kind: str = "sqlite") -> None:
+        super().__init__()
+        self.kind = kind
+        """Of the database that is watched."""
         self._acts: list[str] = []
         self._jobs: list[str] = []
         self._ends: list[tuple[float, float]] = []
@@ -71,10 +84,8 @@ class Watch:
                 yield
         finally:
             if start and not self._away:
-                name = next(iter([*self._acts, *self._jobs]), "(nothing journalled)")
                 end, used = self._ends[-1] if self._ends else _clocks()
-                self.held[name].append(end - start)
-                self.cpu[name].append(used - cpu)
+                self.keep([*dict.fromkeys([*self._acts, *self._jobs])], end - start, used - cpu)
             gc.enable()
 
     @contextmanager
@@ -97,7 +108,7 @@ def main() -> None:
     print("\nThe founding is one act too: 324 people and their accounts at once, before anybody is served.")
 
 
-def tell(watch: Watch, why: Mapping[str, str] | None = None) -> None:
+def tell(watch: Held, why: Mapping[str, str] | None = None) -> None:
     """How many acts were over the target, and the longest kinds; `why` it is so, where that is known."""
     every = [seconds for times in watch.held.values() for seconds in times]
     over = sum(seconds > TARGET for seconds in every)

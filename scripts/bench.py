@@ -35,7 +35,7 @@ SHORTER = {
 """Arguments with which long ones still mean something."""
 WHOLE = "*district.py 100,"
 """A section that only its own long run writes anew: a short one says less."""
-BY_NAME = ("large_acts_postgresql",)
+BY_NAME = ("every_act", "large_acts_postgresql")
 """Those for which there is no time among the others."""
 PLAYED = (
     "sqlite-template_*",
