@@ -30,7 +30,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import workshop
 from micro_projects.proposals.similar.rules import weights
 from micro_projects.settings import Settings
-from micro_projects.turns import CLOCK, turn_if_free
+from micro_projects.turns import CLOCK, long_turn_if_free
 
 THREADS = 6
 THREADS_POSTGRESQL = 12
@@ -233,16 +233,17 @@ def _clockwork(app: Flask, door: socket.socket) -> None:
     mark: Path = app.extensions["settings"].home / TICK_MARK
     watch = Watch(app, app.extensions["settings"].port)
 
-    def alive() -> None:
+    def alive(keep_turn: Callable[[], object]) -> None:
         watch.look()
         make_due(app)
         mark.touch()
+        keep_turn()
 
     def work() -> None:
         watch.look()
-        with app.app_context(), turn_if_free(db.engine, CLOCK) as ours:
-            if ours:
-                tick(app, Beat(app, alive))
+        with app.app_context(), long_turn_if_free(db.engine, CLOCK) as keep_turn:
+            if keep_turn:
+                tick(app, Beat(app, partial(alive, keep_turn)))
                 make_due(app)
         mark.touch()
 

@@ -5,8 +5,9 @@ A turn ends with its connection. When a machine is lost, PostgreSQL gives its tu
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 
 from sqlalchemy import func, select
 from sqlalchemy.engine import Engine
@@ -29,8 +30,16 @@ def turn(engine: Engine, whose: int) -> Iterator[None]:
 @contextmanager
 def turn_if_free(engine: Engine, whose: int) -> Iterator[bool]:
     """Whether one has it, without waiting: who has not leaves the work to whoever is at it."""
+    with long_turn_if_free(engine, whose) as keep:
+        yield keep is not None
+
+
+@contextmanager
+def long_turn_if_free(engine: Engine, whose: int) -> Iterator[Callable[[], object] | None]:
+    """The same, with what to call now and then: PostgreSQL ends the turn of whoever is silent for ten minutes."""
     if engine.dialect.name == "sqlite":
-        yield True
+        yield lambda: None
         return
     with engine.connect() as connection:
-        yield bool(connection.scalar(select(func.pg_try_advisory_xact_lock(whose))))
+        ours = connection.scalar(select(func.pg_try_advisory_xact_lock(whose)))
+        yield partial(connection.scalar, select(1)) if ours else None

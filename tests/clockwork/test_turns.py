@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 import pytest
 from sqlalchemy import NullPool, create_engine, text
 from sqlalchemy.exc import OperationalError
 
-from micro_projects.turns import CLOCK, SIGNER, turn, turn_if_free
+from micro_projects.turns import CLOCK, SIGNER, long_turn_if_free, turn, turn_if_free
 
 LOSE = "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND granted AND objid = :whose"
+SILENT = """SELECT state_change FROM pg_stat_activity JOIN pg_locks USING (pid)
+WHERE locktype = 'advisory' AND granted AND objid = :whose AND datname = current_database()"""
 
 
 @pytest.mark.postgres
@@ -24,6 +28,21 @@ def test_one_at_a_time_until_it_is_lost(database_url: str) -> None:
         assert not third
     with pytest.raises(OperationalError):
         first.__exit__(None, None, None)
+
+
+@pytest.mark.postgres
+def test_a_long_turn_is_heard_from(database_url: str) -> None:
+    engine = create_engine(database_url, poolclass=NullPool)
+
+    def silent_since() -> datetime:
+        with engine.connect() as connection:
+            return connection.scalars(text(SILENT), {"whose": CLOCK}).one()
+
+    with long_turn_if_free(engine, CLOCK) as keep, long_turn_if_free(engine, CLOCK) as second:
+        assert second is None
+        before = silent_since()
+        keep()
+        assert silent_since() > before
 
 
 def test_sqlite_has_one_machine(database_url: str) -> None:

@@ -66,6 +66,8 @@ class SharesCount:
         self.rising, self.completed = trace.step is not None, trace.completion is not None
         self._bought = {purchase.project for purchase in trace.purchases}
         self._levels = Levels(self.standing, who, counted.winners)
+        self.between: Callable[[], object] = lambda: None
+        """Called before each recount: one project may take minutes."""
 
     def without(self, project: Project, start: Fraction | None = None) -> Run:
         """The run without `project` at the start that counted, or another: the run itself when it was not bought."""
@@ -128,6 +130,7 @@ class SharesCount:
         return self._again(standing, project, voters)
 
     def _again(self, standing: Standing, project: Project, more: int = 0) -> Recount:
+        self.between()
         ties = standing.ties
         if ties.rule == "lot" and project.id not in ties.lot:  # it loses a lot nobody drew
             drawn = sorted(ties.lot, key=lambda name: ties.lot[name])

@@ -14,7 +14,7 @@ __all__ = ["EXPLAINERS", "Explanation", "explain"]
 
 
 Report = Callable[[int, int], object]
-"""Told how many projects are explained, and of how many."""
+"""Told how many projects are explained, and of how many: as each is begun, and again before each of its recounts."""
 
 
 @renamed(tell="report")

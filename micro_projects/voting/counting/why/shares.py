@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from fractions import Fraction
+from functools import partial
 from math import ceil, floor
 
 from micro_projects.kernel.renamed import renamed
@@ -33,7 +34,8 @@ def explain_shares(
     told = _Told(counted, trace, asked, flows(counted))
     found: dict[str, Explanation] = {}
     for place, turn in enumerate(counted.allocation.turns, start=1):
-        report(place - 1, len(counted.allocation.turns))
+        asked.between = partial(report, place - 1, len(counted.allocation.turns))
+        asked.between()
         project = told.projects[turn.project]
         plain = _with_turn(outset(counted, project, turn, place), turn)
         if turn.outcome == "withdrawn":
