@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import cache
 from typing import Any
 
 from flask_babel import gettext as _
@@ -11,8 +12,9 @@ from micro_projects.cycles.forms import Input, PlanCycle, inputs
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES, Entry
-from micro_projects.cycles.pack_groups import GROUPS
+from micro_projects.cycles.pack_groups import ENTRIES, GROUPS
 from micro_projects.cycles.pack_table import amount, shown, usual_source
+from micro_projects.web.language import language
 
 _USUAL = Pack()
 
@@ -60,20 +62,24 @@ def folds(form: PlanCycle, before: Cycle | None) -> list[Fold]:
 
 
 def _line(form: PlanCycle, one: Input, last: Pack | None) -> Line:
-    entry = one.entry
-    first = not one.part or next(iter(entry.parts)) == one.part
-    usual, was = _value(_USUAL, one), _value(last or _USUAL, one)
+    line, was = _usual(language())[one.name], _value(last or _USUAL, one)
     differs = last is not None and form.typed(one) not in (None, was)
-    said = _("通常是%(value)s（%(source)s）", value=_shown(one, usual), source=usual_source(entry.name))
-    return Line(
-        one.name,
-        _(entry.says) if first else "",
-        said,
-        _shown(one, was) if differs or was != usual else "",
-        differs,
-        _unit(entry),
-        entry.when,
-    )
+    if differs or was != _value(_USUAL, one):
+        return replace(line, was=_shown(one, was), differs=differs)
+    return line
+
+
+@cache
+def _usual(spoken: str) -> dict[str, Line]:
+    """Each field's line where all is as usual, in the language that is being `spoken`."""
+    return {one.name: _as_usual(one) for entry in ENTRIES.values() for one in inputs(entry)}
+
+
+def _as_usual(one: Input) -> Line:
+    entry, usual = one.entry, _shown(one, _value(_USUAL, one))
+    first = not one.part or next(iter(entry.parts)) == one.part
+    said = _("通常是%(value)s（%(source)s）", value=usual, source=usual_source(entry.name))
+    return Line(one.name, _(entry.says) if first else "", said, "", False, _unit(entry), entry.when)
 
 
 def _value(pack: Pack, one: Input) -> Any:

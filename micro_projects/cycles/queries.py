@@ -42,7 +42,12 @@ def by_id(cycle_id: int) -> Cycle:
 
 def of_place(place_id: int) -> Sequence[Cycle]:
     """A community's cycles, newest first."""
-    return db.session.scalars(_of(place_id).order_by(Cycle.year.desc())).all()
+    return db.session.scalars(*_of_place(place_id)).all()
+
+
+@built_once
+def _of_place(place_id: int) -> Select[Cycle]:
+    return _of(place_id).order_by(Cycle.year.desc())
 
 
 def newest(place_id: int) -> Cycle | None:
@@ -66,8 +71,17 @@ def binding(place_id: int) -> Cycle | None:
 
 def before(place_id: int | ScalarSelect[int], year: int) -> Cycle | None:
     """The last cycle opened for an earlier year: what a year's rules are compared with."""
+    if isinstance(place_id, int):
+        return db.session.scalar(*_before(place_id, year))
+    return db.session.scalar(_last_before(place_id, year))
+
+
+def _last_before(place_id: int | ScalarSelect[int], year: int) -> Select[Cycle]:
     query = _of(place_id).where(Cycle.pack_hash.is_not(None), Cycle.year < year)
-    return db.session.scalar(query.order_by(Cycle.year.desc()).limit(1))
+    return query.order_by(Cycle.year.desc()).limit(1)
+
+
+_before = built_once(_last_before)
 
 
 def before_code(code: str) -> Cycle | None:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from sqlalchemy import Executable, Subquery, case, exists, func, or_, select
+from sqlalchemy import Executable, Subquery, case, exists, func, or_, select, union
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
@@ -110,11 +110,13 @@ def _theirs(actor: Actor) -> Subquery:
     turn = func.row_number().over(
         partition_by=Proposal.state, order_by=(own.desc(), Proposal.state_since, Proposal.id)
     )
+    any_of = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id).correlate(None)
+    found = union(*(any_of.where(one) for one in (own, *office)))  # each by its index, not all that is open
+    is_open = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     return (
         select(Proposal.id, SubjectRow.cycle_id, turn.label("turn"))
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .where(or_(own, *office), Cycle.state == "open")
+        .where(Proposal.id.in_(found), is_open)
         .subquery()
     )
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from datetime import date, datetime, timedelta
 from decimal import Decimal
-from functools import cache
+from functools import cache, lru_cache
 from typing import Any
 from unicodedata import normalize
 
@@ -96,13 +96,17 @@ def said_wrong(form: Form) -> list[str]:
 
 def attributes(**given: object) -> Markup:
     """What WTForms' `html_params` says, sooner: the rules of a cycle are a hundred fields."""
-    said = (
-        key if value is True else '{}="{}"'.format(key, str(as_text(value)).replace('"', "&quot;"))
+    said = [
+        _key(name) if value is True else _key(name) + '="' + str(as_text(value)).replace('"', "&quot;") + '"'
         for name, value in sorted(given.items())
         if value is not False
-        for key in [as_text(clean_key(name))]
-    )
+    ]
     return Markup(" ".join(said))  # nosec B704 - each name and value is escaped
+
+
+@lru_cache(maxsize=256)
+def _key(name: str) -> str:
+    return str(as_text(clean_key(name)))
 
 
 Input.html_params = staticmethod(attributes)

@@ -24,8 +24,12 @@ from micro_projects.statements import built_once
 
 def unread(person_id: int) -> int:
     """How many messages a person has not read: for the frame, one statement."""
-    query = select(func.count()).where(Letter.person_id == person_id, Letter.read_at.is_(None))
-    return db.session.scalar(query) or 0
+    return db.session.scalar(*_unread(person_id)) or 0
+
+
+@built_once
+def _unread(person_id: int) -> Select[int]:
+    return select(func.count()).where(Letter.person_id == person_id, Letter.read_at.is_(None))
 
 
 class Shown(NamedTuple):
@@ -113,8 +117,13 @@ def _followers(subject_id: int) -> Select[int]:
 
 def follows(person_id: int, subject_id: int) -> bool:
     """Whether a person follows a subject: for its button."""
-    row = db.session.get(Follow, (person_id, subject_id))
-    return row is not None and row.stopped_at is None
+    return db.session.scalar(*_follows(person_id, subject_id)) is not None
+
+
+@built_once
+def _follows(person_id: int, subject_id: int) -> Select[int]:
+    own = (Follow.person_id == person_id, Follow.subject_id == subject_id)
+    return select(Follow.person_id).where(*own, Follow.stopped_at.is_(None))
 
 
 def followed_subject(kind: str, code: str) -> SubjectRow:
