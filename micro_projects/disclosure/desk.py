@@ -1,4 +1,4 @@
-"""The notices package's lines of a desk (工作台): three statements."""
+"""The notices package's lines of a desk (工作台): three statements, and two for an appealed redaction."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from micro_projects.disclosure.log.lots import TOGETHER
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.objections.queries import Mine
+from micro_projects.disclosure.redactions import overdue as redaction_overdue
 from micro_projects.disclosure.redactions import queries as redactions
 from micro_projects.disclosure.redactions import rules as redaction_rules
 from micro_projects.disclosure.redactions.models import Redaction
@@ -48,13 +49,17 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
 def _redaction(row: Redaction, actor: Actor) -> DeskItem:
     args = {"code": row.code}
     if row.state != "requested":
-        return DeskItem(N_("裁决对遮盖%(code)s的申诉"), "notices.redaction", args, row.appeal_until, args)
-    own = row.requested_by == actor.person_id
-    blocked = (OTHER_CONFIRMS,) if own else ()
-    return DeskItem(N_("确认遮盖%(code)s"), "notices.redaction", args, None, args, blocked, waits=own)
+        what = N_("裁决对遮盖%(code)s的申诉")
+        due = min(map(redaction_overdue.due_of, redactions.open_appeals(row.id)), default=None)
+        blocked = (OTHER_DECIDES,) if redactions.took_part(row, actor.person_id) else ()
+    else:
+        what, due = N_("确认遮盖%(code)s"), None
+        blocked = () if redactions.may_confirm(row, actor) else (OTHER_CONFIRMS,)
+    return DeskItem(what, "notices.redaction", args, due, args, blocked, waits=bool(blocked))
 
 
 OTHER_CONFIRMS = N_("由另一个部门确认")
+OTHER_DECIDES = N_("由没有参与的专员裁决")
 
 
 def _objection(mine: Mine) -> DeskItem:

@@ -23,6 +23,7 @@ RECEIVED = N_("您的异议%(code)s已登记，最迟%(due)s受理；办结之�
 ACKNOWLEDGED = N_("您的异议%(code)s已受理，最迟%(due)s答复。")
 REJECTED = N_("您的异议%(code)s已答复：不成立。不同意的话，%(due)s前可以申请复核；不申请则按答复办结。")
 FINAL = N_("您的异议%(code)s已由区里作出最后答复：不成立。")
+FINAL_BY_PANEL = N_("您的异议%(code)s已由抽签小组作出最后答复：不成立。")
 UPHELD = N_("您的异议%(code)s成立。后续怎么办见答复。")
 HANDLE = N_("异议%(code)s请您办理，最迟%(due)s。")
 DRAWN = N_("您被抽中参加异议%(code)s的三人小组，请最迟%(due)s表决。")
@@ -39,6 +40,7 @@ HELD = N_("有人对%(subject)s提出异议%(code)s，办结之前暂缓进入�
 ANSWERED = {
     "upheld": N_("对%(subject)s的异议%(code)s成立，后续怎么办见答复。"),
     "rejected": N_("对%(subject)s的异议%(code)s已答复：不成立；提出人申请复核的时间过后放行。"),
+    "settled": N_("对%(subject)s的异议%(code)s经最后一级复核不成立，就此办结。"),
 }
 ESCALATED = N_("您的异议%(code)s逾期没有办理，已转给下一个部门，最迟%(due)s办理。")
 

@@ -105,6 +105,9 @@ def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
     journal.move(objection, rules.MACHINE, "withdraw", by=by, at=now, on_behalf_of=behalf)
     objection.due_at = None
     handling.disclose_step(objection, notice, "objection.withdrawn", WITHDRAWN, now)
+    panel = queries.panel(objection) if objection.panel_lot_id else []
+    waited = {objection.handler_id, *(seat.person_id for seat in panel), *handling.with_part(objection)}
+    letters.about(waited - {objection.person_id}, WITHDRAWN, objection.code, now)
 
 
 def accept(by: Actor, objection: Objection, now: datetime) -> None:

@@ -215,10 +215,11 @@ def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) 
     handling.disclose_step(
         one, notice, "objection.decided", msgid, now, answer=one.answer, row=about.row, due=one.due_at
     )
-    told = letters.FINAL if final else letters.REJECTED if rejected else letters.UPHELD
+    last_word = letters.FINAL_BY_PANEL if one.office == "panel" else letters.FINAL
+    told = last_word if final else letters.REJECTED if rejected else letters.UPHELD
     letters.about([one.person_id], told, one.code, now, **({"due": one.due_at} if one.due_at else {}))
     others = about.with_part - {one.person_id}
-    letters.ended(others, one.code, about.row.code, "rejected" if rejected else "upheld", now)
+    letters.ended(others, one.code, about.row.code, one.state, now)
 
 
 def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: str, now: datetime) -> None:

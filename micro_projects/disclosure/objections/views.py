@@ -29,7 +29,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me, me_or_none, now
+from micro_projects.web.acting import act, me, me_or_none, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -205,7 +205,7 @@ def outcomes(kind: str) -> list[SelectChoice]:
 
 def _do(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
     case = objection_queries.find(code)
-    with act() as at:
+    with pressed() as at:
         step(me(), case.objection, at)
     return redirect(url_for("notices.objection", code=code), 303)
 

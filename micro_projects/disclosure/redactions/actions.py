@@ -6,12 +6,13 @@ appeals is over; then the clock destroys them. The entry, its leaf and every oth
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 
 from sqlalchemy import update
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters.actions import send
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Log, LogEntry
@@ -56,7 +57,7 @@ def request(
         path=entry.path,
         ground=ground,
         reference=reference.strip(),
-        office=rules.office(_roles(by, entry.path)),
+        office=rules.office(queries.offices_of(by, entry.path)),
         requested_by=by.id,
         requested_at=now,
         confirmed_office=None,
@@ -92,8 +93,8 @@ def named(row: Redaction, name: str) -> RedactionPart:
 def confirm(by: Actor, row: Redaction, log: Log, now: datetime) -> LogEntry:
     """A second person of the other office confirms: from now on nobody sees it, and a redaction entry says so."""
     permit(by, "redaction.confirm", row.place_id, row.path)
-    roles = _roles(by, row.path)
-    require(by.id != row.requested_by and rules.other(row.office, roles), rules.OTHER_OFFICE)
+    require(queries.may_confirm(row, by), rules.OTHER_OFFICE)
+    roles = queries.offices_of(by, row.path)
     row.confirmed_office = next(role for role in rules.OFFICES if role in roles and role != row.office)
     row.confirmed_by, row.confirmed_at = by.id, now
     until = places.due_after(now, rules.APPEAL_DAYS)
@@ -153,6 +154,7 @@ def decline(by: Actor, row: Redaction, now: datetime) -> None:
     """Either office lets the request go: what was disclosed stays public."""
     permit(by, "redaction.decline", row.place_id, row.path)
     journal.move(row, rules.MACHINE, "decline", by=by, at=now, code=row.code)
+    _tell({row.requested_by} - {by.id}, row, say(DECLINED, code=row.code), now)
 
 
 def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
@@ -200,6 +202,7 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
         _restore(row)
     words = say(UPHELD if upheld else REJECTED, code=row.code)
     _disclose(row, "redaction.appeal_decided", words, now, {"redaction": row.code, "upheld": upheld})
+    _tell({one.person_id for one in waiting}, row, words, now)
 
 
 def _restore(row: Redaction) -> None:
@@ -256,8 +259,8 @@ def _disclose(
     )
 
 
-def _roles(by: Actor, path: str) -> frozenset[str]:
-    return frozenset(role for role in rules.OFFICES if by.holds(frozenset({role}), path))
+def _tell(people: Iterable[int | None], row: Redaction, words: Sentence, now: datetime) -> None:
+    send(people, words, f"/redactions/{row.code}", now)
 
 
 def _ref(row: Redaction) -> Subject:
@@ -275,6 +278,7 @@ HIDDEN = {
         "公开日志%(log)s第%(index)d条有%(count)d个部分按人民法院%(reference)s遮盖；由一个部门提出、另一个部门确认。%(until)s前任何人都可以申诉。"
     ),
 }
+DECLINED = N_("您提出的遮盖%(code)s没有得到确认，内容照常公开。")
 APPEALED = N_("收到对遮盖%(code)s的申诉；裁决以前，原文封存，不销毁。")
 UPHELD = N_("对遮盖%(code)s的申诉成立，遮盖的部分已经恢复公开。")
 REJECTED = N_("对遮盖%(code)s的申诉不成立，遮盖的部分不恢复。")

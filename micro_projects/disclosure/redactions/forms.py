@@ -6,7 +6,7 @@ from flask_babel import lazy_gettext as _l
 from wtforms import RadioField, SelectChoice, SelectMultipleField, StringField, SubmitField, TextAreaField
 from wtforms.widgets import CheckboxInput, ListWidget
 
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, chosen, public, required
 
 
 class Withhold(Form):
@@ -31,7 +31,7 @@ class Withhold(Form):
     )
     reference = StringField(
         _l("依据哪一条、哪一份"),
-        [required(_l("请写明法律名称和条款，或裁判文书的文号。")), at_most(120)],
+        [required(_l("请写明法律名称和条款，或裁判文书的文号。")), at_most(120), public],
         description=_l(
             "例如：《中华人民共和国个人信息保护法》第四十七条。这一栏会公开，不要写姓名和被遮盖的内容。"
         ),

@@ -11,7 +11,7 @@ from sqlalchemy import Select, and_, exists, func, or_, select
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.log.rules import NO_ENTRY
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
-from micro_projects.disclosure.redactions.rules import NO_REDACTION, SHOWN_STATES
+from micro_projects.disclosure.redactions.rules import NO_REDACTION, OFFICES, SHOWN_STATES, other
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
@@ -124,6 +124,16 @@ def took_part(row: Redaction, person_id: int | None) -> bool:
     if person_id in (row.requested_by, row.confirmed_by):
         return person_id is not None
     return any(one.person_id == person_id for one in appeals(row.id))
+
+
+def offices_of(actor: Actor, path: str) -> frozenset[str]:
+    """For which of the two offices somebody speaks at a place."""
+    return frozenset(role for role in OFFICES if actor.holds(frozenset({role}), path))
+
+
+def may_confirm(row: Redaction, actor: Actor) -> bool:
+    """Whether somebody is a second person, of the office that did not ask."""
+    return actor.person_id != row.requested_by and other(row.office, offices_of(actor, row.path))
 
 
 def to_destroy(now: datetime) -> Sequence[Redaction]:

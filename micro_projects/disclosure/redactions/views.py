@@ -19,7 +19,7 @@ from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me, me_or_none, now
+from micro_projects.web.acting import act, me, me_or_none, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
@@ -50,6 +50,7 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
     works = may(actor, "redaction.confirm", row.place_id, row.path)
     require(works or row.state in rules.SHOWN_STATES, rules.NO_REDACTION)
     appeals = queries.appeals(row.id)
+    waiting = [one for one in appeals if one.decided_at is None]
     return render_template(
         "disclosure/redaction.html",
         **case._asdict(),
@@ -57,10 +58,12 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
         content=queries.content(row.log_id, row.index) if works and row.state == "requested" else {},
         sentence=showing.sentence(case.entry),
         appeals=appeals,
-        waiting=[one for one in appeals if one.decided_at is None],
-        due=min((redaction_overdue.due_of(one) for one in appeals if one.decided_at is None), default=None),
+        waiting=waiting,
+        due=min((redaction_overdue.due_of(one) for one in waiting), default=None),
         works=works,
         took_part=actor is not None and queries.took_part(row, actor.person_id),
+        confirms=actor is not None and queries.may_confirm(row, actor),
+        appealed=actor is not None and any(one.person_id == actor.person_id for one in waiting),
         form=form,
         appeal_form=form if isinstance(form, AppealRedaction) else AppealRedaction(),
         decide_form=form if isinstance(form, DecideRedaction) else DecideRedaction(),
@@ -143,7 +146,7 @@ def _one(code: str) -> Redaction:
 @allow("redaction.confirm")
 def confirm_redaction(code: str) -> Any:
     """The other office confirms."""
-    with act() as at:
+    with pressed() as at:
         case = queries.case(code)
         actions.confirm(me(), case.redaction, case.log, at)
     return redirect(url_for("notices.redaction", code=code), 303)
@@ -153,11 +156,9 @@ def confirm_redaction(code: str) -> Any:
 @allow("redaction.decline")
 def decline_redaction(code: str) -> Any:
     """It stays public."""
-    with act() as at:
-        row = _one(code)
-        actions.decline(me(), row, at)
-        back = queries.case(code)
-    return redirect(url_for("notices.disclosure", log=back.log.code, index=row.index), 303)
+    with pressed() as at:
+        actions.decline(me(), _one(code), at)
+    return redirect(url_for("notices.redaction", code=code), 303)
 
 
 @bp.post("/redactions/<code>/appeal")
