@@ -87,7 +87,7 @@ def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Motions to void, with their ground; a second void only once the district agreed."""
     found = []
     for request, round_ in queries.void_requests(place_id):
-        if request.consented_at is None and queries.voided_before(round_.cycle_id):
+        if queries.needs_consent(round_, request):
             continue
         ground = rules.GROUNDS[request.ground]
         found.append(
@@ -232,7 +232,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             )
         elif round_.state == "counted" and "moderator" in there:
             items.append(DeskItem(N_("请议事会确认%(round)s的结果"), "voting.result", args, facts=facts))
-        if request and request.consented_at is None and "district" in there:
+        if request and "district" in there and queries.needs_consent(round_, request):
             items.append(DeskItem(N_("%(round)s有作废动议"), "voting.round", args, facts=facts))
     return items
 

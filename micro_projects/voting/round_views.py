@@ -54,7 +54,8 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
     actor = me_or_none()
     by_channel = queries.turnout(round_.id)
     waiting = round_course.waiting(round_)
-    motion = waiting.motion
+    motion = waiting.motion if round_.state in rules.RUNNING else None
+    needs_consent = motion is not None and queries.needs_consent(round_, motion)
     steps = round_course.course(round_, by_channel, waiting, now())
     lines = queries.projects(round_.id)
     return render_template(
@@ -88,9 +89,8 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         and round_.state in rules.RUNNING
         and not round_.imported
         and may(actor, "round.ask_void", round_.place_id, round_.path),
-        may_consent=motion is not None
-        and motion.consented_at is None
-        and may(actor, "round.consent_void", round_.place_id, round_.path),
+        needs_consent=needs_consent,
+        may_consent=needs_consent and may(actor, "round.consent_void", round_.place_id, round_.path),
     )
 
 

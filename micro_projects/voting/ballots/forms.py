@@ -24,7 +24,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules
 from micro_projects.voting.rounds.rules import GROUNDS, UPHELD
-from micro_projects.web.forms import Form, at_most, required
+from micro_projects.web.forms import Form, at_most, public, required
 
 BESIDE = "at-"
 """How the field beside a project is called: this and the project's code."""
@@ -140,7 +140,7 @@ class VoidForm(Form):
     )
     reason = TextAreaField(
         _l("发生了什么"),
-        validators=[required(), at_most(2000)],
+        validators=[required(), at_most(2000), public],
         description=_l("写明时间、地点和经过，不要写个人信息；议事会据此表决。"),
     )
     submit = SubmitField(_l("提出作废动议"))

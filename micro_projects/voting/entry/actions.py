@@ -96,13 +96,17 @@ def _enter(
     return entry
 
 
-def undo(by: Actor, round_: Round, now: datetime) -> str:
-    """Take back one's own newest line, while the sitting is not finished. Its serial."""
+def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
+    """Take back one's own newest line, while the sitting is not finished. Its serial.
+
+    `shown`: the serial that one's page had as the newest; no other line is taken back then.
+    """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
     sitting = paper_entry_queries.open_pass(round_.id, by.id)
     newest = paper_entry_queries.last_of(sitting.id, 1) if sitting else ()
     require(newest, paper_rules.NOTHING_TO_UNDO)
+    require(shown in ("", newest[0].serial), paper_rules.NOT_NEWEST)
     newest[0].undone_at = now
     db.session.flush()
     journal.write(by, "paper.undo", round_.ref, now)

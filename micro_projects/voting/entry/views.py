@@ -59,7 +59,7 @@ def paper_enter(code: str) -> Any:
 
     def enter(at: datetime) -> str:
         if typed in (UNDO, "－", "—"):
-            paper_entry_actions.undo(me(), round_, at)
+            _undo(round_, at)
             return "undone"
         serial = paper_numbers.read_serial(typed)
         require(paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=typed[:40])
@@ -100,9 +100,16 @@ def _entry(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
 def paper_undo(code: str) -> Any:
     """Take one's newest line back."""
     round_ = round_for(code, "paper.enter")
-    with act() as at:
-        paper_entry_actions.undo(me(), round_, at)
-    return redirect(url_for("voting.paper_entry", code=code, done="undone"), 303)
+    return handle_form(
+        None,
+        lambda at: _undo(round_, at),
+        lambda refused: _entry(round_, EntryForm(formdata=None), refused),
+        url_for("voting.paper_entry", code=code, done="undone"),
+    )
+
+
+def _undo(round_: Round, at: datetime) -> None:
+    paper_entry_actions.undo(me(), round_, at, shown=request.form.get("newest", ""))
 
 
 @bp.post("/rounds/<code>/paper/entry/finish")

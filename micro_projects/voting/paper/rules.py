@@ -168,6 +168,11 @@ FINISH_FIRST = Refusal(
 NOTHING_TO_UNDO = Refusal(
     "nothing_to_undo", N_("没有可以撤回的录入。"), N_("只能撤回自己这一次还没有结束的录入，从最后一张起。")
 )
+NOT_NEWEST = Refusal(
+    "not_newest",
+    N_("刚才页面上的那一张已经不是最后录入的一张，所以没有撤回。"),
+    N_("请看“刚录的”第一行；确实要撤回那一张，再撤回一次。"),
+)
 NOTHING_ENTERED = Refusal(
     "nothing_entered", N_("您这一次还没有录入选票。"), N_("请先录入，再按“这一次录完了”。")
 )

@@ -23,7 +23,7 @@ from micro_projects.voting.paper.models import PaperRun
 from micro_projects.voting.paper.pages import mine, page, round_for
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import act, me, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -111,7 +111,7 @@ def paper_count(code: str, number: int) -> Any:
 def paper_give_up(code: str, number: int) -> Any:
     """Printing went wrong."""
     round_, run = _run(code, number)
-    with act() as at:
+    with pressed() as at:
         paper_run_actions.give_up(me(), round_, run, at)
     return redirect(url_for("voting.paper", code=code), 303)
 
@@ -202,5 +202,4 @@ def paper_spoiled(code: str) -> Any:
         do,
         lambda refused: _stacks(round_, {"spoiled": form}, refused),
         url_for("voting.paper_stacks", code=code, done="spoiled"),
-        within=act,
     )

@@ -110,7 +110,8 @@ def ask_void(by: Actor, round_: Round, ground: str, reason: str, now: datetime) 
 def consent_void(by: Actor, round_: Round, request: VoidRequest, now: datetime) -> None:
     """The district agrees that a second round of a cycle may be voided."""
     permit(by, "round.consent_void", round_.place_id, round_.path)
-    require(request.carried is None and request.consented_at is None, rules.ALREADY_ASKED)
+    require(request.carried is None, rules.NO_VOID_REQUEST)
+    require(request.consented_at is None, rules.CONSENTED)
     request.consented_by, request.consented_at = by.id, now
     journal.write(by, "round.consent_void", round_.ref, now, ground=request.ground)
 

@@ -322,6 +322,11 @@ def voided_before(cycle_id: int | None) -> int:
     return db.session.scalar(query.where(SubjectRow.cycle_id == cycle_id, Round.state == "void")) or 0
 
 
+def needs_consent(round_: Round, request: VoidRequest) -> bool:
+    """Whether a motion waits for the district before it goes to the council: it would be a cycle's second void."""
+    return request.consented_at is None and voided_before(round_.cycle_id) > 0
+
+
 def void_requests(place_id: int) -> Sequence[tuple[VoidRequest, Round]]:
     """Motions to void that wait, with their round, while it is neither adopted nor void."""
     query = (

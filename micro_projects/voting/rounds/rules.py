@@ -125,6 +125,7 @@ ROUND_OVER = Refusal(
 ALREADY_ASKED = Refusal(
     "already_asked", N_("这一轮已经有一项作废动议在等待表决。"), N_("请等议事会表决后再提。")
 )
+CONSENTED = Refusal("consented", N_("区里已经同意，等待议事会表决。"), N_("请刷新页面，查看最新进展。"))
 NO_VOID_REQUEST = Refusal(
     "no_void_request", N_("这一轮没有等待表决的作废动议。"), N_("请刷新页面，查看最新进展。")
 )

@@ -6,6 +6,8 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 PURPOSE = "marks"
 ANSWERS = {"yes": N_("是本人投的"), "no": N_("没有投过"), "unreached": N_("没有联系上")}
+OF_HOUSEHOLD = {"yes": N_("是本人或者家里人投的"), "no": N_("家里谁也没有投过")}
+"""What somebody answers for themself where a household has one ballot."""
 AFTER = ("closed", "entering", "reconciled", "counted", "adopted")
 """States in which marks no longer change."""
 

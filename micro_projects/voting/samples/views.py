@@ -143,6 +143,11 @@ def asked(code: str) -> Any:
 
 def _asked(round_: Round, form: AnswerForm, refused: Refused | None = None) -> Response:
     mine = sample_queries.asked_of(round_.id, me().id)
+    if round_.unit == "household":
+        form.answer.label.text = _("名册上登记您家投过票。是您或者家里人投的吗？")
+        form.answer.choices = [
+            SelectChoice(code, _(said)) for code, said in sample_rules.OF_HOUSEHOLD.items()
+        ]
     page = render_template(
         "voting/sample_asked.html",
         round=round_,
@@ -150,7 +155,7 @@ def _asked(round_: Round, form: AnswerForm, refused: Refused | None = None) -> R
         crumbs=pages.breadcrumbs(round_),
         mine=mine[0] if mine else None,
         channel=_(rules.CHANNELS[mine[0][2]]) if mine else "",
-        answers=sample_rules.ANSWERS,
+        answers=sample_rules.OF_HOUSEHOLD if round_.unit == "household" else sample_rules.ANSWERS,
         form=form,
         refused=words(refused.refusal, refused.facts) if refused else (),
     )
