@@ -200,6 +200,7 @@ class Sheet(NamedTuple):
     has_photos: bool = False
     reported_as: str | None = None
     """The matter that it was made of."""
+    carried_to: str | None = None
 
 
 def sheet(code: str, entry_id: int = 0) -> Sheet:
@@ -215,6 +216,8 @@ def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     owed = exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None))
     seconded = exists().where(Second.proposal_id == Proposal.id, Second.entry_id == entry_id)
+    later, its = aliased(Proposal), aliased(SubjectRow)
+    continued = select(its.code).join(later, later.id == its.id).where(later.carried_from_id == Proposal.id)
     return (
         select(
             Proposal,
@@ -235,6 +238,7 @@ def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
             seconded,
             photos.first(Proposal.id).is_not(None),
             case((copied.kind == "matter", copied.code)),
+            continued.limit(1).correlate(Proposal).scalar_subquery(),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)

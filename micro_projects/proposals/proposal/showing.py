@@ -124,7 +124,7 @@ def open_acts(sheet: Sheet, actor: Actor | None, until: datetime | None, now: da
         point=(own or worker) and point_rules.in_time(p.state, author=not worker) is None,
         withdraw=(own or worker) and MACHINE.can(p.state, "withdraw"),
         appeal=appealing and (own or worker) and (sheet.d1_ends is None or now < sheet.d1_ends),
-        carry=p.state in ("deferred", "lapsed") and own and _may_carry(sheet, now),
+        carry=p.state in ("deferred", "lapsed") and (own or worker) and _may_carry(sheet, now),
         screening=p.state == "seconded" and can("proposal.screening"),
         conditions=p.state in ("deliberating", "deferred", "advanced") and can("proposal.condition"),
         decision=p.state in decider and can(decider[p.state]),

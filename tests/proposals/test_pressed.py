@@ -1,0 +1,87 @@
+"""From a proposal's own pages: a risk confirmed for a new text, a deferred proposal carried into the next cycle."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from makers import conditions, cycles
+from makers.proposals import TEXT, Story
+from micro_projects.community.journal import queries as journal
+from micro_projects.deliberation.discussion.texts import actions as text_actions
+from micro_projects.demo.visitor import Stuck, Visitor
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.proposals.conditions import queries as condition_queries
+from micro_projects.proposals.proposal import queries
+from micro_projects.web.acting import act
+from support.founded import PASSWORD
+from support.walker import Walker
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def as_(app, settings):
+    """Somebody at a browser of their own."""
+    return lambda login: Visitor(Walker(app, settings.base_url).client, login).sign_in(PASSWORD)
+
+
+def test_a_risk_is_confirmed_for_the_new_text_once(story: Story, as_) -> None:
+    proposal = story.deliberating()
+    with act() as now:
+        conditions.meet(story.as_("officer"), proposal, now, ["risk"])
+        text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
+    worker = as_("worker1")
+    page = worker.get(worker.get(f"/proposals/{proposal.code}/conditions").link("/risk"))
+    assert "仍然成立，确认" not in as_("resident01").get(page.path).text
+    after = worker.send(page, "/confirm")
+    with pytest.raises(Stuck, match="不用再确认"):
+        worker.send(page, "/confirm")
+    assert "第 2 版文本的评估" in after.text
+    assert "仍然成立，确认" not in after.text
+    db.session.rollback()
+    assert [one.assessment.version for one in condition_queries.assessments(proposal.id)] == [2, 1]
+
+
+def test_a_worker_carries_for_the_author_and_the_two_lead_to_each_other(story: Story, as_) -> None:
+    proposal = story.deliberating()
+    with act() as now:
+        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+    cycles.opened(story.founded, story.now, year=2027)
+    story.pass_days(14)
+    old, author, worker = f"/proposals/{proposal.code}", as_("resident01"), as_("worker1")
+    assert author.get(old).form("/carry")
+    assert not [form for form in as_("resident02").get(old).forms if form.action.endswith("/carry")]
+    page = worker.get(old)
+    for _press in range(2):
+        new = worker.send(page, "/carry")
+        assert new.path == "/proposals/FT-LH-2027-001"
+    assert new.link(old)
+    page = author.get(old)
+    assert page.link(new.path)
+    assert not [form for form in page.forms if form.action.endswith("/carry")]
+    db.session.rollback()
+    made = queries.carried_to(proposal.id)
+    assert (made.author_id, made.seconds) == (proposal.author_id, 5)
+    submitted = next(one for one in journal.history(made.ref) if one.act == "proposal.submit")
+    assert submitted.on_behalf_of == proposal.author_id
+
+
+def test_an_upheld_objection_returns_it_and_the_authors_new_text_settles_that(story: Story, as_) -> None:
+    proposal = story.advanced()
+    here, notice = f"/proposals/{proposal.code}", notices.newest(proposal.id, "D2")[0]
+    objection = as_("resident02").submit(f"/notices/{notice.code}/object", text="座椅挡住消防通道。").path
+    officer = as_("officer2")
+    officer.submit(objection, "/acknowledge")
+    officer.submit(objection, "/decide", outcome="substance", answer="现场看过，确实挡住。")
+    author = as_("resident01")
+    page = author.get(here)
+    assert "异议成立，等提案人" in page.text
+    author.submit(page.link("/amend"), wish="在三号楼东侧装四张带靠背的座椅，让开消防通道。")
+    assert "异议成立，等提案人" not in author.get(here).text
+    db.session.rollback()
+    acts = {one.act for one in journal.history(proposal.ref)}
+    assert {"proposal.objection_upheld", "proposal.return", "proposal.settle"} <= acts
