@@ -12,7 +12,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.activation import queries as slips
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.models import Log, Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal.models import Proposal, Second
@@ -115,6 +115,12 @@ class Thing(NamedTuple):
 
     kind: str
     url: str
+
+
+def notice_at(log: str, index: int) -> str | None:
+    """The code of the notice that is this entry of a log, as the square code on its sheet names it."""
+    query = select(Notice.code).join(Log, Log.id == Notice.log_id)
+    return db.session.scalar(query.where(Log.code == log, Notice.log_index == index))
 
 
 def thing(code: str) -> Thing | None:

@@ -37,12 +37,16 @@ class Scanned(NamedTuple):
 
 
 def scanned(typed: str) -> Scanned:
-    """A square code gives an address; the code of a letter stands in it behind the ``#``."""
+    """A square code gives an address; the code of a letter or a slip stands in it behind the ``#``."""
     said = line(typed)
     if re.match(r"https?://", said, re.IGNORECASE):
-        address = urlsplit(said)
-        if address.fragment:
-            return scanned(address.fragment.rpartition("=")[2])
+        try:
+            address = urlsplit(said)
+        except ValueError:  # a square code that was read badly
+            return Scanned("words", said)
+        behind = scanned(address.fragment.rpartition("=")[2])
+        if behind.kind in ("letter", "slip"):
+            return behind
         return Scanned("path", address.path + (f"?{address.query}" if address.query else ""))
     code = base32.plain(said)
     if not code[:-1].isdigit():  # an identity number may end in X

@@ -94,7 +94,7 @@ def _letter(place: str, typed: str) -> Any:
 
 
 def _inside(path: str, place: str) -> str:
-    """A page of ours; a proposal's square code leads to its sheet of seconds while it seeks them."""
+    """A page of ours: a notice for its square code; a proposal's sheet of seconds while it seeks them."""
     path = same_site(path, url_for("counter.counter", place=place))
     try:
         endpoint, args = current_app.url_map.bind("").match(path.partition("?")[0])
@@ -102,6 +102,9 @@ def _inside(path: str, place: str) -> str:
         return url_for("counter.counter", place=place)
     if endpoint == "proposals.proposal" and proposal_queries.by_code(args["code"]).state == "submitted":
         return url_for("counter.sheet", place=place, code=args["code"])
+    if endpoint == "notices.check":
+        code = queries.notice_at(args["log"], args["index"])
+        return url_for("notices.notice", code=code) if code else url_for("notices.disclosure", **args)
     return path
 
 

@@ -14,6 +14,8 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.counter import rules
 from micro_projects.counter.rules import Scanned
+from micro_projects.disclosure.checking import printed
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.proposals.proposal import queries as proposals
@@ -21,6 +23,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.statements import counted
+from support.walker import Walker
 
 pytestmark = pytest.mark.founded
 
@@ -105,6 +108,20 @@ def test_a_proposals_code_or_square_leads_to_its_sheet(client, story):
     away = client.post(COUNTER, data={"q": "https://elsewhere.example//evil.example/x"})
     assert away.headers["Location"] == COUNTER
     assert sheet in client.get(f"{COUNTER}/seconds").get_data(as_text=True)
+
+
+def test_the_square_code_on_a_notices_sheet_leads_to_the_notice(story):
+    worker = Walker(story.app, "http://127.0.0.1")
+    worker.submit("/sign-in", login="worker1", password=PASSWORD)
+    notice = db.session.scalars(select(Notice)).first()
+    for index, leads in ((notice.log_index, f"/notices/{notice.code}"), (0, "/disclosures/QH/0")):
+        square = printed.address("http://127.0.0.1", "QH", index, bytes(32), 9, bytes(32), bytes(32))
+        assert worker.submit("/counter", q=square).path == leads
+    assert worker.submit("/counter", q="http://127.0.0.1/desk#main").path == "/desk"
+    assert "名册上没有找到" in worker.submit("/counter", q="http://[127.0.0.1/v").text
+    entry, _name = of(200)
+    first = worker.submit("/counter", q=f"DEMO{199:08d}")
+    assert worker.submit(first, q=f"DEMO{200:08d}").path == f"{COUNTER}/{entry.code}"
 
 
 def test_a_sheet_of_thirty_names_is_entered_in_one_act(client, story):
