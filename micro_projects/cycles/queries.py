@@ -72,7 +72,7 @@ def binding(place_id: int) -> Cycle | None:
 def before(place_id: int | ScalarSelect[int], year: int) -> Cycle | None:
     """The last cycle opened for an earlier year: what a year's rules are compared with."""
     if isinstance(place_id, int):
-        return db.session.scalar(*_before(place_id, year))
+        return db.session.scalars(*_before(place_id, year)).first()
     return db.session.scalar(_last_before(place_id, year))
 
 
