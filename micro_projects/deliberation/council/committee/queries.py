@@ -152,6 +152,8 @@ def sessions(place_id: int) -> list[tuple[CouncilSession, bool]]:
 
 def results(session_ids: Sequence[int]) -> dict[int, list[tuple[AgendaItem, Motion]]]:
     """What these sessions decided: item and the motion that decided it, in order; one statement."""
+    if not session_ids:
+        return {}
     query = (
         select(AgendaItem, Motion)
         .join(Motion, Motion.item_id == AgendaItem.id)

@@ -6,6 +6,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 
+from sqlalchemy import select
+
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import interested
 from micro_projects.community.letters import actions as inbox
@@ -18,6 +20,7 @@ from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.convening import rules as convening_rules
 from micro_projects.deliberation.council.live import now as live
 from micro_projects.deliberation.council.live.now import in_session
+from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.recusals.actions import find_all_recusals
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import queries, rules
@@ -108,7 +111,8 @@ def convene(
     items = add_items(session, due, wanted, now)
     for requirement in required:
         requirement.session_id = session.id
-        journal.move(requirement, rules.REQUIREMENT, "meet", by=by, at=now, session=session.code)
+        if requirement.state == "reached":
+            journal.move(requirement, rules.REQUIREMENT, "meet", by=by, at=now, session=session.code)
     journal.write(by, "session.convene", session.ref, now, items=len(items), third=third)
     find_all_recusals(session, items, now)
     _tell_called(session, items, [(d, (left_out or {})[d.key]) for d in out], now)
@@ -264,15 +268,25 @@ def called_facts(
     }
 
 
+def concerned(session: CouncilSession) -> list[int]:
+    """Who would come: the members, who signed up to listen, and those whose proposal is on the agenda."""
+    query = select(AgendaItem.subject_id).where(
+        AgendaItem.session_id == session.id, AgendaItem.subject_kind == "proposal"
+    )
+    proposals = [Subject("proposal", one) for one in db.session.scalars(query) if one is not None]
+    people = [m.person_id for m in member_queries.members_of(session)]
+    people += [o.row.person_id for o in observer_queries.observers(session)]
+    return list(dict.fromkeys([*people, *sorted(interested.in_any(proposals))]))
+
+
 @in_session
 def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
-    """Call a session off before its time, with a reason; disclosed, members told."""
+    """Call a session off before its time, with a reason; disclosed, and everybody concerned is told."""
     permit(by, "session.cancel", session.place_id, session.path)
     require(reason, refusals.EMPTY_REASON)
     require(now < session.starts_at, refusals.ALREADY_STARTED)
     session.cancelled_reason = reason
     journal.move(session, rules.SESSION, "cancel", by=by, at=now)
-    members = member_queries.members_of(session)
     told = {"session": session.code, "reason": reason}
-    inbox.send((m.person_id for m in members), say(letters.CANCELLED, **told), url(session), now)
+    inbox.send(concerned(session), say(letters.CANCELLED, **told), url(session), now)
     disclose_about(session, "session.cancelled", say(CANCELLED, **told), now, {"reason": reason})

@@ -9,10 +9,9 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.apologies import actions as apology_actions
-from micro_projects.deliberation.council.convening.actions import called_facts
+from micro_projects.deliberation.council.convening.actions import called_facts, concerned
 from micro_projects.deliberation.council.convening.supplement import items_of
 from micro_projects.deliberation.council.live.now import in_session
-from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.sessions.actions import url
@@ -56,8 +55,6 @@ def move(
         "reason": reason,
     }
     members = member_queries.members_of(session)
-    people = [m.person_id for m in members]
-    people += [o.row.person_id for o in observer_queries.observers(session)]
-    inbox.send(dict.fromkeys(people), Sentence(letters.MOVED, told), url(session), now)
+    inbox.send(concerned(session), Sentence(letters.MOVED, told), url(session), now)
     facts = called_facts(session, items_of(session), len(members))
     disclose_about(session, "session.called", Sentence(MOVED, told), now, facts)

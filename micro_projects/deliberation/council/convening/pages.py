@@ -93,6 +93,17 @@ def _as_called(session: CouncilSession) -> MoveSession:
     return MoveSession(None, starts_at=at, venue=session.venue, online=session.online)
 
 
+def _offices(hall: halls.Hall, typed: OfficeDecision | None, number: int | None) -> dict[int, OfficeDecision]:
+    """A form with ids of its own for each motion that waits for the sub-district; `typed` is that of `number`."""
+    forms = {}
+    for motion in hall.motions:
+        if motion.state == "to_office":
+            form = typed if typed is not None and motion.number == number else OfficeDecision(None)
+            form.reason.id = form.reason.label.field_id = f"reason-{motion.number}"
+            forms[motion.number] = form
+    return forms
+
+
 def session_page(code: str, **forms: Any) -> str:
     """The public page, with whatever form somebody is filling in."""
     one, place = queries.session_and_place(code)
@@ -100,8 +111,7 @@ def session_page(code: str, **forms: Any) -> str:
     hall = halls.hall(one)
     context = {
         "moving": _as_called(one),
-        "cancel": Reason(),
-        "office": OfficeDecision(),
+        "cancel": Reason(None),
         "observing": Counter(),
         "extra": None,
         **forms,
@@ -113,6 +123,7 @@ def session_page(code: str, **forms: Any) -> str:
         place=place,
         hall=hall,
         count=hall.count(),
+        offices=_offices(hall, forms.get("office"), forms.get("deciding")),
         shown=wording.shown,
         chairs=may(who, "session.open", place.id, place.path),
         seated=bool(who and who.person_id in hall.names),

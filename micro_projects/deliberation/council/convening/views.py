@@ -16,6 +16,7 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.convening import actions as convening_actions
+from micro_projects.deliberation.council.convening import queries as convening_queries
 from micro_projects.deliberation.council.convening import rules as convening_rules
 from micro_projects.deliberation.council.convening import supplement as convening_supplement
 from micro_projects.deliberation.council.convening.actions import DueMotion
@@ -58,6 +59,12 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
     board = committee_queries.in_force(community.id, now().astimezone(ZONE).date())
     meets = board is not None and bool(form.committee.data)
     due = convening_actions.waiting(community.id, board if meets else None, now())
+    required = [] if meets else queries.unmet(community.id)
+    left = []
+    if not meets and form.topics.data is None and request.method != "POST":
+        listed = {one.topic for one in required}
+        left = [topic for topic in convening_queries.topics_left(community.id) if topic not in listed]
+        form.topics.data = "\n".join(left)
     return render_template(
         "deliberation/council/convening/convene.html",
         place=community,
@@ -66,7 +73,8 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
         due=[_line(d, n) for n, d in enumerate(due, 1)],
         meets=meets,
         may=[_(committee_rules.MAY[one]) for one in board.purposes] if meets and board else [],
-        required=[] if meets else queries.unmet(community.id),
+        required=required,
+        left=left,
         pack=pack,
         earliest=now() + timedelta(days=pack.convene_days),
         committee=board,

@@ -108,7 +108,7 @@ RESULT = {
     "split": N_("动议拆成几部分，分别表决。"),
     "lapsed": N_("没有付诸表决。"),
     "to_residents": N_("扣除回避后应到不足五人，不经议事会表决，交居民投票决定。"),
-    "to_office": N_("扣除回避后应到不足五人，交街道决定。"),
+    **dict.fromkeys(("to_office", "granted", "denied"), N_("扣除回避后应到不足五人，交街道决定。")),
 }
 """What became of a motion; an amended one is told by what it became."""
 TIED = N_("票数相同，未通过。")

@@ -144,7 +144,7 @@ def decide_in_office(code: str, number: int) -> Any:
         lambda at: vote_effects.decide_in_office(
             me(), session, motion, choice == "grant", form.reason.data, at
         ),
-        lambda refused: session_page(code, office=form, extra=lines(refused)),
+        lambda refused: session_page(code, office=form, deciding=number, extra=lines(refused)),
         url_for("council.session", code=code),
         within=publish,
     )

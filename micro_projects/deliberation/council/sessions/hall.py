@@ -236,7 +236,9 @@ def choice_of(motion: Motion) -> str | None:
         return {"main": "carry", "defer": "defer", "refer": "refer"}.get(motion.kind)
     if motion.state == "lost" and motion.kind == "main":
         return "lose"
-    return motion.state if motion.state in ("to_residents", "to_office") else None
+    if motion.state in ("to_office", "granted", "denied"):
+        return "to_office"  # what the sub-district makes of it is not the session's decision
+    return motion.state if motion.state == "to_residents" else None
 
 
 def typed_text(motion: Motion) -> str:

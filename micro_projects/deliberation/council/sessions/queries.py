@@ -231,8 +231,13 @@ def requirement(place_id: int, by: str = "members") -> tuple[Requirement, int] |
 
 
 def unmet(place_id: int) -> Sequence[Requirement]:
-    """Requirements enough have signed that no session answers yet."""
-    query = select(Requirement).where(Requirement.place_id == place_id, Requirement.state == "reached")
+    """Requirements enough have signed that no session answers yet; one that did not take place answers none."""
+    not_held = select(CouncilSession.id).where(
+        CouncilSession.id == Requirement.session_id, CouncilSession.state.in_(("cancelled", "adjourned"))
+    )
+    query = select(Requirement).where(
+        Requirement.place_id == place_id, (Requirement.state == "reached") | not_held.exists()
+    )
     return db.session.scalars(query.order_by(Requirement.id)).all()
 
 
