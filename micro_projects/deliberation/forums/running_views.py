@@ -53,6 +53,7 @@ def _run(code: str, extra: list[str] | None = None, **forms: Any) -> str:
         points=queries.points(one.forum.id),
         ready=rules.may_open(now(), one.forum.starts_at)
         and (one.forum.chosen != "lot" or one.forum.drawn_at is not None),
+        at_counter=me().holds(frozenset({"worker"}), one.place.path),
         before=now() < one.forum.starts_at,
         words=rules,
         extra=extra,

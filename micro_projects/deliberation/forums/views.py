@@ -144,13 +144,8 @@ def sign_up(code: str) -> Any:
 @bp.post("/forums/<code>/reply")
 @allow("forum.reply")
 def reply(code: str) -> Any:
-    """Say yes or no to a draw, or leave."""
+    """Say yes or no to a draw, or leave; a worker who notes it for somebody stays with the list."""
+    entry = request.form.get("entry", "")[:40]
     with act() as at:
-        part_actions.reply(
-            me(),
-            queries.forum(code),
-            request.form.get("choice", ""),
-            at,
-            entry_code=request.form.get("entry", "")[:40],
-        )
-    return redirect(url_for("forums.forum", code=code), 303)
+        part_actions.reply(me(), queries.forum(code), request.form.get("choice", ""), at, entry_code=entry)
+    return redirect(url_for("forums.run" if entry else "forums.forum", code=code), 303)

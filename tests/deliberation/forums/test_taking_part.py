@@ -1,0 +1,100 @@
+"""Who takes part in a forum, button by button: drawn, confirmed, answering, leaving; and a forum called off."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import TYPE_CHECKING
+
+import pytest
+
+from makers.buttons import Person, unfolded
+from micro_projects.clockwork import tick
+from micro_projects.deliberation.forums import actions, queries
+from micro_projects.disclosure.log import lots
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+
+if TYPE_CHECKING:
+    from flask import Flask
+
+    from micro_projects.demo.founding import Founded
+    from micro_projects.kernel.clock import ManualClock
+
+pytestmark = pytest.mark.founded
+CODE = "FT-LH-2026-T01"
+HERE, RUN = f"/forums/{CODE}", f"/forums/{CODE}/run"
+
+
+def call(founded: Founded, chosen: str) -> None:
+    """A forum in ten days, for six."""
+    with act() as now:
+        plan = actions.Plan(
+            form="talk",
+            topic="楼道堆物怎么办",
+            starts_at=now + timedelta(days=10),
+            venue="二楼会议室",
+            method="每人三分钟。",
+            chosen=chosen,
+            places=6,
+            responsible="committee",
+            parts=(("moderator", "林主持"), ("notes", "周记录")),
+            dimensions=("sex",) if chosen == "lot" else (),
+        )
+        actions.call(founded.actor("worker1", now), founded.place(), plan, now)
+
+
+def states() -> list[str]:
+    """Of everybody who was asked or signed up, in order."""
+    return [p.row.state for p in queries.participants(queries.forum(CODE).id)]
+
+
+def kinds() -> list[str]:
+    """What is in the log about it."""
+    return [e.kind for e in notices.entries_of(queries.forum(CODE).ref)]
+
+
+def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, founded: Founded) -> None:
+    call(founded, "lot")
+    worker, chair = Person(inside, "worker1"), Person(inside, "moderator")
+    late = worker.press(RUN, "公开签号，约定号码", 422, source="当众掷骰子", due_at="2026-04-01T09:00")
+    lot = worker.press(late, "公开签号，约定号码", due_at="2026-03-02T09:10")
+    assert "当众掷骰子" in lot.text
+    assert "forum.population" in kinds()
+    clock.forward(timedelta(minutes=10))
+    for login in ("worker1", "moderator"):
+        with act() as now:
+            lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
+    assert "本人答复" not in chair.open(RUN).text, "only a worker answers for somebody"
+    listed = worker.press(RUN, "本人答复参加")
+    assert (listed.path, "已确定1人参加" in listed.text) == (RUN, True)
+    worker.press(listed, "本人答复不参加", nth=1)
+    worker.press(RUN, "本人答复不参加")  # who had said yes cannot come after all
+    assert states() == ["out", "out", *["asked"] * 6]
+    clock.forward(timedelta(days=3))
+    tick(inside)
+    db.session.rollback()
+    assert states()[:8] == ["out"] * 8
+    assert kinds().count("forum.replaced") == 8
+
+
+def test_confirmed_leaving_and_called_off(inside: Flask, founded: Founded) -> None:
+    call(founded, "affected")
+    chair = Person(inside, "moderator")
+    stays, leaves, passer_by = residents = [Person(inside, f"resident0{n}") for n in (1, 2, 3)]
+    for resident in residents:
+        resident.press(HERE, "报名", why="住三号楼")
+    assert "核实报名的人" in chair.open("/desk").text
+    stale = chair.open(RUN)
+    chair.press(chair.press(RUN, "核实，参加"), "核实，参加")
+    chair.press(stale, "不是直接受影响", 409)
+    chair.press(RUN, "不是直接受影响")
+    assert "核实报名的人" not in chair.open("/desk").text
+    assert "没有核实为直接受影响" in passer_by.open("/letters").text
+    assert "已确定1人" in leaves.press(HERE, "我不参加").text
+    assert states() == ["taking_part", "out", "out"]
+    empty = chair.press(RUN, "取消，并通知参加的人", 422)
+    assert unfolded(empty, "取消协商会")
+    assert "取消了。原因：台风" in chair.press(empty, "取消，并通知参加的人", reason="台风").text
+    assert ["台风" in one.open("/letters").text for one in (stays, leaves)] == [True, False]
+    assert kinds()[-1] == "forum.cancelled"
