@@ -1,4 +1,4 @@
-"""What waits for each role while proposals are deliberated: four statements at most."""
+"""What waits for each role while proposals are deliberated."""
 
 from __future__ import annotations
 
@@ -6,8 +6,11 @@ from datetime import datetime
 
 from sqlalchemy import select
 
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
-from micro_projects.community.places.queries import calendar
+from micro_projects.community.places.queries import calendar, due_after
+from micro_projects.cycles import queries as cycles
+from micro_projects.deliberation.discussion import due_queries, rules
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
@@ -18,12 +21,14 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import in_or_below
 
 ANSWER = N_("答复居民提问：%(title)s")
 ANSWER_LATE = N_("答复居民提问，逾期%(days)d天：%(title)s")
 GIVE = N_("给出专业意见：%(title)s")
 QUOTE = N_("专业意见逾期，可委托报价：%(title)s")
 MERGE = N_("是否同意合并：%(title)s")
+AGENDA = N_("周期%(cycle)s的提案开始商议：可以对议题提出意见")
 REPORT = N_("写踏勘情况：%(title)s")
 REPORT_LATE = N_("写踏勘情况，逾期%(days)d天：%(title)s")
 
@@ -35,6 +40,8 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     items = _questions(actor, now) + _visits(actor, now)
     if actor.roles & {"officer", "moderator", "counsel"}:
         items += _opinions(actor, now)
+    if "committee" in actor.roles:
+        items += _agendas(actor, now)
     return items + (_merges(actor) if actor.rolls else [])
 
 
@@ -73,6 +80,18 @@ def _opinions(actor: Actor, now: datetime) -> list[DeskItem]:
         elif "opinion" in lacking and until <= now and actor.holds(frozenset({"moderator"}), proposal.path):
             items.append((QUOTE, "deliberation.quotation", proposal, until))
     return [DeskItem(what, to, {"code": p.code}, until, {"title": p.title}) for what, to, p, until in items]
+
+
+def _agendas(actor: Actor, now: datetime) -> list[DeskItem]:
+    own = in_or_below(SubjectRow.path, actor.paths("committee"))
+    items = []
+    for cycle_id, since in db.session.execute(due_queries.select_without_agenda_opinion().where(own)).all():
+        until = due_after(since, rules.AGENDA_DAYS)
+        if now < until:
+            cycle = cycles.by_id(cycle_id)
+            at = {"place": cycle.path.strip("/").rpartition("/")[2], "year": cycle.year}
+            items.append(DeskItem(AGENDA, "deliberation.agenda_opinion", at, until, {"cycle": cycle.code}))
+    return items
 
 
 def _merges(actor: Actor) -> list[DeskItem]:

@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 import sqlalchemy as sa
 
+from makers.buttons import Person
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.extensions import db
@@ -149,3 +150,14 @@ def test_english(story: Story, client: Client) -> None:
     for address in ("", "/discussion", "/versions/1"):
         assert client.get(f"/proposals/{proposal.code}{address}").status_code == 200
     assert replace(TEXT).title in client.get(f"/proposals/{proposal.code}").text
+
+
+def test_the_committee_is_led_to_its_opinion_on_the_agenda(story: Story) -> None:
+    story.pass_until(story.screened(), "deliberating")
+    committee = Person(story.app, "committee")
+    here = committee.open("/desk").link("/c/FT-LH/2026/agenda-opinion")
+    empty = committee.press(here, "提出并公开", 422)
+    stale = committee.open(here)
+    assert "先办急的。" in committee.press(empty, "提出并公开", text="先办急的。").text
+    assert "还有一句。" in committee.press(stale, "提出并公开", 409, text="还有一句。").text
+    assert "agenda-opinion" not in committee.open("/desk").html
