@@ -10,6 +10,7 @@ from datetime import timedelta
 import pytest
 import sqlalchemy as sa
 
+from makers.buttons import Person
 from makers.proposals import Story
 from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import Contribution, WordsReview
@@ -186,3 +187,24 @@ def test_the_public_count(story: Story, client: Client) -> None:
     assert client.get("/c/NOWHERE/words").status_code == 404
     for place in ("FT", "QH"):
         assert client.get(f"/c/{place}/words").status_code == 404  # communities only
+
+
+def test_words_are_kept_or_stay_hidden_on_appeal(story: Story) -> None:
+    proposal = story.deliberating()
+    reporter, chair, author, affairs = (
+        Person(story.app, login) for login in ("resident08", "moderator", "resident05", "affairs")
+    )
+    for words, outcome in (("我不赞成", "keep"), (BAD, "hide")):
+        report = f"/words/{said(story, proposal, words)}/report"
+        reporter.client.post(report, data={"ground": "personal", "text": "有电话"})
+        review = chair.open("/desk").link("/words/reviews/")
+        chair.press(review, "作出决定", outcome=outcome, ground="personal", reason="看过了。")
+    author.press(review, "提出申诉", text="是我自己的电话。")
+    decided = affairs.press(review, "作出决定", upheld="no", reason="是邻居的电话。")
+    assert "是邻居的电话。" in decided.text
+    assert db.session.scalars(sa.select(WordsReview.state).order_by(WordsReview.id)).all() == [
+        "kept",
+        "confirmed",
+    ]
+    shown = reporter.open(f"/proposals/{proposal.code}/discussion").text
+    assert ("我不赞成" in shown, BAD in shown) == (True, False)
