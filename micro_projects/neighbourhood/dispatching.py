@@ -49,14 +49,15 @@ def assign_all(
     db.session.flush()
 
 
-def invite(matter: Matter, office: str, by: Actor, now: datetime) -> None:
-    """Another level helps: told, and on its desk until it said what it did."""
+def invite(matter: Matter, office: str, by: Actor, now: datetime) -> bool:
+    """Another level helps: told, and on its desk until it said what it did. Whether there was anybody to ask."""
     found = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
     aside = apart(matter, found.names)
     office = rules.first_free(office, found.by_office, aside)
     if office != matter.office:  # else who has it does all of it
         note(matter, "invite", by, now, office=office)
         letters.to(found.by_office.get(office, frozenset()) - aside, letters.TO_HELP, matter, now)
+    return office != matter.office
 
 
 def _days(matter: Matter) -> int:

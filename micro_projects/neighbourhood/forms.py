@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
@@ -13,6 +13,11 @@ from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.neighbourhood import rules
 from micro_projects.neighbourhood.actions import Stranger
 from micro_projects.web.forms import Form, at_most, chosen, required
+
+
+def choices(named: Iterable[tuple[str, str]]) -> list[SelectChoice]:
+    """A list in which nothing is chosen beforehand: for a step that cannot be taken back."""
+    return [SelectChoice("", _l("请选择")), *(SelectChoice(value, name) for value, name in named)]
 
 
 class Report(Form):
@@ -116,4 +121,4 @@ class Join(Form):
 
     def __init__(self, *args: Any, others: Sequence[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.other.choices = [SelectChoice(code, f"{code} {words[:40]}") for code, words in others]
+        self.other.choices = choices((code, f"{code} {words[:40]}") for code, words in others)

@@ -96,6 +96,8 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
             offers["pass_on"] = forms.Reason(formdata=None, prefix="on-")
     if look.reporter is not None and rules.MACHINE.can(matter.state, "reopen"):
         offers["reply"] = reply_form(matter, formdata=None)
+    told = next((name for name in sent if name in offers), "")
+    gone = not told and bool(sent.keys() - {"extra", "contact"})  # the frame says why, with what was typed
     return {
         "matter": matter,
         "about": _about(matter),
@@ -112,8 +114,8 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         "unseen": unseen,
         "code": visiting.code_of(look.reporter.id) if _by_code(look) and look.reporter else "",
         "offers": offers | {name: form for name, form in sent.items() if name in offers},
-        "told": next((name for name in sent if name in offers), ""),
-        "extra": sent.get("extra", ()),
+        "told": told,
+        "extra": () if gone else sent.get("extra", ()),
         "contact": sent.get("contact"),
         "rules": rules,
         "says": SAYS,

@@ -119,8 +119,10 @@ def others_open(matter: Matter) -> Sequence[tuple[str, str]]:
     """Matters about the same subject that one may be joined to: code and first words.
 
     What keeps a project's retention, or its clean end, is not ended by one that does not, nor by one that is solved.
+    Money and honesty stay among themselves. Words that are hidden, or that nobody looked at yet, are left out.
     """
     query = _with_words().where(Matter.id != matter.id, Matter.state.in_(HOLDING))
+    query = query.where(Matter.topic == "honesty" if matter.topic == "honesty" else Matter.topic != "honesty")
     if matter.about_id is None:
         query = query.join(SubjectRow, SubjectRow.id == Matter.id)
         query = query.where(SubjectRow.place_id == matter.place_id, Matter.about_id.is_(None))
@@ -129,14 +131,13 @@ def others_open(matter: Matter) -> Sequence[tuple[str, str]]:
         query = query.where(Matter.about_id == matter.about_id)
     if matter.about_id is not None and matter.kind != "concern":
         query = query.where(Matter.kind == matter.kind)
-    return [
-        (row[0].code, row[1].text) for row in db.session.execute(query.order_by(Matter.id.desc()).limit(50))
-    ]
+    return [(row[0].code, row[1]) for row in db.session.execute(query.order_by(Matter.id.desc()).limit(50))]
 
 
-def _with_words() -> Select[Matter, MatterTurn]:
+def _with_words() -> Select[Matter, str]:
     first = and_(MatterTurn.matter_id == Matter.id, MatterTurn.act == "report")
-    return select(Matter, MatterTurn).join(MatterTurn, first)
+    public = and_(MatterTurn.shown_at.is_not(None), MatterTurn.id.not_in(conduct.hidden_ids("matter")))
+    return select(Matter, case((public, MatterTurn.text), else_="")).join(MatterTurn, first)
 
 
 # -- what other packages ask ----------------------------------------------------------------------------------

@@ -5,10 +5,12 @@ from __future__ import annotations
 import re
 from datetime import timedelta
 from typing import Any
+from urllib.parse import urlsplit
 
 from flask import Flask
 
 from micro_projects.clockwork import tick
+from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from support.client import Client
@@ -43,6 +45,23 @@ class Visits:
         text = answer.get_data(as_text=True)
         assert answer.status_code == status, (who, path, answer.status_code, text[-2500:])
         return str(answer.headers.get("Location", "")) or text
+
+    def opens(self, who: str, path: str) -> Page:
+        """A page with its forms, as it stays open in a tab."""
+        return self._page(who, self.browser(who).get(path), 200)
+
+    def presses(self, who: str, at: str | Page, end: str, status: int = 200, **typed: Any) -> Page:
+        """Fill in the page's own form whose address ends so, press its button, and go on to where that leads."""
+        form = (self.opens(who, at) if isinstance(at, str) else at).form(end, frozenset(typed))
+        answer = self.browser(who).post(urlsplit(form.action).path, data={**form.values, **typed})
+        return self._page(who, answer, status)
+
+    def _page(self, who: str, answer: Any, status: int) -> Page:
+        if answer.status_code == 303:
+            answer = self.browser(who).get(answer.headers["Location"])
+        page = Page(answer.request.url, answer.status_code, answer.get_data(as_text=True))
+        assert page.status == status, (who, page.path, page.status, page.text[:1500])
+        return page
 
     def days(self, days: int) -> None:
         """Let time go by; the clock does what is due."""

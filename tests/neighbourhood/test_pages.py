@@ -10,12 +10,14 @@ import pytest
 
 from makers.matters import Reported
 from makers.pictures import picture
+from makers.visits import Visits
 from micro_projects.demo import neighbours
 from micro_projects.demo.filling import browser
 from micro_projects.demo.stage import Stage
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.neighbourhood import rules
+from micro_projects.neighbourhood.actions import Stranger
 from micro_projects.neighbourhood.models import Matter
 from support.founded import PASSWORD
 from support.statements import counted
@@ -194,3 +196,27 @@ def test_a_worker_reports_for_whoever_came_to_the_counter(in_use: Reported, clie
     assert sent.status_code == 303, text(sent)
     assert newest().reporter_id == entry.person_id
     assert "座椅松了" in text(client.get(sent.headers["Location"]))
+
+
+def test_a_danger_goes_to_the_firm_which_joins_it_to_another(in_use: Reported) -> None:
+    visits, first = Visits(in_use.app, in_use.clock), in_use.report()
+    second = in_use.report("danger", "座椅要倒了", "resident06")
+    at = f"/matters/{second.code}"
+    visits.presses("worker1", at, "/pass-on", 422)
+    assert "已经围起来" in visits.presses("worker1", at, "/pass-on", **{"on-text": "已经围起来"}).text
+    assert in_use.read(second).office == "contractor"
+    assert "请选择一项" in visits.presses("contractor1", at, "/join", 422).text
+    page = visits.presses("contractor1", at, "/join", other=first.code)
+    assert page.link(f"/matters/{first.code}")
+    assert in_use.read(second).joined_id == first.id
+
+
+def test_what_can_be_joined_tells_no_words_that_the_pages_keep_back(in_use: Reported) -> None:
+    visits, own = Visits(in_use.app, in_use.clock), in_use.report("other", "没有告示牌")
+    honesty = in_use.report("honesty", "有人收了回扣", "", stranger=Stranger())
+    unseen = in_use.report("other", "三楼那家乱扔", "", stranger=Stranger())
+    page = visits.opens("worker1", f"/matters/{own.code}")
+    assert page.form("/join").choices["other"] == ["", unseen.code]
+    assert "回扣" not in page.html
+    assert "三楼那家" not in page.html
+    assert "/join" not in visits.opens("affairs", f"/matters/{honesty.code}").html

@@ -16,7 +16,7 @@ from micro_projects.community.files.forms import PhotoField
 from micro_projects.community.places.map_queries import Edition
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.pack import KINDS
-from micro_projects.neighbourhood.forms import Report
+from micro_projects.neighbourhood.forms import Report, choices
 from micro_projects.neighbourhood.lists.models import ListLine
 from micro_projects.neighbourhood.lists.rules import LEVELS
 from micro_projects.neighbourhood.rules import LONGEST
@@ -70,6 +70,7 @@ class Trouble(Report):
         self.lon.data, self.lat.data = map_.drawing.to.position(
             (self.x.data + 0.5) * per_pixel, (self.y.data + 0.5) * per_pixel
         )
+        self.lon.raw_data = self.lat.raw_data = None  # else they are drawn as they came
 
     def spot(self) -> Spot:
         """Where it is, as told."""
@@ -84,7 +85,7 @@ class Sort(Form):
 
     def __init__(self, *args: Any, duties: Iterable[ListLine], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.duty.choices = [SelectChoice(line.code, f"{line.name}（{line.unit}）") for line in duties]
+        self.duty.choices = choices((line.code, f"{line.name}（{line.unit}）") for line in duties)
 
 
 class Help(Form):
@@ -94,7 +95,7 @@ class Help(Form):
 
     def __init__(self, *args: Any, levels: Iterable[str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.office.choices = [SelectChoice(key, _(LEVELS[key])) for key in levels]
+        self.office.choices = choices((key, _(LEVELS[key])) for key in levels)
 
 
 class Urgent(Form):

@@ -43,7 +43,7 @@ def ask_help(by: Actor, matter: Matter, office: str, now: datetime) -> None:
     invited = {turn.office for turn in queries.turns(matter.id) if turn.act == "invite"}
     require(office in LEVELS and office != matter.office and office not in invited, rules.INVITED)
     require(office != "grid" or matter.grid_id is not None, rules.INVITED)
-    invite(matter, office, by, now)
+    require(invite(matter, office, by, now), rules.NOBODY_THERE)
     journal.write(by, "matter.ask_help", matter.ref, now, office=office)
 
 

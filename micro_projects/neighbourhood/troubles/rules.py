@@ -78,6 +78,9 @@ SORTED = Refusal(
     "matter_sorted", N_("这件事已经分清是哪一类。"), N_("不归您办的，请写明理由转给上一级。"), 409
 )
 INVITED = Refusal("matter_invited", N_("已经请过，或者就是由这一级在办。"), N_("请从列表里选别的一级。"), 409)
+NOBODY_THERE = Refusal(
+    "matter_nobody_there", N_("那一级现在没有人可以请。"), N_("请从列表里选别的一级。"), 409
+)
 NOT_INVITED = Refusal(
     "matter_not_invited", N_("没有请您协办这件事。"), N_("页面上写明了由谁办理、请了谁协办。"), 403
 )

@@ -43,6 +43,8 @@ def trouble(place: str) -> Any:
 def trouble_post(place: str) -> Any:
     """Send it; without an account, not too often from one address."""
     here, signed_in = places.community(place), me_or_none() is not None
+    if "map" in request.args:  # a photo that was sent is kept for one address only
+        return _marked(here)
     form = _form(here)
     extra, status = ([], 200) if signed_in else _counted()
     if extra:
@@ -54,7 +56,10 @@ def trouble_post(place: str) -> Any:
 @allow("matter.report")
 def where(place: str) -> Any:
     """A press on the map: the same form, with the place marked."""
-    here = places.community(place)
+    return _marked(places.community(place))
+
+
+def _marked(here: Place) -> Any:
     form = _form(here)
     form.press(map_queries.in_force(here.id))
     form.photo.validate(form)  # kept, so that nobody chooses it twice

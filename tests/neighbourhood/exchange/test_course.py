@@ -216,3 +216,17 @@ def test_the_assembly_is_a_session_called_in_one_press(visits: Visits) -> None:
 @pytest.mark.parametrize("who", ["", "resident05", "auditor"])
 def test_an_empty_exchange_says_so(visits: Visits, who: str) -> None:
     assert "还没有单位签共建协议" in visits.sees(who, "/c/FT-LH/exchange")
+
+
+def test_an_offer_and_a_need_are_taken_back(visits: Visits) -> None:
+    firm, at = partner(visits), listed(visits)
+    page = visits.presses("contractor1", firm, "/offers", category="care", text="每月理发两次")
+    stale, taking = visits.opens("contractor1", firm), visits.opens("contractor1", at)
+    assert "还没有登记资源" in visits.presses("contractor1", page, "/withdraw").text
+    assert "已经撤回" in visits.presses("contractor1", stale, "/withdraw", 422).text
+    assert "/withdraw" not in visits.opens("worker1", at).html
+    assert "居民撤回" in visits.presses("resident05", at, "/withdraw").text
+    visits.presses("contractor1", taking, "/take", 404)
+    lists = visits.sees("", "/c/FT-LH/exchange")
+    assert "每月理发两次" not in lists
+    assert "上门理发" not in lists

@@ -185,6 +185,10 @@ def test_the_counsel_answers_a_question_in_time_or_the_committee_is_told(visits:
     visits.sends("worker3", at, 409, text="再说一遍")
     own = visits.sends("resident02", "/c/FT-LH/legal/new", text="x")
     visits.sends("resident02", own, 403, text="x")
+    visits.days(5 * 365 + 2)
+    visits.sees("resident05", at, 404)
+    kept = db.text("SELECT count(*) FROM legal_question WHERE answered_at IS NOT NULL AND key IS NOT NULL")
+    assert db.session.scalar(kept) == 0
 
 
 def test_what_is_counted_in_public_tells_of_nobody(visits: Visits) -> None:

@@ -1,0 +1,82 @@
+"""What offices and reporters press on a trouble's pages, each form as its page offers it."""
+
+from __future__ import annotations
+
+import html
+import re
+from io import BytesIO
+
+import pytest
+from neighbourhood.test_pages import newest
+
+from makers.pictures import picture
+from makers.troubles import Neighbourhood
+from makers.visits import Visits
+from micro_projects.demo.visitor import Page
+from micro_projects.neighbourhood import queries
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def visits(here: Neighbourhood) -> Visits:
+    return Visits(here.app, here.clock)
+
+
+def test_it_is_sorted_helped_with_and_sent_up(here: Neighbourhood, visits: Visits) -> None:
+    matter = here.trouble("那个东西又来了", grid="FT-LH-G2")
+    at = f"/matters/{matter.code}"
+    for nothing_chosen in ("/sort", "/help"):
+        assert "请选择一项" in visits.presses("worker1", at, nothing_chosen, 422).text
+    assert "没有人可以请" in visits.presses("worker1", at, "/help", 409, **{"help-office": "grid"}).text
+    assert "请来一起办" in visits.presses("worker1", at, "/help", **{"help-office": "district"}).text
+    assert "请您协办" in visits.sees("district", "/letters")
+    visits.presses("district", at, "/part", 422)
+    page = visits.presses("district", at, "/part", **{"part-text": "线路查过了"})
+    assert "线路查过了" in visits.sees("", at)
+    assert "请您协办" not in page.text
+    stale = visits.opens("worker1", at)
+    page = visits.presses("worker1", at, "/sort", **{"sort-duty": "FT-D1"})
+    assert page.heading == "路灯不亮（第2网格）"
+    assert "派给 社区工作者" not in page.text  # who sorted it, not whose it is now
+    late = visits.presses("worker1", stale, "/return", 403, **{"back-text": "不是我们的灯"})
+    assert "不由您办理" in late.text
+    assert "不是我们的灯" in late.text
+    visits.presses("officer", at, "/return", **{"back-text": "是高压线"})
+    assert here.read(matter).office == "district"
+    assert "是高压线" in visits.sees("", at)
+
+
+def test_three_times_not_solved_by_a_code_on_a_borrowed_phone(here: Neighbourhood, visits: Visits) -> None:
+    page = visits.presses("", "/c/FT-LH/matters/new", "/new", text="太吵")
+    at, code = page.path, re.findall(r"查询码：([0-9A-Z-]{14})", page.text)[0]
+    typing = visits.presses("", page, "/leave")
+    assert code not in visits.sees("", at)
+    assert "少抄" in visits.presses("", typing, "/follow", 422, code=code[:-1]).text
+    assert visits.presses("", typing, "/follow", code=code).path == at
+    for office in ("worker1", "worker1", "officer"):
+        here.answer(here.read(newest()), office)
+        page = visits.presses("", at, "/reply", solved="no", text="还是吵")
+    assert "重新办理过两次" in page.text
+    assert (newest().state, newest().reopened) == ("failed", 2)
+
+
+def test_the_place_pressed_on_the_map_and_the_photo_are_sent(visits: Visits) -> None:
+    page = visits.opens("resident05", "/c/FT-LH/matters/new")
+    press = html.unescape(re.findall(r'formaction="([^"]+)"', page.html)[0])
+    typed = {"text": "灯坏了", "photo": (BytesIO(picture()), "lamp.jpg"), "x": 144, "y": 100}
+    marked = visits.browser("resident05").post(press, data={**page.form("/new").values, **typed})
+    page = Page(marked.request.url, marked.status_code, marked.text)
+    assert "不用再选一次" in page.text
+    assert "收到了" in visits.presses("resident05", page, "/new").text
+    assert newest().lon is not None
+    assert queries.turns(newest().id)[0].file_id is not None
+
+
+def test_a_worker_publishes_the_services_anew(visits: Visits) -> None:
+    bring = visits.opens("worker1", "/c/FT-LH/services").link("/bring")
+    rows = "服务\t给谁\t怎么办\t在哪里\t责任单位\n磨剪刀\t所有居民\t周六来\t小广场\t莲花物业\n"
+    page = visits.presses("worker1", bring, "/bring", pasted=rows)
+    assert "第 2 版" in page.text
+    assert "磨剪刀" in page.text
+    assert "长者食堂" not in page.text
