@@ -170,6 +170,14 @@ NOT_ON_PROJECT = Refusal(
     "not_on_project", N_("只有对项目的发现事项可以暂缓付款。"), N_("请在项目的监督页提出。")
 )
 ALREADY_HELD = Refusal("already_held", N_("这条发现事项已经用来暂缓过付款。"), N_("同一条只能暂缓一次。"))
+NOT_OPEN = Refusal(
+    "no_finding", N_("这条发现事项已经了结，不能再用来暂缓付款。"), N_("还有问题的，请另提一条发现事项。")
+)
+REVIEW_FIRST = Refusal(
+    "review_first",
+    N_("答复逾期没有复查，现在不能用来暂缓付款。"),
+    N_("请提出人先复查；复查没有通过的，可以再暂缓。"),
+)
 HELD_ENOUGH = Refusal(
     "held_enough",
     N_("这条发现事项已经有两次书面答复，不能再用来暂缓付款。"),

@@ -197,7 +197,7 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
     finding.due_at = finding.overdue_at = None
     db.session.flush()
     if settled:
-        told = say(letters.CLOSED, finding=finding.code)
+        told = say(DROPPED if act == "drop" else letters.CLOSED, finding=finding.code)
         send(_answerers(finding, now), told, _url(finding), now)
         _lift(by, finding, now)
 
@@ -233,7 +233,8 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
     permit(by, "finding.hold", finding.place_id, finding.path)
     require(finding.about_kind == "project", rules.NOT_ON_PROJECT)
     require_serving(by, db.session.get_one(Project, finding.about_id))
-    require(finding.state != "closed", rules.NO_FINDING)
+    require(finding.state != "closed", rules.NOT_OPEN)
+    require(not finding.unreviewed, rules.REVIEW_FIRST)
     require(finding_queries.hold_of(finding.id) is None, rules.ALREADY_HELD)
     require(not rules.hold_ends(finding.answers), rules.HELD_ENOUGH)
     require(finding_queries.holds_of(by.id, finding.about_id) < rules.HOLDS_EACH, rules.HELD_TWICE)

@@ -45,6 +45,16 @@ class Finding(IsSubject, HasState, Base):
     overdue_at: Mapped[datetime | None]
     """When that was disclosed as overdue."""
 
+    @property
+    def dropped(self) -> bool:
+        """Whether it was taken back before any answer."""
+        return self.state == "closed" and not self.answers
+
+    @property
+    def unreviewed(self) -> bool:
+        """Whether nobody looked at its answer in time: that ends a hold, and allows none."""
+        return self.state == "answered" and self.overdue_at is not None
+
 
 class FindingAnswer(Base):
     """A written answer (书面答复)."""

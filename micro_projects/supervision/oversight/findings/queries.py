@@ -66,6 +66,7 @@ def open_rows(about_id: int) -> Sequence[Finding]:
 def count_about(project_id: ColumnElement[int]) -> ScalarSelect[int]:
     """How many defects were found in the project of a row: for a firm's record, within its one statement."""
     query = select(func.count()).select_from(Finding).where(Finding.about_id == project_id)
+    query = query.where((Finding.state != "closed") | (Finding.answers > 0))  # not those taken back
     return query.where(Finding.severity.in_(("defect", "serious"))).scalar_subquery()
 
 

@@ -115,7 +115,7 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
         answer_form=_own(form, forms.Answer) if actions.may_answer(who, one) else None,
         review_form=_own(form, forms.Review) if review and one.state == "answered" else None,
         drop_form=_own(form, forms.Drop) if review and one.state == "raised" and not one.answers else None,
-        may_hold=serves and one.state != "closed" and not rules.hold_ends(one.answers),
+        may_hold=serves and one.state != "closed" and not (one.unreviewed or rules.hold_ends(one.answers)),
         extra=lines(refused),
         now=now(),
         rules=rules,

@@ -1,0 +1,70 @@
+"""What a supervisor presses: holding a payment, sending an answer back, taking a finding back, resigning."""
+
+from __future__ import annotations
+
+import pytest
+from supervision.oversight.test_findings import kinds
+
+from makers.oversight import Watched
+from makers.visits import Visits
+from micro_projects.execution.project import parties
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.supervision.oversight import queries
+
+pytestmark = pytest.mark.founded
+
+
+def test_a_finding_that_is_taken_back_holds_nothing_and_counts_against_nobody(works: Watched) -> None:
+    at = f"/findings/{works.drawn().found().code}"
+    visits, (first, second) = Visits(works.app, works.clock), works.seated()
+    defects = db.select(calls("finding_count", "project", Project.id)).where(Project.id == works.project.id)
+    defects = defects.select_from(Project)
+    stale = visits.opens(second, at)
+    assert "下一笔付款已暂缓" in visits.presses(first, at, "/hold").text
+    assert db.session.scalar(defects) == 1
+    assert "已经用来暂缓过" in visits.presses(second, stale, "/hold", 409).text
+    visits.presses(first, at, "/drop", 422, text="")
+    answering = visits.opens("worker1", at)
+    page = visits.presses(first, at, "/drop", text="看错了楼")
+    assert "已经拧紧" in visits.presses("worker1", answering, "/answer", 409, text="已经拧紧").text
+    assert "提出人撤回了" in page.text
+    assert "复查：了结" not in page.text
+    assert "由提出人撤回" in visits.sees("worker1", "/letters")
+    assert parties.holds(works.project) == []
+    assert {"finding.hold", "finding.dropped", "finding.hold_lifted"} <= set(kinds(works))
+    assert db.session.scalar(defects) == 0
+
+
+def test_an_answer_that_nobody_looked_at_in_time_holds_no_payment_afterwards(works: Watched) -> None:
+    at = f"/findings/{works.answered(works.drawn().found()).code}"
+    visits, first = Visits(works.app, works.clock), works.seated()[0]
+    works.pass_days(12)
+    assert "/hold" not in visits.opens(first, at).html
+    assert "先复查" in visits.sends(first, f"{at}/hold", 409)
+    page = visits.presses(first, at, "/review", outcome="send_back", text="还是松的")
+    assert "等待书面答复" in page.text
+    assert "复查没有通过" in visits.sees("worker1", "/letters")
+    assert "下一笔付款已暂缓" in visits.presses(first, page, "/hold").text
+
+
+def test_supervisors_resign_until_a_new_lot_is_due(works: Watched, monkeypatch: pytest.MonkeyPatch) -> None:
+    at = f"/projects/{works.drawn().code}/oversight"
+    visits, (first, second), (kin, *others) = (
+        Visits(works.app, works.clock),
+        works.seated(),
+        works.standing_by(),
+    )
+    interested = {works.person(kin)}
+    monkeypatch.setitem(calls._answers, ("interested", "project"), lambda _id: interested)
+    assert "/leave" not in visits.presses(first, at, "/leave").html
+    assert len(works.seated()) == 2
+    assert kin not in works.seated() + works.standing_by()
+    for login in (second, *others):
+        page = visits.presses(login, at, "/leave")
+    left = [seat.left_for for seat in queries.seats(works.project.id)]
+    assert sorted(left) == ["conflict", *["resigned"] * 4]
+    assert "现在没有在任的居民监督员" in page.text
+    assert "项目已经结束" not in page.text
+    assert "准备监督员抽签" in visits.sees("worker1", at)
