@@ -91,16 +91,17 @@ def hear(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
 
 
 def resume(by: Actor, audit: Audit, now: datetime) -> None:
-    """Take the draft back to look further."""
+    """Take the draft back to look further; who was asked to answer is told."""
     permit(by, "audit.resume", audit.place_id, audit.path)
     require_independent(by, audit.path)
     journal.move(audit, AUDIT, "resume", by=by, at=now)
+    letters.to_audited(audit, letters.RESUMED, now, by=by)
 
 
 def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     """Somebody audited answers to the draft."""
     permit(by, "audit.respond", audit.place_id, audit.path)
-    require(audit.state == "hearing", rules.NOT_RUNNING)
+    require(audit.state == "hearing", rules.NO_DRAFT)
     require(not rules.heard(0, audit.hear_until, now), rules.HEARING_OVER)
     require(text.strip(), rules.SAYS_NOTHING)
     db.session.add(AuditResponse(audit_id=audit.id, by_id=by.id, at=now, text=text))
@@ -115,7 +116,9 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     require_independent(by, audit.path)
     require(text.strip(), rules.SAYS_NOTHING)
     said = queries.responses(audit.id)
-    require(rules.heard(len(said), audit.hear_until, now), rules.STILL_HEARING, until=audit.hear_until)
+    AUDIT.target(audit.state, "report")
+    to_this_draft = sum(one.response.at >= audit.state_since for one in said)
+    require(rules.heard(to_this_draft, audit.hear_until, now), rules.STILL_HEARING, until=audit.hear_until)
     audit.report, audit.reported_at = text, now
     journal.move(audit, AUDIT, "report", by=by, at=now)
     disclosing.reported(audit, said, now)
@@ -129,6 +132,7 @@ def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
     require(reason.strip(), rules.SAYS_NOTHING)
     journal.move(audit, AUDIT, "end", by=by, at=now)
     disclosing.ended(audit, reason, now)
+    letters.to_audited(audit, letters.ENDED, now, by=by)
 
 
 def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:

@@ -131,6 +131,8 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
         heard=heard,
         forms={name: form if isinstance(form, KINDS[name]) else _blank(name, one) for name in open_forms},
         looks=_looks(one, form, audits_it),
+        blank_look=_blank("look", one) if audits_it else None,
+        why_ended=queries.why_ended(one) if one.state == "ended" else "",
         samples=queries.samples(one.id),
         items=queries.items(one.id),
         papers=papers if audits_it else [],
@@ -167,8 +169,7 @@ def _offers(one: Audit) -> list[tuple[str, int, int]]:
 
 
 def _blank(name: str, one: Audit) -> Any:
-    filled = {"report": one.draft} if name == "report" else {}
-    return KINDS[name](formdata=None, data=filled)
+    return KINDS[name](formdata=None, data={"report": one.draft, "draft": one.draft})
 
 
 def _looks(one: Audit, form: Any, audits_it: bool) -> dict[str, Any]:

@@ -14,6 +14,8 @@ from micro_projects.web.sentence import say
 
 OPENED = N_("审计%(code)s已开始，到%(ends)s为止；范围和要回答的问题见公开页。")
 HEAR = N_("审计%(code)s的报告草稿征求您的意见，请在%(until)s前书面答复；意见全文随报告公开。")
+RESUMED = N_("审计%(code)s收回了报告草稿，继续审计；现在不用答复，有了新的草稿会再征求意见。")
+ENDED = N_("审计%(code)s终止了，不出报告。")
 REPORTED = N_("审计%(code)s的报告已经公开。")
 RESPONDED = N_("审计%(code)s收到对报告草稿的书面意见。")
 HEARD = N_("审计%(code)s征求意见的时间已到，可以公开报告了。")

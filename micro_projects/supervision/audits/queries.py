@@ -11,6 +11,7 @@ from sqlalchemy import func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
+from micro_projects.disclosure.log import queries as log
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
@@ -180,6 +181,13 @@ def unmaskings(audit_id: int) -> int:
     """How often somebody looked behind a mask in an audit."""
     query = select(func.count()).select_from(Unmasking).where(Unmasking.audit_id == audit_id)
     return db.session.scalar(query) or 0
+
+
+def why_ended(audit: Audit) -> str:
+    """The reason as it stands in the log; empty when it is withheld."""
+    entry = next((one for one in log.entries_of(audit.ref) if one.kind == "audit.ended"), None)
+    reason = next((one.body for one in log.parts(entry) if one.name == "reason"), None) if entry else None
+    return reason.decode() if reason else ""
 
 
 def heard_out(now: datetime) -> Sequence[Audit]:

@@ -72,6 +72,9 @@ STILL_HEARING = Refusal(
     N_("被审计单位还没有书面意见，征求意见的时间也没有到。"),
     N_("请等到%(until)s，或等对方提交意见。"),
 )
+NO_DRAFT = Refusal(
+    "not_running", N_("现在没有征求意见的报告草稿。"), N_("草稿收回了的，有了新的草稿会再给您来信。")
+)
 HEARING_OVER = Refusal(
     "hearing_over", N_("征求意见的时间已经过了。"), N_("报告公开后仍可以对其中的发现事项书面答复。")
 )
@@ -79,6 +82,9 @@ OPEN_ITEM = Refusal(
     "open_item", N_("发现事项还没有了结，不需要另定后续检查。"), N_("请等书面答复并复查了结以后再定。")
 )
 FOLLOW_DATE = Refusal("follow_date", N_("后续检查的日期要在将来。"), N_("请填一个以后的日期。"), 422)
+FOLLOW_SET = Refusal(
+    "follow_set", N_("这条发现事项已经定了后续检查的日期。"), N_("请先做完那一次，再定下一次。")
+)
 FOLLOWED = Refusal("followed", N_("这次后续检查已经做过了。"), N_("需要再查的，请另定日期。"))
 FOLLOW_EARLY = Refusal("follow_early", N_("后续检查的日期还没有到。"), N_("请在%(due)s当天或以后再查。"))
 REASON_TOO_LONG = Refusal("reason_too_long", N_("理由太长了。"), N_("请写短一些再提交。"), 422)

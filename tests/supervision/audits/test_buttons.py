@@ -1,0 +1,87 @@
+"""What an auditor presses on an audit's page beside the straight way: longer, back, given up, looked at again."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from supervision.audits.test_audit import opened, part
+
+from makers.oversight import Watched
+from makers.visits import Visits
+from micro_projects.supervision.audits import queries
+from micro_projects.supervision.oversight.findings import actions as findings
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def day(works: Watched, ahead: int) -> str:
+    return (works.today() + timedelta(days=ahead)).isoformat()
+
+
+def test_a_draft_that_was_taken_back_is_heard_anew(works: Watched) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+    visits.presses("auditor", at, "/hear", draft="初稿：没有问题")
+    visits.presses("officer", at, "/respond", text="同意初稿")
+    stale = visits.opens("worker1", at)
+    works.clock.forward(timedelta(minutes=5))
+    page = visits.presses("auditor", at, "/resume")
+    assert "正在审计" in page.text
+    assert page.form("/hear").values["draft"].strip() == "初稿：没有问题"
+    assert "收回了报告草稿" in visits.sees("worker1", "/letters")
+    late = visits.presses("worker1", stale, "/respond", 409, text="我也同意")
+    assert "现在没有征求意见的报告草稿" in late.text
+    assert "我也同意" in late.text
+    visits.presses("auditor", page, "/hear", draft="二稿：合同拆分了")
+    assert "还没有书面意见" in visits.presses("auditor", at, "/report", 409, report="合同拆分了").text
+    visits.presses("officer", at, "/respond", text="不同意二稿")
+    assert "报告已公开" in visits.presses("auditor", at, "/report", report="合同拆分了").text
+
+
+def test_an_audit_is_made_longer_and_given_up_in_public(works: Watched) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+    assert "只能延长" in visits.presses("auditor", at, "/extend", 422, ends=day(works, 30)).text
+    visits.presses("auditor", at, "/hear", draft="初稿")
+    assert "6月14日" in visits.presses("auditor", at, "/extend", ends=day(works, 90)).text
+    assert "ends_at" in part("audit.extended", "facts")
+    visits.presses("auditor", at, "/resume")
+    visits.presses("auditor", at, "/end", 422, reason="")
+    assert "/extend" not in visits.presses("auditor", at, "/end", reason="并入区里的审计").html
+    assert "终止了" in visits.sees("worker1", "/letters")
+    page = visits.opens("", at)
+    assert "终止了，没有出报告" in page.text
+    assert "并入区里的审计" in page.text
+
+
+def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
+    audit, who = opened(works), works.as_("auditor")
+    visits, at = Visits(works.app, works.clock), f"/audits/{audit.code}"
+    with act() as now:
+        made = [findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now) for _ in range(3)]
+        findings.drop(who, made.pop(), "看错了", now)
+        for one in made:
+            findings.answer(works.as_("worker1"), one, "已补", now)
+            findings.close(who, one, "", now)
+    first, second = (f"/follow-ups/{one.code}" for one in made)
+    stale = visits.opens("auditor", at)
+    assert stale.html.count("/follow-ups/") == 2  # none for what was taken back
+    assert visits.presses("auditor", at, second, 422, due="").text.count("还有几处要改") == 1
+    assert visits.presses("auditor", at, second, 422, due=day(works, 0)).text.count("要在将来") == 1
+    for one in (first, second):
+        visits.presses("auditor", at, one, due=day(works, 1))
+    assert "已经定了" in visits.presses("auditor", stale, first, 409, due=day(works, 2)).text
+    visits.days(1)
+    assert "到了后续检查的日期" in visits.sees("auditor", "/letters")
+    look, other = (f"/looks/{one.id}" for one in queries.follow_ups(audit.id))
+    stale = visits.opens("auditor", at)
+    assert (
+        visits.presses("auditor", at, look, 422, text="附件还在").form(look).values["text"].strip()
+        == "附件还在"
+    )
+    visits.presses("auditor", at, look, outcome="kept", text="附件还在")
+    assert part("audit.followed_up", "words") == "附件还在"
+    assert "整改保持住了" in visits.sees("", at)
+    again = visits.presses("auditor", stale, look, 409, outcome="relapsed", text="又不见了")
+    assert "已经做过了" in again.text
+    assert again.form(other).values["text"].strip() == ""
