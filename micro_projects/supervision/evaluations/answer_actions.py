@@ -70,11 +70,17 @@ def give_call(by: Actor, project: Project, now: datetime) -> EvaluationAsked:
     return asked
 
 
-def note_call(by: Actor, project: Project, outcome: str, said: Said | None, now: datetime) -> None:
-    """What came of the call: ``answered`` with both answers, ``unreached``, or ``declined``."""
+def note_call(
+    by: Actor, project: Project, outcome: str, said: Said | None, now: datetime, *, rank: int | None = None
+) -> None:
+    """What came of the call: ``answered`` with both answers, ``unreached``, or ``declined``.
+
+    `rank`: whom the worker's page showed; refused when they were given somebody else since.
+    """
     permit(by, "evaluation.record", project.place_id, project.path)
     made = _open(project, now)
     asked = found(queries.being_called(made.id, by.id, now - CALL_AGAIN), rules.NOT_YOUR_CALL)
+    require(rank in (None, asked.rank), rules.OTHER_CALL)
     asked.caller_id = None
     if outcome == "answered":
         require(said is not None, rules.WRONG_ANSWER)

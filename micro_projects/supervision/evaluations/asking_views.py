@@ -23,6 +23,7 @@ from micro_projects.voting.codes.printing import sent
 from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import act, me, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.numbers import whole
 from micro_projects.web.refusals import lines
 
 
@@ -79,6 +80,8 @@ def _call(code: str, form: Answer, refused: Refused | None = None) -> Response:
     one = queries.being_called(made.id, me().id, now() - CALL_AGAIN)
     require(one is not None, rules.NOBODY_TO_CALL)
     assert one is not None
+    if _shown_rank() not in (None, one.rank):  # what was ticked is somebody else's
+        form = Answer(formdata=None)
     person = db.session.get_one(RollEntry, one.entry_id).person_id
     page = render_template(
         "supervision/evaluations/call.html",
@@ -92,6 +95,11 @@ def _call(code: str, form: Answer, refused: Refused | None = None) -> Response:
     return unkept(page, refused.refusal.status if refused else 200)
 
 
+def _shown_rank() -> int | None:
+    """Whom the page showed whose form came."""
+    return whole(request.form.get("rank", ""))
+
+
 @bp.post("/projects/<code>/evaluation/call/note")
 @allow("evaluation.record")
 def note_call(code: str) -> Any:
@@ -100,9 +108,8 @@ def note_call(code: str) -> Any:
     spoke = outcome not in ("unreached", "declined")
 
     def note(at: datetime) -> None:
-        answer_actions.note_call(
-            me(), project, "answered" if spoke else outcome, form.said() if spoke else None, at
-        )
+        came, said = ("answered", form.said()) if spoke else (outcome, None)
+        answer_actions.note_call(me(), project, came, said, at, rank=_shown_rank())
 
     def next_call(_: None) -> str:
         try:

@@ -55,6 +55,11 @@ NOBODY_TO_CALL = Refusal(
 NOT_YOUR_CALL = Refusal(
     "not_your_call", N_("这个电话不由您打。"), N_("请回到电话名单，由系统给出下一位。"), 403
 )
+OTHER_CALL = Refusal(
+    "other_call",
+    N_("那一页上的居民已经换成下一位，刚才填的没有记下。"),
+    N_("现在要打的是这一页上的居民；前一位的回答，请从“录入问卷、窗口的回答”录入。"),
+)
 NOTHING_TO_PRINT = Refusal(
     "no_slips", N_("没有要印的问卷。"), N_("抽到的居民都已经回答；或者评价还没有开始。")
 )

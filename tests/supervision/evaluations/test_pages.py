@@ -11,6 +11,8 @@ import pytest
 import sqlalchemy as sa
 
 from makers.projects import Works
+from makers.visits import Visits
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.models import Account
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
@@ -85,6 +87,25 @@ def test_two_taps_on_the_web_and_a_worker_for_the_others(works: Works, client: C
     late = text(client, f"{base}/evaluation/enter")
     assert "已经截止" in late
     assert "记下" not in late
+
+
+def test_what_a_worker_notes_is_noted_of_the_resident_on_the_page(works: Works) -> None:
+    visits, at = Visits(works.app, works.clock), f"/projects/{works.evaluating().code}/evaluation/asked"
+    first = visits.presses("worker1", at, "/call")
+    second = visits.presses("worker1", first, "/note", outcome="unreached")
+    late = visits.presses("worker1", first, "/note", 409, solved="no", satisfaction="1")  # they called back
+    assert "已经换成下一位" in late.text
+    assert late.heading == second.heading
+    assert "solved" not in late.form("/note").values
+    visits.presses("worker1", late, "/note", outcome="declined")
+    page = visits.opens("worker1", at)
+    assert "打过1次，没打通" in page.text
+    assert "不愿意回答" in page.text
+    assert '/slips">' in page.html  # the page stays when the file comes: its button can be pressed again
+    printed = visits.browser("worker1").post(page.form("/slips").action, data=page.form("/slips").values)
+    assert printed.mimetype == "application/pdf"
+    acts = list(db.session.scalars(sa.select(JournalEntry.act).where(JournalEntry.act.like("evaluation.%"))))
+    assert [acts.count(f"evaluation.{act}") for act in ("note_call", "print_slips", "answer")] == [2, 1, 0]
 
 
 def test_hidden_figures_cannot_be_found_by_subtraction(works: Works, client: Client) -> None:
