@@ -29,6 +29,17 @@ NOT_A_NUMBER = Refusal(
 SAME_ACCOUNT = Refusal(
     "same_account", N_("这个账户已经登记过，不用再填。"), N_("没有变化就不用办理；等财务回拨电话核实即可。")
 )
+NOT_WAITING = Refusal(
+    "account_not_waiting",
+    N_("现在没有等着核实的账户，可能刚刚办过了。"),
+    N_("请返回并刷新页面，查看最新进展。"),
+    404,
+)
+ENTERED_ANEW = Refusal(
+    "account_entered_anew",
+    N_("刚刚又登记了一个账户（尾号%(tail)s），原来那个已经不用，什么也没有改动。"),
+    N_("请从工作台重新打开，打电话核实新登记的账户。"),
+)
 HEARD_OTHER = Refusal(
     "heard_other",
     N_("电话里报的账号与登记的不一致，没有确认。"),

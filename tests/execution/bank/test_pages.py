@@ -10,6 +10,7 @@ import pytest
 from sqlalchemy import select
 
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name
+from makers.pressing import Pressing
 from makers.projects import credit
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
@@ -183,3 +184,40 @@ def test_a_column_that_the_bank_calls_otherwise_is_told_by_hand(bank: Bank, clie
     assert "没有读这些列" not in page
     done = finance.post(f"{HERE}/statements/new", data={"token": token, **told})
     assert done.headers["Location"].endswith("/statements/1")
+
+
+def test_the_account_that_did_not_pass_is_the_one_that_was_shown(bank: Bank, client: Client) -> None:
+    bank.to_execution().entered()
+    people = Pressing(client).as_("finance")
+    stale = people.follow("/desk", "回拨电话", "没有通过")
+    assert "尾号1111" in stale.heading
+    bank.entered(1, NUMBERS[2])
+    assert "又登记了一个账户（尾号2222）" in people.send(stale, status=409, reason="对方不知道").text
+    form = people.follow("/desk", "回拨电话", "没有通过")
+    said = "尾号2222的账户没有通过核实电话没有人接"
+    assert said in people.send(form, reason="电话没有人接").text
+    assert said in people.as_("contractor1").follow("/desk", "填写单位的收款账户").text
+    bank.entered()
+    assert "没有通过核实" not in people.get("/contractor/account")
+
+
+def test_an_order_called_off_or_turned_down_frees_its_payments(bank: Bank, client: Client) -> None:
+    bank.paid_advance().ordered(1)
+    people = Pressing(client).as_("finance")
+    assert "作废理由列错了" in people.send(people.follow(f"{HERE}/orders/1", "作废"), reason="列错了").text
+    bank.ordered(1)
+    form = people.follow(people.send(people.follow(f"{HERE}/orders/2", "已交给银行")), "银行没有付")
+    assert "银行一笔也没有付" in people.send(form, payments=f"{bank.code}-P1", reason="余额不足").text
+    assert "1笔款等您交给银行" in people.get("/desk")
+
+
+def test_matching_once_more_says_what_it_found(bank: Bank, client: Client) -> None:
+    bank.to_execution().with_account()
+    bank.imported(csv_of([Entry(bank.today(), Money.yuan(-4_000), text=f"{bank.code}-P1")], OPENING))
+    people = Pressing(client).as_("finance")
+    page = people.send(people.open(f"{HERE}/lines"), "/match")
+    assert "没有新对上的" in page.text
+    bank.paid("advance", 4_000)
+    page = people.send(page, "/match")
+    assert "又对上了1笔" in page.text
+    assert "流水都已核对" in page.text

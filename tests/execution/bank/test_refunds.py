@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from makers.bank import Bank, Entry, csv_of, refused
+from makers.pressing import Pressing
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
@@ -161,3 +162,13 @@ def test_another_sum_is_not_taken_for_it(owing: Bank) -> None:
     assert way.booked_on is None
     compared = difference_queries.comparison(cycles.by_id(owing.cycle_id))
     assert [one.amount for one in compared.not_in_ledger] == [Money.yuan(-399)]
+
+
+def test_whoever_entered_an_account_that_did_not_pass_reads_why(owing: Bank, client: Client) -> None:
+    enter(owing)
+    people, sources = Pressing(client), f"/projects/{owing.code}/sources"
+    form = people.as_("finance").follow(sources, "打电话核实收款账户", "没有通过")
+    said = "尾号4567的账户没有通过核实报的是另一个账号"
+    assert said in people.send(form, reason="报的是另一个账号").text
+    assert "请照出资协议重新登记" in people.as_("worker1").get("/letters")
+    assert said in people.follow(sources, "登记收款账户").text

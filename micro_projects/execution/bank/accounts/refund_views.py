@@ -9,11 +9,12 @@ from flask_babel import gettext as _
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.bank import queries, refusals
-from micro_projects.execution.bank.accounts import actions
+from micro_projects.execution.bank.accounts import actions, refusing
+from micro_projects.execution.bank.accounts import queries as account_queries
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.answering import answer
 from micro_projects.execution.bank.blueprint import bp
-from micro_projects.execution.bank.forms import Account, HeardBack, Reason
+from micro_projects.execution.bank.forms import Account, HeardBack
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
 from micro_projects.execution.funds.pledges import queries as pledges
 from micro_projects.execution.funds.pledges.models import Pledge
@@ -49,6 +50,7 @@ def refund_account(code: str, number: int) -> Any:
         pledge=pledge,
         sources=url_for("funds.sources", code=code),
         live=queries.live_accounts(pledge=pledge.id),
+        refused=account_queries.refused(pledge=pledge.id),
         states=PAYEE_ACCOUNT_STATES,
     )
 
@@ -62,8 +64,9 @@ def check_refund_account(code: str, number: int) -> Any:
     said = {"pledge": pledge, "live": live, "sources": url_for("funds.sources", code=code)}
     waiting = live.get("entered")
     if waiting is None and request.method == "GET":
+        said["refused"] = account_queries.refused(pledge=pledge.id)
         return render_template("execution/bank/accounts/check_refund_account.html", waiting=None, **said)
-    account, form = found(waiting, refusals.NO_SUCH), HeardBack()
+    account, form = found(waiting, refusals.NOT_WAITING), HeardBack()
     return answer(
         "execution/bank/accounts/check_refund_account.html",
         form,
@@ -82,17 +85,10 @@ def check_refund_account(code: str, number: int) -> Any:
 def refuse_refund_account(code: str, number: int) -> Any:
     """The contributor said another number, or could not be reached by the agreement's."""
     project, pledge = _mine(code, number, "bank.check_account")
-    form = Reason()
-    account = found(queries.live_accounts(pledge=pledge.id).get("entered"), refusals.NO_SUCH)
-    back = url_for("bank.check_refund_account", code=code, number=number)
-    return answer(
-        "execution/bank/reason.html",
-        form,
-        lambda now: actions.refuse_account(me(), project, account, form.reason.data or "", now),
-        lambda: back,
-        title=_("收款账户没有通过核实"),
+    return refusing.refuse(
+        project,
+        queries.live_accounts(pledge=pledge.id).get("entered"),
+        url_for("bank.check_refund_account", code=code, number=number),
         lede=_("这个账户不会用来退款。请登记账户的工作人员照出资协议重新填写。"),
-        label=_("不通过"),
-        back=back,
         above=(_("钱从哪里来"), url_for("funds.sources", code=code)),
     )

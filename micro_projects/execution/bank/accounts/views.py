@@ -8,11 +8,12 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.execution.bank import queries, refusals
-from micro_projects.execution.bank.accounts import actions
+from micro_projects.execution.bank.accounts import actions, refusing
+from micro_projects.execution.bank.accounts import queries as account_queries
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.answering import answer, mine
 from micro_projects.execution.bank.blueprint import bp
-from micro_projects.execution.bank.forms import Account, CalledBack, Reason
+from micro_projects.execution.bank.forms import Account, CalledBack
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.refusal import found
@@ -39,6 +40,7 @@ def firm_account() -> Any:
         lambda: url_for("bank.firm_account"),
         firm=firm,
         live=queries.live_accounts(contractor=firm.id),
+        refused=account_queries.refused(contractor=firm.id),
         states=PAYEE_ACCOUNT_STATES,
     )
 
@@ -52,9 +54,13 @@ def check_account(credit_code: str) -> Any:
     waiting = live.get("entered")
     if waiting is None and request.method == "GET":
         return render_template(
-            "execution/bank/accounts/check_account.html", firm=firm.firm, live=live, waiting=None
+            "execution/bank/accounts/check_account.html",
+            firm=firm.firm,
+            live=live,
+            waiting=None,
+            refused=account_queries.refused(contractor=firm.firm.id),
         )
-    account = found(waiting, refusals.NO_SUCH)
+    account = found(waiting, refusals.NOT_WAITING)
     known = queries.last_called(firm.firm.id)
     form = CalledBack(called=known or firm.firm.phone)
     return answer(
@@ -75,18 +81,12 @@ def check_account(credit_code: str) -> Any:
 @allow("bank.check_account")
 def refuse_account(credit_code: str) -> Any:
     """The firm knew nothing of it."""
-    firm, form = queries.served(credit_code, me()), Reason()
-    account = found(queries.live_accounts(contractor=firm.firm.id).get("entered"), refusals.NO_SUCH)
-    back = url_for("bank.check_account", credit_code=credit_code)
-    return answer(
-        "execution/bank/reason.html",
-        form,
-        lambda now: actions.refuse_account(me(), firm, account, form.reason.data or "", now),
-        lambda: back,
-        title=_("收款账户没有通过核实"),
+    firm = queries.served(credit_code, me())
+    return refusing.refuse(
+        firm,
+        queries.live_accounts(contractor=firm.firm.id).get("entered"),
+        url_for("bank.check_account", credit_code=credit_code),
         lede=_("这个账户不会用来付款。以前核实过的账户照常使用。"),
-        label=_("不通过"),
-        back=back,
         above=(firm.firm.name, url_for("projects.contractor", credit_code=credit_code)),
     )
 

@@ -178,6 +178,7 @@ def undecided(place: str) -> Any:
         place=here,
         rows=_told(here, rows.rows),
         next_key=rows.next_key,
+        matched=request.args.get("matched", type=int),
         may_settle=may(me(), "bank.settle", here.id, here.path),
     )
 
@@ -188,8 +189,8 @@ def match(place: str) -> Any:
     """Look once more: the ledger may know by now what it did not."""
     here = mine(place, "bank.match")
     with act() as at:
-        match_actions.match_lines(me(), here, _accounts(here)[0], at)
-    return redirect(url_for("bank.undecided", place=place), 303)
+        matched = match_actions.match_lines(me(), here, _accounts(here)[0], at)
+    return redirect(url_for("bank.undecided", place=place, matched=matched), 303)
 
 
 @bp.route("/c/<place>/bank/statements/<int:number>/<int:line>", methods=["GET", "POST"])

@@ -1,0 +1,35 @@
+"""The page on which finance says that an account did not pass the call: that very account, and no later one."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import request
+from flask_babel import gettext as _
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.bank import queries, refusals
+from micro_projects.execution.bank.accounts import actions
+from micro_projects.execution.bank.answering import answer
+from micro_projects.execution.bank.forms import Reason
+from micro_projects.execution.bank.models import PayeeAccount
+from micro_projects.kernel.refusal import found, require
+from micro_projects.web.acting import me
+
+
+def refuse(whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, back: str, **words: Any) -> Any:
+    """Show the form, or refuse the account that it was shown for."""
+    account, form = found(waiting, refusals.NOT_WAITING), Reason()
+    meant = f"{account.tail} {account.entered_at.isoformat()}"
+    require(request.form.get("meant", meant) == meant, refusals.ENTERED_ANEW, tail=account.tail)
+    return answer(
+        "execution/bank/reason.html",
+        form,
+        lambda now: actions.refuse_account(me(), whose, account, form.reason.data or "", now),
+        lambda: back,
+        title=_("尾号%(tail)s的账户没有通过核实", tail=account.tail),
+        label=_("不通过"),
+        back=back,
+        meant=meant,
+        **words,
+    )

@@ -1,0 +1,50 @@
+"""People who go by what pages offer: they follow a link by its words and send a page's own form."""
+
+from __future__ import annotations
+
+import re
+from html import unescape
+from typing import Any
+from urllib.parse import urljoin
+
+from sqlalchemy import select
+
+from micro_projects.demo.visitor import Page
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.extensions import db
+from support.people import People
+
+
+class Pressing(People):
+    """One browser; every answer is the page that it ends on."""
+
+    def open(self, path: str, status: int = 200) -> Page:
+        """A page."""
+        return self._read(self.client.get(path), status)
+
+    def follow(self, page: Page | str, *labels: str) -> Page:
+        """From a page along the links with these words."""
+        page = self.open(page) if isinstance(page, str) else page
+        for label in labels:
+            link = re.search(rf'<a [^>]*href="([^"]+)"[^>]*>(?:(?!</a>).)*?{re.escape(label)}', page.html)
+            assert link, (label, page.text)
+            page = self.open(urljoin(page.path, unescape(link[1])))
+        return page
+
+    def send(self, page: Page, action: str = "", status: int = 200, **typed: Any) -> Page:
+        """Fill in the page's form whose address ends with `action`, and press its button."""
+        form = page.form(action, frozenset(typed))
+        return self._read(self.client.post(form.action, data=form.values | typed), status)
+
+    def _read(self, answer: Any, status: int) -> Page:
+        if answer.status_code == 303:
+            return self.open(answer.headers["Location"].partition("#")[0], status)
+        page = Page(answer.request.url, answer.status_code, answer.get_data(as_text=True))
+        assert page.status == status, (page.path, page.status, page.text)
+        return page
+
+
+def published(kind: str) -> list[str]:
+    """What the sentences of a kind of disclosure were filled with, oldest first."""
+    query = select(LogEntry.sentence_facts).where(LogEntry.kind == kind).order_by(LogEntry.index)
+    return list(db.session.scalars(query))
