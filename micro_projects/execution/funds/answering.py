@@ -38,13 +38,17 @@ def answer(
     back: str,
     *,
     template: str = "execution/funds/form.html",
+    then: Callable[[Any], str] | None = None,
     **context: Any,
 ) -> Any:
-    """GET shows the form, POST does the act and goes `back` (303). The caller has asked who may."""
+    """GET shows the form, POST does the act and goes `back` (303), or where `then` says of what was done.
+
+    The caller has asked who may.
+    """
     return handle_form(
         form,
         do,
         lambda refused: render_template(template, form=form, back=back, extra=lines(refused), **context),
-        back,
+        then or back,
         within=publish,
     )

@@ -37,14 +37,15 @@ def new_freeze(place: str, year: int) -> Any:
     offered = {cycle.code: whole} | titles(cycle.id)
     form.of.choices = [SelectChoice(code, label) for code, label in offered.items()]
 
-    def do(now: datetime) -> None:
+    def do(now: datetime) -> int:
         owner = cycle.subject if form.of.data == cycle.code else project(form.of.data)
-        actions.ask(me(), cycle, owner, form.ground.data, form.document.data or "", now)
+        return actions.ask(me(), cycle, owner, form.ground.data, form.document.data or "", now).number
 
     return answer(
         form,
         do,
         url_for("funds.money", place=place, year=year),
+        then=lambda number: url_for("funds.freeze", place=place, year=year, number=number),
         title=_("登记冻结资金"),
         lede=_("照法院或者审计机关的文书登记；财务确认以后立即冻结，并且公开。"),
         label=_("登记，交财务确认"),

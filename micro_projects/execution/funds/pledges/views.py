@@ -51,7 +51,7 @@ def _title(project: SubjectRow) -> str:
     return str(calls("describe", "project", [project.id])[project.id].title)
 
 
-def _answer(code: str, act: str, form: Form, do: Callable[[SubjectRow, datetime], Any], **words: str) -> Any:
+def _answer(code: str, act: str, form: Form, do: Callable[[SubjectRow, datetime], Any], **words: Any) -> Any:
     project = queries.project(code)
     require(may(me(), act, project.place_id, project.path), NOT_ALLOWED)
     return answer(

@@ -30,14 +30,15 @@ def new_top_up(place: str, year: int) -> Any:
     community, cycle, form = places.place(place), cycles.cycle(place, year), RecordTopUp()
     require(may(me(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
 
-    def do(now: Any) -> None:
+    def do(now: Any) -> int:
         amount, document = form.amount.data or ZERO, form.document.data or ""
-        top_up_actions.record(me(), cycle, amount, document, form.reason.data or "", now)
+        return top_up_actions.record(me(), cycle, amount, document, form.reason.data or "", now).number
 
     return answer(
         form,
         do,
         url_for("funds.money", place=place, year=year),
+        then=lambda number: url_for("funds.top_up", place=place, year=year, number=number),
         title=_("登记%(year)d年的追加拨款", year=year),
         lede=_("照区里的拨款文件登记；另一个部门的同事确认以后，钱才进入资金池，并且公开。"),
         label=_("登记，交另一个部门确认"),

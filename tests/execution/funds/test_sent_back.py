@@ -1,0 +1,52 @@
+"""By the pages' own buttons: what one office recorded the other sends back, and a pledge falls."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+
+from makers.pressing import Pressing, published
+from makers.projects import Works
+from micro_projects.execution.funds import queries
+
+if TYPE_CHECKING:
+    from support.client import Client
+
+pytestmark = pytest.mark.founded
+MONEY = "/c/FT-LH/2026/money"
+
+
+def test_whoever_recorded_it_sees_it_wait_and_hears_that_it_was_sent_back(
+    works: Works, client: Client
+) -> None:
+    people, pool = Pressing(client), queries.balance(works.cycle_id, "pool")
+    form = people.as_("district").follow(MONEY, "登记追加拨款")
+    assert "您已经登记" in people.send(form, amount="3000", document="青财1号", reason="汛期").text
+    for document in ("执保57号", "执保58号"):
+        page = people.send(people.follow(MONEY, "登记冻结资金"), ground="court", document=document)
+        assert "还没有冻结" in page.text
+    people.as_("finance")
+    assert "没有钱入账" in people.send(people.follow("/desk", "青财1号"), "/decline").text
+    assert "已经退回，没有冻结" in people.send(people.follow("/desk", "执保57号"), "/decline").text
+    people.send(people.follow("/desk", "执保58号"), "/confirm")
+    people.send(people.as_("district").follow(MONEY, "依据和进展", "登记解冻"), document="执保58号之一")
+    page = people.send(people.as_("finance").follow("/desk", "执保58号之一"), "/keep")
+    assert "这些钱被冻结" in page.text
+    assert "核对并确认" not in people.get("/desk")
+    letters = people.as_("district").open("/letters").text
+    for told in ("（青财1号）被退回", "（执保57号）被退回，钱没有冻结", "（执保58号之一）被退回，钱仍然冻结"):
+        assert told in letters
+    assert queries.balance(works.cycle_id, "pool") == pool
+    assert [len(published(f"money.{kind}")) for kind in ("top_up", "frozen", "thawed")] == [0, 1, 0]
+
+
+def test_a_pledge_falls_in_public_with_its_reason(works: Works, client: Client) -> None:
+    works.born()
+    people = Pressing(client).as_("worker1")
+    form = people.follow(f"/projects/{works.code}", "钱从哪里来", "登记出资约定")
+    page = people.send(form, party="organisation", name="莲花药店", amount="2000", document="莲社出资1号")
+    page = people.send(people.follow(page, "撤销约定"), reason="药店搬走了")
+    assert "撤销的理由药店搬走了" in page.text
+    assert "撤销约定" not in page.text
+    assert "药店搬走了" in published("money.pledge_ended")[0]
