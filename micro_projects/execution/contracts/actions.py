@@ -47,10 +47,7 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     permit(by, "project.contract", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E1", now)
     award, pack = found(queries.award(project.id), refusals.NO_AWARD), pack_of(project)
-    require(terms.amount > Money(0), NOTHING_TO_MOVE)
-    limit = min(award.amount, ledger.balance(project.id, "committed"))
-    require(terms.amount <= limit, refusals.OVER_APPROVED, amount=terms.amount, limit=limit)
-    require_plan(project, terms, parts)
+    require_terms(project, award.amount, terms, parts)
     signed = Contract(
         project_id=project.id,
         contractor_id=award.contractor_id,
@@ -82,6 +79,14 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
         firm = queries.firm_person(signed.contractor_id)
         inbox.send([firm], words, f"{url(project)}/payments/new", now)
     return signed
+
+
+def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequence[Part]) -> None:
+    """Refuse a contract that could not be entered: above the award or the project's money, or not adding up."""
+    require(terms.amount > Money(0), NOTHING_TO_MOVE)
+    limit = min(awarded, ledger.balance(project.id, "committed"))
+    require(terms.amount <= limit, refusals.OVER_APPROVED, amount=terms.amount, limit=limit)
+    require_plan(project, terms, parts)
 
 
 def require_plan(project: Project, terms: Terms, parts: Sequence[Part]) -> None:

@@ -74,6 +74,7 @@ def contract_text(code: str) -> Any:
     basis = found(contract_queries.basis(project), refusals.NO_AWARD)
     form = _form(project, basis)
     require(form.validate(), refusals.NOT_FILLED_IN)
+    contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())
     office, wish = contract_queries.office(project), basis.resolved.wish if basis.resolved else ""
     typed = (form.terms(), form.parts(), pack_of(project), now())
     return paper.printed(
