@@ -22,6 +22,7 @@ from micro_projects.execution.project import page_queries, queries, rules
 from micro_projects.execution.project.machine import MILESTONE_STATES, STATES, TONES
 from micro_projects.execution.project.models import Wait
 from micro_projects.execution.project.waiting import ASKS
+from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import ZERO, Money
@@ -88,12 +89,14 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
 
 
 def _costing(whole: page_queries.Whole, now: datetime) -> tuple[int, Money] | None:
-    """Days late and what they cost so far, while the work goes on; None when it is in time."""
+    """Days late and what they cost so far, while the work goes on; None when it is in time or was waived."""
     contract = whole.contract
     if contract is None or whole.project.state not in ("contracted", "executing"):
         return None
     days = (now.astimezone(ZONE).date() - contract.ends_on).days
     cost = settlement_rules.penalty(contract.amount, contract.penalty, contract.penalty_most, max(days, 0))
+    waiver = settlement_queries.waiver(contract.project_id) if cost else None
+    cost = min(cost, waiver.stands) if waiver else cost
     return (days, cost) if cost else None
 
 
@@ -103,11 +106,7 @@ def _sentence(whole: page_queries.Whole, done: int) -> str:
     firm = whole.contractor.name if whole.contractor else ""
     state = _(STATES[project.state])
     if project.state == "terminated":
-        words = (
-            _("由%(firm)s做了一部分就终止了，花了%(sum)s。", firm=firm, sum=whole.contracted_now)
-            if contract and firm
-            else _("没有签合同就终止了，%(amount)s全部退回。", amount=project.approved)
-        )
+        words = _ended(whole, firm)
     elif whole.award is not None and project.state == "procuring":
         words = _(
             "立项金额%(amount)s，已选定%(firm)s，公示期满后签合同。", amount=project.approved, firm=firm
@@ -144,6 +143,26 @@ def _sentence(whole: page_queries.Whole, done: int) -> str:
     return str(words)
 
 
+def _ended(whole: page_queries.Whole, firm: str) -> str:
+    """What a terminated project cost: an advance that is owed back bought nothing."""
+    if not (whole.contract and firm):
+        return str(_("没有签合同就终止了，%(amount)s全部退回。", amount=whole.project.approved))
+    owed = _owed_back(whole)
+    spent = whole.contracted_now - owed
+    if owed:
+        return str(_("已经终止，花了%(sum)s；另有预付款%(owed)s还没有退回。", sum=spent, owed=owed))
+    if not spent:
+        return str(_("和%(firm)s签了合同，后来终止了，没有花钱。", firm=firm))
+    return str(_("由%(firm)s做了一部分就终止了，花了%(sum)s。", firm=firm, sum=spent))
+
+
+def _owed_back(whole: page_queries.Whole) -> Money:
+    """Advances that no work earned and that are not back yet: of replaced firms, and of the last one."""
+    ending = whole.termination
+    last = ending.reclaim if ending and ending.reclaimed_at is None else None
+    return whole.owed + (last or ZERO)
+
+
 def _flow(whole: page_queries.Whole) -> dict[str, Any]:
     """Whose money, resolved (and added) → contracted → paid; what went back: the sums add up to the fen."""
     balances, contracted, others, added = (
@@ -160,7 +179,8 @@ def _flow(whole: page_queries.Whole) -> dict[str, Any]:
     }[bool(others), bool(added)]
     stages = [(first, whole.had, "")]
     if whole.contract and (whole.contract.ended_at or whole.project.state == "terminated"):
-        stages.append((_("已经做的工作"), contracted, ""))
+        done = _("已经做的工作和要退回的预付款") if _owed_back(whole) else _("已经做的工作")
+        stages.append((done, contracted, ""))
     elif whole.contract:
         stages.append((_("合同金额"), contracted, _("含变更，已减去决算结余")))
     if whole.contract:

@@ -6,6 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
+from micro_projects.community.letters import actions as inbox
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.funds import project_actions as funds
@@ -14,6 +15,7 @@ from micro_projects.execution.payments.conditions import payable
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, post
+from micro_projects.execution.project.letters import NOT_VARIED, VARIED, url
 from micro_projects.execution.project.machine import VARIATION
 from micro_projects.execution.project.models import Milestone, Project, Variation
 from micro_projects.extensions import db
@@ -32,6 +34,7 @@ NOTICED = N_(
 )
 EFFECTIVE = N_("项目%(code)s“%(title)s”第%(number)d号变更生效：金额变化%(amount)s，工期变化%(days)d天。")
 ENDED = N_("项目%(code)s“%(title)s”第%(number)d号变更没有生效。")
+REFUSED = N_("项目%(code)s“%(title)s”第%(number)d号变更街道没有确认，不生效。理由：%(reason)s")
 VARIABLE = ("contracted", "executing", "suspended", "rectifying")
 
 
@@ -210,12 +213,22 @@ def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, 
 
 
 def _ended(project: Project, variation: Variation, now: datetime) -> None:
-    words = say(ENDED, code=project.code, title=project.title, number=variation.number)
+    known = {"code": project.code, "title": project.title, "number": variation.number}
+    reason = variation.decided_reason
+    words = say(REFUSED, **known, reason=reason) if reason else say(ENDED, **known)
+    _tell(project, variation, NOT_VARIED, now)
     disclose(project, "variation_ended", words, now, {**_facts(variation), "state": variation.state})
+
+
+def _tell(project: Project, variation: Variation, letter: str, now: datetime) -> None:
+    """Whoever proposed it, and the firm that works by it, hear what became of it."""
+    words = say(letter, title=project.title, number=variation.number)
+    inbox.send(parties.with_firm(project, variation.proposed_by), words, f"{url(project)}/plan", now)
 
 
 def _take_effect(by: Actor, project: Project, variation: Variation, now: datetime) -> None:
     words = say(EFFECTIVE, **_known(project, variation))
+    _tell(project, variation, VARIED, now)
     if variation.milestone_id is None:
         _rescope(project, variation, now)
     elif variation.days:

@@ -6,6 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.ending.termination_actions import hear_firm
@@ -16,7 +17,7 @@ from micro_projects.execution.procurement.award_actions import cancel_award
 from micro_projects.execution.project import parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, take
-from micro_projects.execution.project.letters import TO_ASK_REST, TO_SAY_ITS_SIDE_FIRST
+from micro_projects.execution.project.letters import FIRM_KEPT, TO_ASK_REST, TO_SAY_ITS_SIDE_FIRST, url
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project, Termination
 from micro_projects.execution.settlement import rules as settlement_rules
@@ -68,6 +69,8 @@ def keep_firm(by: Actor, project: Project, reason: str, now: datetime) -> None:
     journal.write(by, "project.keep_firm", project.ref, now)
     for what in ("hear_firm", "replace_finance"):
         waiting.meet(project, what, now)
+    letter = say(FIRM_KEPT, title=project.title, reason=reason)
+    inbox.send(parties.with_firm(project, made.proposed_by), letter, url(project), now)
     words = say(KEPT, code=project.code, title=project.title, reason=reason)
     disclose(project, "termination_lost", words, now)
 

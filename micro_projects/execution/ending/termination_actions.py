@@ -17,9 +17,11 @@ from micro_projects.execution.project import parties, queries, refusals, rules, 
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import (
+    GOES_ON,
     TO_ASK_BEFORE_END,
     TO_PAY_BACK,
     TO_SAY_ITS_SIDE,
+    WORK_ENDED,
     url,
 )
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
@@ -129,6 +131,9 @@ def termination_decided(project: Project, carried: bool, by: Actor, now: datetim
         return
     made.closed_at = now
     db.session.flush()
+    inbox.send(
+        parties.with_firm(project, made.proposed_by), say(GOES_ON, title=project.title), url(project), now
+    )
     disclose(project, "termination_lost", say(LOST, code=project.code, title=project.title), now)
 
 
@@ -172,6 +177,9 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     project.retention_until = rules.add_months(now.astimezone(ZONE).date(), months)
     if reclaim:
         _ask_back(project, made, reclaim, now)
+    elif contract is not None:
+        firm = queries.firm_person(contract.contractor_id)
+        inbox.send([firm], say(WORK_ENDED, title=project.title), url(project), now)
     db.session.flush()
     let_ask_all(project, open_, now)
     _disclose(by, project, made, kept, now)

@@ -22,7 +22,7 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.project import parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.letters import PAYMENT_REVERSED, REVERSAL_ASKED, url
+from micro_projects.execution.project.letters import PAYMENT_REVERSED, REVERSAL_ASKED, REVERSAL_DECLINED, url
 from micro_projects.execution.project.machine import KEPT, PAYMENT
 from micro_projects.execution.project.models import AdvanceOwed, PaymentRequest, Project, Reversal
 from micro_projects.extensions import db
@@ -126,15 +126,21 @@ def decline_reversal(
     db.session.flush()
     journal.write(by, "project.decline_reversal", project.ref, now, number=request.number)
     waiting.meet(project, "confirm_reversal", now, request.id)
+    words = say(REVERSAL_DECLINED, title=project.title, number=request.number, reason=reason)
+    inbox.send([made.proposed_by], words, f"{url(project)}/payments/{request.number}", now)
 
 
 def _open(by: Actor, request: PaymentRequest) -> Reversal:
     """The reversal that waits, when `by` may decide it: neither proposed nor paid by them, nor paid to them."""
     made = found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(made.decided_at is None, refusals.NO_REVERSAL)
-    others = by.id not in (made.proposed_by, request.released_by, request.requested_by)
-    require(others, refusals.REVERSAL_SAME_PERSON)
+    require(not had_a_hand(by, request, made), refusals.REVERSAL_SAME_PERSON)
     return made
+
+
+def had_a_hand(by: Actor, request: PaymentRequest, made: Reversal) -> bool:
+    """Whether somebody said that the payment came back, paid it or was paid: another one decides."""
+    return by.person_id in (made.proposed_by, request.released_by, request.requested_by)
 
 
 def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None:

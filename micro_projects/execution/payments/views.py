@@ -17,6 +17,7 @@ from micro_projects.execution.invoices import queries as invoices
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
+from micro_projects.execution.payments import reversal_actions
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.project import page_queries, queries, rules
 from micro_projects.execution.project.answering import answer, keep
@@ -59,6 +60,7 @@ def payment(code: str, number: int) -> Any:
     whole, by = page_queries.whole(code), me_or_none()
     line = page_queries.payment(whole.project.id, number)
     classify = may(by, "project.classify", whole.project.place_id, whole.project.path)
+    reversal = payment_queries.reversal(line.request.id) if line.request.released_at else None
     return render_template(
         "execution/payments/payment.html",
         whole=whole,
@@ -71,7 +73,8 @@ def payment(code: str, number: int) -> Any:
         may_open=by is not None
         and (by.id == line.request.requested_by or by.holds(READERS, whole.project.path)),
         codes=budget.of_payment(whole.project, line.request) if classify else None,
-        reversal=payment_queries.reversal(line.request.id) if line.request.released_at else None,
+        reversal=reversal,
+        had_a_hand=by and reversal and reversal_actions.had_a_hand(by, line.request, reversal),
         may=lambda name: may(by, name, whole.project.place_id, whole.project.path),
         states=PAYMENT_STATES,
         kinds=PAYMENT_KINDS,

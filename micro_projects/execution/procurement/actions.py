@@ -67,11 +67,20 @@ def reinvite(
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     before = queries.procurement(project.id)
     require(before is None or before.opened_at is not None, refusals.NOT_OPENED)
-    fresh = before is None or before.void_at is not None or queries.was_awarded(before.id)
-    require(fresh or (before is not None and before.attempt == 1), refusals.ALREADY_REINVITED)
+    require(may_reinvite(before), refusals.ALREADY_REINVITED)
+    fresh = before is None or _fell(before)
     waiting.meet(project, "award", now)
     kept = {one.what: one.file.id for one in papers_that_hold(before)}
     return _invite(by, project, text, opens_at, 1 if fresh else 2, now, {**kept, **(papers or {})})
+
+
+def may_reinvite(before: Procurement | None) -> bool:
+    """Firms are invited twice at most, unless the last invitation or its award did not stand."""
+    return before is None or before.attempt == 1 or _fell(before)
+
+
+def _fell(invitation: Procurement) -> bool:
+    return invitation.void_at is not None or queries.was_awarded(invitation.id)
 
 
 def money(project: Project) -> Money:

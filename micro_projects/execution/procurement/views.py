@@ -57,6 +57,7 @@ def procurement(code: str) -> Any:
         papers=procurement_queries.papers_of(invitation),
         paper_names=procurement_rules.PAPERS,
         changing=None if whole.award or project.state != "procuring" else queries.open_variation(project.id),
+        may_reinvite=lambda: procurement_actions.may_reinvite(invitation),
         share_of=procurement_pages.share_of,
         record_of=procurement_pages.record_of,
         may=lambda name: may(by, name, project.place_id, project.path),

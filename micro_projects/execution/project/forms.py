@@ -141,7 +141,7 @@ class AwardForm(Form):
 class Reason(Form):
     """An act that only needs its reason."""
 
-    reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=_l("理由会公开。"))
+    reason = TextAreaField(_l("理由"), [required(), at_most(1000), public], description=_l("理由会公开。"))
 
 
 class Suspend(Form):

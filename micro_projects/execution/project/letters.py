@@ -20,6 +20,12 @@ REVERSAL_ASKED = N_("项目“%(title)s”第%(number)d号付款说是退回来�
 PAYMENT_REVERSED = N_(
     "项目“%(title)s”第%(number)d号付款%(amount)s被银行退回。请核对收款账户，再请一次款；原来的发票可以再用。"
 )
+REVERSAL_DECLINED = N_("项目“%(title)s”第%(number)d号付款没有冲回，照旧有效。理由：%(reason)s")
+VARIED = N_("项目“%(title)s”第%(number)d号变更已经生效。")
+NOT_VARIED = N_("项目“%(title)s”第%(number)d号变更没有生效，原来的内容、金额和期限不变。")
+FIRM_KEPT = N_("项目“%(title)s”不更换承接单位，合同继续。财务的理由：%(reason)s")
+GOES_ON = N_("议事会没有同意终止项目“%(title)s”，项目继续。")
+WORK_ENDED = N_("项目“%(title)s”已终止，没有做完的工作请不要再做。")
 TO_COSIGN = N_("项目“%(title)s”申请验收，请在%(at)s前到现场查看并会签。")
 TO_RECTIFY = N_("项目“%(title)s”验收有不合格的项目，请在各自的期限前整改，并附上照片。")
 TO_REINSPECT = N_("项目“%(title)s”的“%(item)s”已整改，请在%(at)s前到现场复验。")

@@ -51,6 +51,12 @@ def require_going_on(project: Project) -> None:
     require(ending is None or ending.closed_at is not None, refusals.TERMINATION_OPEN)
 
 
+def with_firm(project: Project, person_id: int) -> set[int | None]:
+    """Somebody, and whoever speaks for the firm under contract."""
+    contract = queries.contract(project.id)
+    return {person_id, queries.firm_person(contract.contractor_id)} if contract else {person_id}
+
+
 def contract_in_force(project: Project) -> Contract:
     """The contract in force; refused when there is none."""
     return found(queries.contract(project.id), refusals.NOT_RUNNING)

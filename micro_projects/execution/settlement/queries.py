@@ -55,10 +55,15 @@ def penalty(contract: Contract, now: datetime) -> Penalty:
     """The penalty for delay as it stands now; nobody types a day or an amount: two statements."""
     late = delay(contract, now)
     computed = rules.penalty(contract.amount, contract.penalty, contract.penalty_most, late.days)
-    query = select(PenaltyWaiver).where(PenaltyWaiver.project_id == contract.project_id)
-    waiver = db.session.scalar(query.order_by(PenaltyWaiver.id.desc()).limit(1))
-    stands = min(computed, waiver.stands) if waiver else computed
-    return Penalty(late, computed, stands, waiver)
+    lowered = waiver(contract.project_id)
+    stands = min(computed, lowered.stands) if lowered else computed
+    return Penalty(late, computed, stands, lowered)
+
+
+def waiver(project_id: int) -> PenaltyWaiver | None:
+    """How the penalty was lowered last."""
+    query = select(PenaltyWaiver).where(PenaltyWaiver.project_id == project_id)
+    return db.session.scalar(query.order_by(PenaltyWaiver.id.desc()).limit(1))
 
 
 def delay(contract: Contract, now: datetime) -> Delay:
