@@ -31,7 +31,7 @@ from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.demo import founding, year
 from micro_projects.extensions import db
 from micro_projects.supervision.audits.acts.words import WORDS
-from support import asleep, belonging, disclosed
+from support import asleep, belonging, disclosed, pressed
 
 PEOPLE = 20_000
 FEATURES = (
@@ -70,8 +70,8 @@ class Playing(Watch):
 
     def keep(self, kinds: list[str], held: float, cpu: float) -> None:
         """With who did it."""
-        pressed = has_request_context() and request.method == "POST"
-        self.seen.append(Seen(kinds, held, cpu, pressed or clockwork._going.get(None) is not None))
+        sent = has_request_context() and request.method == "POST"
+        self.seen.append(Seen(kinds, held, cpu, sent or clockwork._going.get(None) is not None))
 
     def pytest_unconfigure(self) -> None:
         """Leave it for `main`."""
@@ -80,7 +80,7 @@ class Playing(Watch):
 
 def pytest_configure(config: pytest.Config) -> None:
     """Wherever the demo's district is founded it is crowded; the suite's own checks would be timed with each act."""
-    disclosed.watch = asleep.watch = belonging.watch = lambda *_: None
+    disclosed.watch = asleep.watch = belonging.watch = pressed.watch = lambda *_: None
     founding.found = crowded(founding.found)
     year.MONEY["min_turnout"] = "0"
     config.pluginmanager.register(Playing())

@@ -25,7 +25,19 @@ from hypothesis import HealthCheck
 from hypothesis import settings as hypothesis_settings
 
 from micro_projects.kernel.clock import ManualClock
-from support import application, asleep, belonging, boards, disclosed, network, order, postgres, quick, rundir
+from support import (
+    application,
+    asleep,
+    belonging,
+    boards,
+    disclosed,
+    network,
+    order,
+    postgres,
+    pressed,
+    quick,
+    rundir,
+)
 from support import founded as founded_support
 from support import year as year_support
 from support.browser import browser, listening, live_server, page
@@ -78,6 +90,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     disclosed.watch(session.config.stash[_RUN])
     asleep.watch()
     belonging.watch()
+    pressed.watch(session.config.stash[_RUN])
     quick.passwords()
     quick.templates(session.config.stash[_RUN] / "templates")
 
@@ -97,19 +110,17 @@ def pytest_collection_finish(session: pytest.Session) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
-    """After the whole suite: a kind of disclosure that no test made is a failure."""
+    """After the whole suite: a kind of disclosure or act that no test made, or a form that none sent, is a failure."""
     config = session.config
     whole = config.args == config.getini("testpaths") and not (
         config.option.keyword or config.option.markexpr or config.option.collectonly
     )
     if not whole or exitstatus or hasattr(config, "workerinput"):
         return
-    unmade = disclosed.never_made(config.stash[_RUN])
-    if unmade:
+    unmade = {f"the disclosure {kind}" for kind in disclosed.never_made(config.stash[_RUN])}
+    if missing := unmade | pressed.never_done(config.stash[_RUN]):
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
-        config.get_terminal_writer().line(
-            f"\nno test makes the disclosures {', '.join(sorted(unmade))}", red=True
-        )
+        config.get_terminal_writer().line(f"\nno test comes to {', '.join(sorted(missing))}", red=True)
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
