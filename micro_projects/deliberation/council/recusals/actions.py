@@ -73,14 +73,20 @@ def find_recusals(session: CouncilSession, item: AgendaItem, now: datetime) -> N
 
 
 def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now: datetime) -> None:
-    """The same for several items."""
+    """The same for several items; and whom the sub-district told to stand aside from the same matter."""
     asked = _asked(session, items)
     members = {one.person_id for one in member_queries.members_of(session)} if asked else set()
     every = recusal_finding.grounds_of(list(asked.values()), members, queries.day_of(session))
-    if not any(every):
+    ordered = recusal_queries.by_the_office([item.id for item in asked]) if asked else []
+    if not (any(every) or ordered):
         return
     hall = halls.hall(session)
     for item, found in zip(asked, every, strict=True):
+        theirs = {person_id for item_id, person_id in ordered if item_id == item.id} & members
+        for person_id in sorted(theirs - found.keys() - hall.recused(item)):
+            aside(None, hall, item, person_id, "challenged", recusal_rules.GRANTED, now)
+            for challenge in recusal_queries.still_open(item.id, person_id):
+                _end(challenge, "settle", None, now)
         for person_id in sorted(found.keys() - hall.recused(item)):
             ground = found[person_id]
             aside(None, hall, item, person_id, "found", recusal_rules.GROUNDS[ground], now, ground=ground)

@@ -11,6 +11,7 @@ from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import Person
+from micro_projects.deliberation.council.motions.models import Motion
 from micro_projects.deliberation.council.recusals.models import Challenge, Recusal
 from micro_projects.deliberation.council.recusals.rules import NO_CHALLENGE
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
@@ -147,3 +148,19 @@ def left_open() -> list[tuple[int, datetime]]:
         )
     )
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(Challenge.id))]
+
+
+def by_the_office(item_ids: Sequence[int]) -> list[tuple[int, int]]:
+    """Items, and who is to stand aside from them: the sub-district said so when the same matter was called before."""
+    return [(row[0], row[1]) for row in db.session.execute(*_by_the_office(item_ids))]
+
+
+@built_once
+def _by_the_office(item_ids: Sequence[int]) -> Select[int, int | None]:
+    before = aliased(AgendaItem)
+    return (
+        select(AgendaItem.id, Motion.target_id)
+        .join(before, (before.subject_id == AgendaItem.subject_id) & (before.purpose == AgendaItem.purpose))
+        .join(Motion, Motion.item_id == before.id)
+        .where(AgendaItem.id.in_(item_ids), Motion.kind == "recuse", Motion.state == "granted")
+    )

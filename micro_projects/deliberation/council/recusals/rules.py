@@ -44,6 +44,7 @@ GROUNDS = {
 }
 """What the program finds, as everybody reads it: that there is an interest, never where somebody lives."""
 CARRIED = N_("会议表决认为应当回避")
+GRANTED = N_("上次会议交街道决定，街道认为应当回避")
 
 EARTH_METRES = 6_371_008.8
 """The mean radius (IUGG)."""
