@@ -10,6 +10,7 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
+from makers import conditions
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.community.journal import queries as journal
 from micro_projects.community.people.models import RollEntry
@@ -351,6 +352,22 @@ def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:
     assert made.carried_from_id == proposal.id
     assert queries.text_hash(made.id, 1) == queries.text_hash(proposal.id, 1)
     refused("already_carried", lambda now: actions.carry(story.as_("resident01"), proposal, cycle, now))
+
+
+def test_what_was_carried_on_is_no_longer_before_the_old_council(story: Story) -> None:
+    proposal, chair = story.deliberating(), story.as_("moderator")
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        calls("motion_decided", "proposal.advance", proposal.id, "defer", chair, now)
+    cycle = _open_next(story)
+    with act() as now:
+        assert calls("agenda_due", "proposal.advance", proposal.place_id, now)
+        actions.carry(story.as_("resident01"), proposal, cycle, now)
+        assert not calls("agenda_due", "proposal.advance", proposal.place_id, now)
+    refused(
+        "already_carried",
+        lambda now: calls("motion_decided", "proposal.advance", proposal.id, "carry", chair, now),
+    )
 
 
 def test_only_deferred_ones_are_carried(story: Story) -> None:

@@ -70,7 +70,9 @@ def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
 
 
 def require_may_advance(proposal: Proposal) -> None:
-    """Refuse what may not advance: no opinion on its text, too dear, a correction owed (P7)."""
+    """Refuse what may not advance: no opinion on its text, too dear, a correction owed (P7), in the next cycle."""
+    if proposal.state == "deferred":
+        require(proposals.carried_to(proposal.id) is None, proposal_rules.ALREADY_CARRIED)
     reason = opinion_queries.blocked(proposal)
     if reason is None:
         return

@@ -8,7 +8,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Exists, Select, and_, select
+from sqlalchemy import Exists, Select, and_, exists, select
+from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
@@ -160,7 +161,7 @@ class Due(NamedTuple):
 
 
 def before_council(place_id: int) -> list[Due]:
-    """Deliberating and deferred proposals of a community that are assessed: two statements."""
+    """Deliberating and deferred proposals of a community that are assessed and not carried on: two statements."""
     rows = db.session.execute(*_before_council(place_id)).all()
     known = in_force([row[0].id for row in rows])
     found = ((p, c, known[p.id].assessed if p.id in known else None, text) for p, c, text in rows)
@@ -180,6 +181,7 @@ def _before_council(place_id: int) -> Select[Proposal, Cycle, bytes]:
         )
         .where(SubjectRow.place_id == place_id, Cycle.state == "open")
         .where(Proposal.state.in_(("deliberating", "deferred")), Proposal.id.not_in(owed))
+        .where(~exists().where(aliased(Proposal).carried_from_id == Proposal.id))
         .order_by(Proposal.number, Proposal.id)
     )
 
