@@ -24,6 +24,11 @@ def count_report(address: str) -> None:
     _count({f"report|{address}": rules.PER_ADDRESS, "report": rules.FROM_ALL}, rules.TOO_MANY)
 
 
+def count_photo(address: str) -> None:
+    """The same for a photo that comes with a press on the map, before its report does."""
+    _count({f"photo|{address}": rules.PER_ADDRESS, "photo": rules.FROM_ALL}, rules.TOO_MANY)
+
+
 def typed(code: str, address: str) -> int:
     """The person whose code it is; a right one is let through however many wrong ones came before."""
     plain = base32.plain(code)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -46,7 +46,7 @@ def trouble_post(place: str) -> Any:
     if "map" in request.args:  # a photo that was sent is kept for one address only
         return _marked(here)
     form = _form(here)
-    extra, status = ([], 200) if signed_in else _counted()
+    extra, status = ([], 200) if signed_in else _counted(visiting.count_report)
     if extra:
         return _page(here, form, extra), status
     return _send(here, form)
@@ -62,6 +62,10 @@ def where(place: str) -> Any:
 def _marked(here: Place) -> Any:
     form = _form(here)
     form.press(map_queries.in_force(here.id))
+    unknown = me_or_none() is None and request.files.get(form.photo.name)
+    extra, status = _counted(visiting.count_photo) if unknown else ([], 200)
+    if extra:
+        return _page(here, form, extra), status
     form.photo.validate(form)  # kept, so that nobody chooses it twice
     return _page(here, form)
 
@@ -98,8 +102,8 @@ def _send(here: Place, form: Trouble) -> Any:
     )
 
 
-def _counted() -> tuple[Sequence[str], int]:
-    return attempt(lambda: visiting.count_report(request.remote_addr or ""))
+def _counted(count: Callable[[str], None]) -> tuple[Sequence[str], int]:
+    return attempt(lambda: count(request.remote_addr or ""))
 
 
 def _form(here: Place, **kwargs: Any) -> Trouble:

@@ -14,6 +14,7 @@ from makers.troubles import Neighbourhood
 from makers.visits import Visits
 from micro_projects.demo.visitor import Page
 from micro_projects.neighbourhood import queries
+from micro_projects.neighbourhood.rules import PER_ADDRESS
 
 pytestmark = pytest.mark.founded
 
@@ -71,6 +72,20 @@ def test_the_place_pressed_on_the_map_and_the_photo_are_sent(visits: Visits) -> 
     assert "收到了" in visits.presses("resident05", page, "/new").text
     assert newest().lon is not None
     assert queries.turns(newest().id)[0].file_id is not None
+
+
+def test_photos_that_come_with_a_press_on_the_map_are_counted(visits: Visits) -> None:
+    page = visits.opens("", "/c/FT-LH/matters/new")
+    press = html.unescape(re.findall(r'formaction="([^"]+)"', page.html)[0])
+    typed = {**page.form("/new").values, "text": "灯坏了", "x": 144, "y": 100}
+    answers = [
+        visits.browser("").post(press, data=typed | {"photo": (BytesIO(picture()), "lamp.jpg")})
+        for _ in range(PER_ADDRESS + 1)
+    ]
+    assert [answer.status_code for answer in answers] == [200] * PER_ADDRESS + [429]
+    assert "灯坏了" in answers[-1].text
+    assert "不用再选一次" not in answers[-1].text
+    assert "收到了" in visits.presses("", page, "/new", text="灯坏了").text
 
 
 def test_a_worker_publishes_the_services_anew(visits: Visits) -> None:
