@@ -6,11 +6,6 @@ const number = (input) => Number(input?.value.normalize("NFKC").replace(/[^\d.]/
 const times = (input) => (input?.value.includes("万") ? 10_000 : input?.value.includes("千") ? 1000 : 1);
 const fen = (input) => Math.round(number(input) * times(input) * 100);
 
-// Printing opens another tab and sends nothing for good: the form can still be sent, and its draft is kept.
-document.addEventListener("submit", (event) => {
-  if (event.submitter?.formTarget === "_blank") event.stopPropagation();
-}, { capture: true });
-
 for (const line of document.querySelectorAll("[data-sums]")) {
   const form = line.closest("form");
   const all = (end) => [...form.querySelectorAll(`[name^="milestones-"][name$="-${end}"]`)];

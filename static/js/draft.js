@@ -45,7 +45,7 @@ try {
     bringBack(form);
     form.addEventListener("input", () => keep(form));
     form.addEventListener("submit", (event) => {
-      if (!event.defaultPrevented) sessionStorage.setItem(SENT, key(form));
+      if (!event.defaultPrevented && !event.submitter?.formTarget) sessionStorage.setItem(SENT, key(form));
     });
   }
 } catch {

@@ -2,6 +2,7 @@
 document.addEventListener("submit", (event) => {
   const form = event.target;
   if (!(form instanceof HTMLFormElement) || !form.matches("[data-once]")) return;
+  if (event.submitter?.formTarget === "_blank") return; // printed in another tab: it is still to be sent
   if (form.dataset.sent) {
     event.preventDefault();
     return;

@@ -165,6 +165,18 @@ def test_a_visitor_finds_where_a_projects_money_went(person: Person, script: boo
     assert page.locator("main table tbody tr").count() > 5
 
 
+def test_a_form_that_was_printed_can_still_be_sent_once(person: Person) -> None:
+    page = person("proposing").new_page()
+    page.set_content('<form data-once><button formtarget="_blank">print</button><button>send</button></form>')
+    page.add_script_tag(path=ROOT / "static/js/once.js")
+    page.evaluate(
+        "addEventListener('submit', (e) => { (window.went ??= []).push(!e.defaultPrevented); e.preventDefault(); })"
+    )
+    for button in ("print", "send", "send"):
+        page.get_by_text(button).click(force=True)
+    assert page.evaluate("went") == [True, True, False]
+
+
 def test_a_contracts_sums_are_told_as_the_server_reads_them(person: Person) -> None:
     page = person("proposing").new_page()
     page.set_content(
