@@ -44,6 +44,7 @@ def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
             _("商议"),
             [
                 (_("还没有答复的提问"), "deliberation.questions", year),
+                (_("社区党委 · 居委会对议题的意见"), "deliberation.agenda_opinion", year),
                 (_("观点征集"), "viewpoints.listing", of),
                 (_("协商会"), "forums.forums", of),
                 (_("议事会会议"), "council.sessions", of),

@@ -79,7 +79,9 @@ class Waive(Form):
     """A penalty lowered or waived."""
 
     penalty = MoneyField(
-        _l("还要扣多少"), [chosen(_l("请填写这一项。"))], description=_l("只能比现在少；全部免除填0。")
+        _l("还要扣多少"),
+        [chosen(_l("请填写这一项。"))],
+        description=_l("只能比现在少；全部免除填0。工程还没做完的，以后再拖延也不会多扣。"),
     )
     reason = TextAreaField(
         _l("理由"), [required(), at_most(1000)], description=_l("会公开，并告知议事会成员。")
