@@ -44,6 +44,31 @@ class Pressing(People):
         return page
 
 
+class Person(Pressing):
+    """Somebody signed in, with a browser of their own, who presses the button they read."""
+
+    def __init__(self, app: Any, login: str) -> None:
+        super().__init__(app.test_client())
+        self.as_(login)
+
+    def press(self, page: Page | str, label: str, status: int = 200, nth: int = 0, **typed: str) -> Page:
+        """Fill in the form of the `nth` button with these words and press it: the page one ends on."""
+        page = self.open(page) if isinstance(page, str) else page
+        button = re.compile(rf'<button [^>]*?(?:name="(\w+)" value="([^"]*)")?>{re.escape(label)}</button>')
+        parts = zip(page.forms, page.html.split("<form ")[1:], strict=True)
+        found = [(form, one) for form, part in parts if (one := button.search(part.partition("</form>")[0]))]
+        assert len(found) > nth, (label, page.text)
+        form, one = found[nth]
+        assert typed.keys() <= form.offered
+        data = form.values | typed | ({one[1]: one[2]} if one[1] else {})
+        return self._read(self.client.post(form.action, data=data), status)
+
+
+def unfolded(page: Page, summary: str) -> bool:
+    """Whether the part with this heading stands open."""
+    return f"<details open><summary>{summary}</summary>" in page.html
+
+
 def published(kind: str) -> list[str]:
     """What the sentences of a kind of disclosure were filled with, oldest first."""
     query = select(LogEntry.sentence_facts).where(LogEntry.kind == kind).order_by(LogEntry.index)

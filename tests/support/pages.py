@@ -12,6 +12,7 @@ _LOOKED_AT = frozenset("html h1 h2 h3 h4 h5 h6 script style img select textarea 
 """Elements that matter without any attribute."""
 _TYPED = frozenset("text search email tel url password number date time file checkbox radio".split())
 _SILENT = frozenset(("script", "style", "pre", "code", "textarea"))
+_REFUSING = frozenset(("errors", "error", "refusal"))
 _PLACE = re.compile(r"%\(\w+\)[sd]|\{\{|\{%")
 
 _MARKUP = re.compile(
@@ -68,6 +69,8 @@ class _Page:
         self.text: list[str] = []
         self.found: list[str] = []
         self._open: list[str] = []
+        self._shut: list[bool] = []
+        """Of each fold that it is in."""
 
     def read(self, html: str) -> None:
         """From beginning to end."""
@@ -91,6 +94,10 @@ class _Page:
         """Look at one element."""
         if tag not in _VOID:
             self._open.append(tag)
+        if tag == "details":
+            self._shut.append("open" not in a)
+        if any(self._shut) and _REFUSING.intersection(a.get("class", "").split()):
+            self.found.append("a refusal in a closed fold")
         if not a and tag not in _LOOKED_AT:
             return
         if tag == "html":
@@ -137,6 +144,8 @@ class _Page:
         """Every element is closed where it was opened."""
         if tag in _VOID:
             return
+        if tag == "details":
+            self._shut.pop()
         if tag in self._open:
             while self._open.pop() != tag:
                 pass

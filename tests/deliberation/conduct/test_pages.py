@@ -10,7 +10,7 @@ from datetime import timedelta
 import pytest
 import sqlalchemy as sa
 
-from makers.buttons import Person
+from makers.pressing import Person
 from makers.proposals import Story
 from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import Contribution, WordsReview

@@ -7,8 +7,8 @@ from datetime import date, timedelta
 import pytest
 
 from makers import conditions, cycles
-from makers.buttons import Person, unfolded
-from makers.council import Council
+from makers.council import Council, Waiting
+from makers.pressing import Person, unfolded
 from makers.proposals import Story
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.pack import Pack
@@ -129,6 +129,23 @@ def test_the_sub_district_decides_each_thing_that_was_passed_on(council: Council
     assert "会议已经开完，议决2项" in after.text
     assert disclosed(council)[:2] == ["motion.decided_in_office"] * 2
     assert "交街道决定的一项" not in officer.open("/desk").text
+
+
+@pytest.mark.parametrize(("button", "aside"), [("同意这项动议", True), ("不同意", False)])
+def test_a_recusal_that_the_sub_district_decided_holds_at_the_next_session(
+    council: Council, waiting: Waiting, button: str, aside: bool
+) -> None:
+    council.convene()
+    council.challenge(3)
+    council.open(21)
+    for n in range(6, 22):
+        council.recuse(n)
+    council.open_item()
+    assert council.call() == "to_office"
+    council.close()
+    Person(council.app, "officer").press(f"/sessions/{council.code}", button, reason="看过工商登记。")
+    council.convene()
+    assert council.hall.recused(council.item()) == ({council.member(3).id} if aside else set())
 
 
 def test_a_cycle_is_lost_and_challenges_are_voted(council: Council) -> None:

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 import sqlalchemy as sa
 
-from makers.buttons import Person
+from makers.pressing import Person
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.extensions import db

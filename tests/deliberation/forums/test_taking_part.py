@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.buttons import Person, unfolded
+from makers.pressing import Person, unfolded
 from micro_projects.clockwork import tick
 from micro_projects.deliberation.forums import actions, queries
 from micro_projects.disclosure.log import lots
