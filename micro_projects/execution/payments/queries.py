@@ -131,3 +131,8 @@ def has_claim(project: Project, person_id: int, today: date) -> bool:
     due = project.retention_until is not None and project.retention_until <= today
     may = (mends, rest, replaced) if due else (mends, rest)
     return bool(db.session.scalar(select(or_(*(one.exists() for one in may)))))
+
+
+def had_a_hand(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:
+    """Whether somebody said that the payment came back, paid it or was paid: another one decides."""
+    return person_id in (made.proposed_by, request.released_by, request.requested_by)

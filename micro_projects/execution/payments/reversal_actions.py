@@ -134,13 +134,8 @@ def _open(by: Actor, request: PaymentRequest) -> Reversal:
     """The reversal that waits, when `by` may decide it: neither proposed nor paid by them, nor paid to them."""
     made = found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(made.decided_at is None, refusals.NO_REVERSAL)
-    require(not had_a_hand(by, request, made), refusals.REVERSAL_SAME_PERSON)
+    require(not payment_queries.had_a_hand(by.person_id, request, made), refusals.REVERSAL_SAME_PERSON)
     return made
-
-
-def had_a_hand(by: Actor, request: PaymentRequest, made: Reversal) -> bool:
-    """Whether somebody said that the payment came back, paid it or was paid: another one decides."""
-    return by.person_id in (made.proposed_by, request.released_by, request.requested_by)
 
 
 def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None:

@@ -17,7 +17,6 @@ from micro_projects.execution.invoices import queries as invoices
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.payments import reversal_actions
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.project import page_queries, queries, rules
 from micro_projects.execution.project.answering import answer, keep
@@ -74,7 +73,7 @@ def payment(code: str, number: int) -> Any:
         and (by.id == line.request.requested_by or by.holds(READERS, whole.project.path)),
         codes=budget.of_payment(whole.project, line.request) if classify else None,
         reversal=reversal,
-        had_a_hand=by and reversal and reversal_actions.had_a_hand(by, line.request, reversal),
+        had_a_hand=by and reversal and payment_queries.had_a_hand(by.person_id, line.request, reversal),
         may=lambda name: may(by, name, whole.project.place_id, whole.project.path),
         states=PAYMENT_STATES,
         kinds=PAYMENT_KINDS,

@@ -22,6 +22,7 @@ from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.due import pause
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
@@ -164,7 +165,7 @@ def found(round_: Round) -> Found:
     assert round_.opened_at is not None
     counted, opened_at, votes = count_queries.counted(round_), round_.opened_at, recounted(round_)
     with progress.of(round_.code) as report:
-        explanations = {} if counted.needs_lot else explain(counted, report)
+        explanations = {} if counted.needs_lot else explain(counted, report, pause)
     return Found(counted, explanations, opened_at, votes)
 
 

@@ -14,7 +14,7 @@ from micro_projects.voting.counting.why.explain import Report
 
 @contextmanager
 def of(code: str) -> Iterator[Report]:
-    """Tell it, and let the clock go on meanwhile; gone when all are explained."""
+    """Tell it as each project is begun, and let the clock go on meanwhile; gone when all are explained."""
     file = _file(code)
 
     def report(done: int, many: int) -> None:

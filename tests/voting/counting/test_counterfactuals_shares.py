@@ -114,13 +114,9 @@ def test_raised_starts_are_true_at_the_value_and_false_one_step_short(case: Case
             assert not all(with_voters(case, project, some) for some in tries)
 
 
-def test_whoever_waits_hears_of_it_within_one_project_too() -> None:
+def test_whoever_waits_has_a_turn_within_each_project_too() -> None:
     projects = (Project("a", 600), Project("b", 500), Project("c", 300))
     ballots = distinct(Ballot(tuple(chosen)) for chosen in ("a", "a", "ab", "b", "bc", "c"))
-    told = []
-    explain(
-        count(RoundData(projects, ballots, 1000), Rule("mes_add1"), Ties("cost")),
-        lambda *how: told.append(how),
-    )
-    assert told == sorted(told)
-    assert [told.count((done, 3)) > 1 for done in range(3)] == [True] * 3
+    counted, turns = count(RoundData(projects, ballots, 1000), Rule("mes_add1"), Ties("cost")), []
+    explain(counted, lambda *_: turns.append([]), lambda: turns[-1].append("pause"))
+    assert [bool(within) for within in turns] == [True] * 3

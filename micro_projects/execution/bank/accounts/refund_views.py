@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.bank import queries, refusals
-from micro_projects.execution.bank.accounts import actions, refusing
+from micro_projects.execution.bank.accounts import actions, refusal_pages
 from micro_projects.execution.bank.accounts import queries as account_queries
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.answering import answer
@@ -85,7 +85,7 @@ def check_refund_account(code: str, number: int) -> Any:
 def refuse_refund_account(code: str, number: int) -> Any:
     """The contributor said another number, or could not be reached by the agreement's."""
     project, pledge = _mine(code, number, "bank.check_account")
-    return refusing.refuse(
+    return refusal_pages.refuse(
         project,
         queries.live_accounts(pledge=pledge.id).get("entered"),
         url_for("bank.check_refund_account", code=code, number=number),

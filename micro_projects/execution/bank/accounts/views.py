@@ -8,7 +8,7 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.execution.bank import queries, refusals
-from micro_projects.execution.bank.accounts import actions, refusing
+from micro_projects.execution.bank.accounts import actions, refusal_pages
 from micro_projects.execution.bank.accounts import queries as account_queries
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.answering import answer, mine
@@ -82,7 +82,7 @@ def check_account(credit_code: str) -> Any:
 def refuse_account(credit_code: str) -> Any:
     """The firm knew nothing of it."""
     firm = queries.served(credit_code, me())
-    return refusing.refuse(
+    return refusal_pages.refuse(
         firm,
         queries.live_accounts(contractor=firm.firm.id).get("entered"),
         url_for("bank.check_account", credit_code=credit_code),

@@ -60,14 +60,20 @@ class Recount:
 class SharesCount:
     """One count by equal shares, to be asked about."""
 
-    def __init__(self, counted: Count, trace: Trace, who: Supporters, money: Money) -> None:
+    def __init__(
+        self,
+        counted: Count,
+        trace: Trace,
+        who: Supporters,
+        money: Money,
+        between: Callable[[], object] = lambda: None,
+    ) -> None:
         self.counted, self.trace, self.who, self.money = counted, trace, who, money
         self.standing = counted.standing
         self.rising, self.completed = trace.step is not None, trace.completion is not None
         self._bought = {purchase.project for purchase in trace.purchases}
         self._levels = Levels(self.standing, who, counted.winners)
-        self.between: Callable[[], object] = lambda: None
-        """Called before each recount: one project may take minutes."""
+        self._between = between
 
     def without(self, project: Project, start: Fraction | None = None) -> Run:
         """The run without `project` at the start that counted, or another: the run itself when it was not bought."""
@@ -130,7 +136,7 @@ class SharesCount:
         return self._again(standing, project, voters)
 
     def _again(self, standing: Standing, project: Project, more: int = 0) -> Recount:
-        self.between()
+        self._between()
         ties = standing.ties
         if ties.rule == "lot" and project.id not in ties.lot:  # it loses a lot nobody drew
             drawn = sorted(ties.lot, key=lambda name: ties.lot[name])

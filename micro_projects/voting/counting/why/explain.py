@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from types import MappingProxyType
+from typing import Any
 
 from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting.rules import Count
@@ -14,27 +15,32 @@ __all__ = ["EXPLAINERS", "Explanation", "explain"]
 
 
 Report = Callable[[int, int], object]
-"""Told how many projects are explained, and of how many: as each is begun, and again before each of its recounts."""
+"""Told how many projects are explained, and of how many."""
 
 
 @renamed(tell="report")
-def explain(counted: Count, report: Report = lambda done, of: None) -> dict[str, Explanation]:
-    """The explanation of every project, in rank order. Under equal shares it takes far longer than counting."""
-    return EXPLAINERS[counted.rule.name](counted, report)
+def explain(
+    counted: Count, report: Report = lambda done, of: None, between: Callable[[], object] = lambda: None
+) -> dict[str, Explanation]:
+    """The explanation of every project, in rank order. Under equal shares it takes far longer than counting.
+
+    `between` is called before each recount: with raised starts one project may take minutes.
+    """
+    return EXPLAINERS[counted.rule.name](counted, report, between)
 
 
-def _greedy(counted: Count, _: Report) -> dict[str, Explanation]:
+def _greedy(counted: Count, *_: object) -> dict[str, Explanation]:
     return explain_greedy(counted)
 
 
-def _shares(counted: Count, report: Report) -> dict[str, Explanation]:
+def _shares(counted: Count, *told: Any) -> dict[str, Explanation]:
     """numpy is loaded here, and only when a count by equal shares is explained."""
     from micro_projects.voting.counting.why.shares import explain_shares
 
-    return explain_shares(counted, report)
+    return explain_shares(counted, *told)
 
 
-EXPLAINERS: Mapping[str, Callable[[Count, Report], dict[str, Explanation]]] = MappingProxyType(
+EXPLAINERS: Mapping[str, Callable[..., dict[str, Explanation]]] = MappingProxyType(
     dict.fromkeys(("greedy", "greedy_no_skip", "greedy_threshold"), _greedy)
     | dict.fromkeys(("mes", "mes+greedy", "mes_add1", "mes_add1+greedy"), _shares)
 )

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from fractions import Fraction
-from functools import partial
 from math import ceil, floor
 
 from micro_projects.kernel.renamed import renamed
@@ -24,18 +23,19 @@ OVER = ("bought_over", "completed_over")
 
 @renamed(tell="report")
 def explain_shares(
-    counted: Count, report: Callable[[int, int], object] = lambda done, of: None
+    counted: Count,
+    report: Callable[[int, int], object] = lambda done, of: None,
+    between: Callable[[], object] = lambda: None,
 ) -> dict[str, Explanation]:
     """Explanations for `mes`, `mes_add1` and both with ``+greedy``. `report`: how many, and of how many."""
     trace = counted.allocation.trace
     assert trace is not None
     who = Supporters(counted.data)
-    asked = SharesCount(counted, trace, who, Money(who, trace.start, trace.purchases))
+    asked = SharesCount(counted, trace, who, Money(who, trace.start, trace.purchases), between)
     told = _Told(counted, trace, asked, flows(counted))
     found: dict[str, Explanation] = {}
     for place, turn in enumerate(counted.allocation.turns, start=1):
-        asked.between = partial(report, place - 1, len(counted.allocation.turns))
-        asked.between()
+        report(place - 1, len(counted.allocation.turns))
         project = told.projects[turn.project]
         plain = _with_turn(outset(counted, project, turn, place), turn)
         if turn.outcome == "withdrawn":
