@@ -39,7 +39,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     ]
     for line in desk_queries.requirements(actor):
         there = actor.roles_in(line.path)
-        if line.state == "reached" and there & {"moderator", "officer"}:
+        if line.state != "open" and there & {"moderator", "officer"}:
             asked = REQUIRED if line.by == "members" else REQUIRED_BY_RESIDENTS
             where, what = {"place": line.place}, {"topic": line.topic}
             items.append(DeskItem(asked, "council.convene", where, line.due_at, what))

@@ -18,7 +18,7 @@ from micro_projects.deliberation.council.apologies.models import Apology
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.sessions.models import CouncilSession, Motion
-from micro_projects.deliberation.council.sessions.queries import LIVE
+from micro_projects.deliberation.council.sessions.queries import LIVE, is_unmet
 from micro_projects.deliberation.council.sessions.rules import head_count, share
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
@@ -175,7 +175,7 @@ def _requirements(actor: Actor) -> Executable:
         )
         .join(Place, Place.id == Requirement.place_id)
         .where(
-            Requirement.state.in_(("open", "reached")),
+            (Requirement.state == "open") | is_unmet(),
             _mine(Requirement.path, actor),
         )
         .order_by(Requirement.id)

@@ -95,10 +95,9 @@ def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
 
 
 def withdraw(by: Actor, need: Need, now: datetime) -> None:
-    """Who needed it needs it no more."""
+    """Who needed it needs it no more, and says so here or to a worker."""
     permit(by, "need.withdraw", need.place_id, need.path)
-    require(by.id == need.person_id, rules.NOT_YOUR_NEED)
-    _step(by, need, "withdraw", now, None)
+    _step(by, need, "withdraw", now, None, behalf=_speaks_for(by, need))
 
 
 def take(by: Actor, need: Need, now: datetime) -> None:

@@ -79,6 +79,7 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
         place=db.session.get_one(Place, row.place_id),
         taker=taker,
         own=own,
+        helps=helps,
         words=queries.words(row) if own or staff or (does and row.state == "taken") else "",
         course=queries.turns(row.id),
         proposal=_proposal(row, inside=own or (who is not None and is_worker(who, row.path))),

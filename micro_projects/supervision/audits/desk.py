@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from collections.abc import Sequence
+from datetime import date, datetime
 
-from sqlalchemy import Select, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
@@ -12,17 +13,19 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.statements import built_once, in_or_below
-from micro_projects.supervision.audits.models import Audit
+from micro_projects.supervision.audits.models import Audit, FollowUp
+from micro_projects.web.show import ZONE
 
 LOOK = N_("审计工作台：先看疑点")
 RUNS = N_("审计%(code)s“%(title)s”正在进行")
 WAITS = N_("审计%(code)s“%(title)s”：报告草稿征求意见中")
+AGAIN = N_("审计%(code)s：%(n)d条发现事项该做后续检查了")
 HEARD = N_("对审计%(code)s的报告草稿提书面意见")
 HEARD_ARE = ("officer", "worker", "district")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """One statement, and only for those who audit or may be audited."""
+    """One statement for those who may be audited, two for those who audit."""
     items = [DeskItem(LOOK, "audits.desk", {})] if "auditor" in actor.roles else []
     audits_in = actor.paths("auditor")
     if not actor.paths("auditor", *HEARD_ARE):
@@ -36,7 +39,22 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             items.append(DeskItem(what, "audits.audit", where, until, facts, waits=not running))
         else:
             items.append(DeskItem(HEARD, "audits.audit", where, audit.hear_until, facts))
+    if audits_in:
+        for code, number in db.session.execute(*_to_look_again(audits_in, now.astimezone(ZONE).date())):
+            items.append(DeskItem(AGAIN, "audits.audit", {"code": code}, None, {"code": code, "n": number}))
     return items
+
+
+@built_once
+def _to_look_again(below: Sequence[str], today: date) -> Select[str, int]:
+    return (
+        select(SubjectRow.code, func.count())
+        .join(FollowUp, FollowUp.audit_id == SubjectRow.id)
+        .where(FollowUp.due_on <= today, FollowUp.done_at.is_(None), in_or_below(SubjectRow.path, below))
+        .group_by(SubjectRow.code)
+        .order_by(SubjectRow.code)
+        .limit(MOST)
+    )
 
 
 @built_once

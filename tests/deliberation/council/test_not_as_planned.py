@@ -60,7 +60,9 @@ def test_a_cancelled_session_does_not_answer_a_requirement(council: Council) -> 
     chair = Person(council.app, "moderator")
     first = chair.press(NEW, CALL, starts_at="2026-03-09T19:00", venue="二楼", topics="楼道")
     assert "电梯" not in chair.open(NEW).text
+    assert "电梯" not in chair.open("/desk").text
     chair.press(first, CANCEL, reason="台风")
+    assert "成员要求就“电梯”开会" in chair.open("/desk").text
     second = chair.press(NEW, CALL, starts_at="2026-03-10T19:00", venue="二楼")
     assert (second.text.count("电梯"), second.text.count("楼道")) == (1, 1)
     assert not queries.unmet(council.founded.place().id)

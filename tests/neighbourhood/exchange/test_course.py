@@ -7,8 +7,10 @@ from datetime import timedelta
 import pytest
 
 from makers.visits import Visits
+from micro_projects.community.journal import queries as journal
 from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
+from micro_projects.neighbourhood.exchange import queries
 from support.statements import counted
 
 WORDS = "妈妈下不了楼，头发长了，请打 13800138000"
@@ -224,9 +226,17 @@ def test_an_offer_and_a_need_are_taken_back(visits: Visits) -> None:
     stale, taking = visits.opens("contractor1", firm), visits.opens("contractor1", at)
     assert "还没有登记资源" in visits.presses("contractor1", page, "/withdraw").text
     assert "已经撤回" in visits.presses("contractor1", stale, "/withdraw", 422).text
-    assert "/withdraw" not in visits.opens("worker1", at).html
+    assert "/withdraw" not in taking.html
+    visits.sends("contractor1", f"{at}/withdraw", 403)
     assert "居民撤回" in visits.presses("resident05", at, "/withdraw").text
     visits.presses("contractor1", taking, "/take", 404)
     lists = visits.sees("", "/c/FT-LH/exchange")
     assert "每月理发两次" not in lists
     assert "上门理发" not in lists
+
+
+def test_a_worker_takes_a_need_back_for_who_said_so(visits: Visits) -> None:
+    at = listed(visits)
+    assert "居民撤回" in visits.presses("worker1", at, "/withdraw").text
+    need = queries.need(at.rpartition("/")[2])
+    assert journal.history(need.ref)[-1].on_behalf_of == need.person_id

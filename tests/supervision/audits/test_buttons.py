@@ -71,8 +71,10 @@ def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
     for one in (first, second):
         visits.presses("auditor", at, one, due=day(works, 1))
     assert "已经定了" in visits.presses("auditor", stale, first, 409, due=day(works, 2)).text
+    assert "该做后续检查" not in visits.sees("auditor", "/desk")
     visits.days(1)
     assert "到了后续检查的日期" in visits.sees("auditor", "/letters")
+    assert "2条发现事项该做后续检查" in visits.sees("auditor", "/desk")
     look, other = (f"/looks/{one.id}" for one in queries.follow_ups(audit.id))
     stale = visits.opens("auditor", at)
     assert (
@@ -82,6 +84,7 @@ def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
     visits.presses("auditor", at, look, outcome="kept", text="附件还在")
     assert part("audit.followed_up", "words") == "附件还在"
     assert "整改保持住了" in visits.sees("", at)
+    assert "1条发现事项该做后续检查" in visits.sees("auditor", "/desk")
     again = visits.presses("auditor", stale, look, 409, outcome="relapsed", text="又不见了")
     assert "已经做过了" in again.text
     assert again.form(other).values["text"].strip() == ""

@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import ColumnElement, Select, func, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
@@ -231,14 +231,17 @@ def requirement(place_id: int, by: str = "members") -> tuple[Requirement, int] |
 
 
 def unmet(place_id: int) -> Sequence[Requirement]:
-    """Requirements enough have signed that no session answers yet; one that did not take place answers none."""
+    """Requirements enough have signed that no session answers yet."""
+    query = select(Requirement).where(Requirement.place_id == place_id, is_unmet())
+    return db.session.scalars(query.order_by(Requirement.id)).all()
+
+
+def is_unmet() -> ColumnElement[bool]:
+    """The same as a condition: a session that did not take place answers none."""
     not_held = select(CouncilSession.id).where(
         CouncilSession.id == Requirement.session_id, CouncilSession.state.in_(("cancelled", "adjourned"))
     )
-    query = select(Requirement).where(
-        Requirement.place_id == place_id, (Requirement.state == "reached") | not_held.exists()
-    )
-    return db.session.scalars(query.order_by(Requirement.id)).all()
+    return (Requirement.state == "reached") | not_held.exists()
 
 
 def has_signed(requirement_id: int, person_id: int) -> bool:
