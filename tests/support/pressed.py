@@ -13,7 +13,9 @@ from micro_projects.settings import from_environment
 from micro_projects.web.acting import ACTED
 from support.sent_again import ONLY_LOOKS
 
-WRITE_NOTHING = f"{ONLY_LOOKS} front.preferences neighbourhood.follow_post neighbourhood.leave".split()
+WRITE_NOTHING = f"""{ONLY_LOOKS}
+front.preferences neighbourhood.follow_post neighbourhood.leave people.find_on_roll people.sign_out voting.tablet_step
+""".split()
 """Forms that have succeeded when they are answered."""
 
 
