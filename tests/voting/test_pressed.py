@@ -8,7 +8,7 @@ from sqlalchemy import func, select
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.demo.visitor import Stuck, Visitor
 from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import LogEntry, Lot
 from micro_projects.extensions import db
 from micro_projects.voting import answers
 from micro_projects.voting.paper import numbers as paper_numbers
@@ -80,6 +80,9 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
     for login in ("moderator", "affairs"):
         with act() as now:
             lots.enter_number(story.actor(login), db.session.get_one(Lot, lot_id), "4711", now)
+    auditor, drawn = as_("auditor"), f"/rounds/{story.round.code}/samples/1"
+    assert "请问家里有没有人投过" in auditor.get(drawn).text
+    assert "是本人或者家里人投的" in auditor.get(drawn).text
     voter = as_("resident01")
     page = voter.submit("/letters", "/open")
     assert "是您或者家里人投的吗" in page.text
@@ -88,6 +91,10 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
     with pytest.raises(Stuck, match="409"):
         voter.send(page, "/asked", answer="yes")
     assert times("sample.answer") == 1
+    assert "0户确认是家里人投的，1户说谁也没有投过" in auditor.submit(drawn, "/report").text
+    assert times("sample.report") == 1
+    said = db.session.scalars(select(LogEntry.sentence).where(LogEntry.kind == "round.marks_sampled")).one()
+    assert "户确认是家里人投的" in said
 
 
 def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presses(voting: Story, as_) -> None:

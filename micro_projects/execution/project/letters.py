@@ -13,7 +13,9 @@ NOT_AWARDED = N_(
 CONTRACT_READY = N_("项目“%(title)s”的中选公示已结束，可以签订合同。")
 DELIVERED = N_("项目“%(title)s”的节点“%(milestone)s”已提交，请在%(at)s前查验。")
 INSPECTED = N_("项目“%(title)s”的节点“%(milestone)s”已查验，请在%(at)s前核实。")
-RETURNED = N_("项目“%(title)s”的节点“%(milestone)s”没有通过，理由：%(reason)s请改好后重新提交。")
+RETURNED = N_("项目“%(title)s”的节点“%(milestone)s”没有通过，请改好后重新提交。理由：%(reason)s")
+# As older letters were stored: their English stays.
+N_("项目“%(title)s”的节点“%(milestone)s”没有通过，理由：%(reason)s请改好后重新提交。")
 PAYMENT_RETURNED = N_("项目“%(title)s”的请款第%(number)d号被退回，理由：%(reason)s")
 PAYMENT_RELEASED = N_("项目“%(title)s”的请款第%(number)d号已拨付%(amount)s。")
 REVERSAL_ASKED = N_("项目“%(title)s”第%(number)d号付款说是退回来了，请在%(at)s前查看账户，确认钱到了没有。")

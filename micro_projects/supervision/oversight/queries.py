@@ -174,6 +174,8 @@ class Seat(NamedTuple):
     since: datetime
     left_for: str | None
     read_at: datetime | None
+    seated: bool = True
+    """Now or once; not so for who only stood by."""
 
 
 def seats_shown(project_id: int) -> Sequence[Seat]:
@@ -188,6 +190,7 @@ def seats_shown(project_id: int) -> Sequence[Seat]:
             Supervisor.state_since,
             Supervisor.left_for,
             Supervisor.read_at,
+            Supervisor.holding_id.is_not(None),
         )
         .join(Person, Person.id == Supervisor.person_id)
         .where(Supervisor.project_id == project_id)

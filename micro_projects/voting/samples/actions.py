@@ -34,8 +34,15 @@ REPORTED = N_(
     "审计员抽查%(round)s的名册登记：%(population)d人登记投过票，公开抽签问了其中%(asked)d人，%(confirmed)d人确认是本人投的，"
     "%(denied)d人说没有投过，%(unreached)d人没有联系上。没有问投了什么。"
 )
+REPORTED_HOMES = N_(
+    "审计员抽查%(round)s的名册登记：%(population)d户登记投过票，公开抽签问了其中%(asked)d户，%(confirmed)d户确认是家里人投的，"
+    "%(denied)d户说谁也没有投过，%(unreached)d户没有联系上。没有问投了什么。"
+)
 DENIED = N_(
     "%(round)s第%(number)s次抽查：%(denied)s人在名册上登记投过票，本人说没有投过。请查明这些登记是怎么来的。"
+)
+DENIED_HOMES = N_(
+    "%(round)s第%(number)s次抽查：%(denied)s户在名册上登记投过票，家里说谁也没有投过。请查明这些登记是怎么来的。"
 )
 ASKED = N_("%(round)s抽查：公开抽签抽到了您。请回答您有没有投过票；不用说投了什么，也请不要说。")
 ASKED_HOME = N_(
@@ -137,14 +144,15 @@ def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     figures = {name: sum(row.answer == code for row in rows) for code, name in _NAMES.items()}
     sample.reported_at = now
     journal.write(by, "sample.report", round_.ref, now, sample=number, **figures)
+    reported, denied = (REPORTED_HOMES, DENIED_HOMES) if round_.unit == "household" else (REPORTED, DENIED)
     if figures["denied"]:
-        filled = DENIED % {"round": round_.code, "number": number, "denied": figures["denied"]}
+        filled = denied % {"round": round_.code, "number": number, "denied": figures["denied"]}
         calls.emit("marks_denied", "round", round_.subject, filled, by, now)
     lot = db.session.get_one(Lot, sample.lot_id)
     disclose_step(
         round_,
         "round.marks_sampled",
-        REPORTED,
+        reported,
         now,
         {"lot": lot.code},
         population=sample.population,

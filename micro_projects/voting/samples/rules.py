@@ -7,9 +7,15 @@ from micro_projects.kernel.refusal import N_, Refusal
 PURPOSE = "marks"
 ANSWERS = {"yes": N_("是本人投的"), "no": N_("没有投过"), "unreached": N_("没有联系上")}
 OF_HOUSEHOLD = {"yes": N_("是本人或者家里人投的"), "no": N_("家里谁也没有投过")}
-"""What somebody answers for themself where a household has one ballot."""
+"""What is answered where a household has one ballot."""
 AFTER = ("closed", "entering", "reconciled", "counted", "adopted")
 """States in which marks no longer change."""
+
+
+def answers(unit: str) -> dict[str, str]:
+    """The answers in words, by who has one ballot."""
+    return ANSWERS | OF_HOUSEHOLD if unit == "household" else ANSWERS
+
 
 NOT_CLOSED = Refusal(
     "marks_still_change",

@@ -101,7 +101,7 @@ def _drawn(round_: Round, number: int, refused: Refused | None = None) -> Respon
         sample=sample_,
         rows=sample_queries.drawn(sample_),
         channels=rules.CHANNELS,
-        answers=sample_rules.ANSWERS,
+        answers=sample_rules.answers(round_.unit),
         refused=words(refused.refusal, refused.facts) if refused else (),
     )
     return ballot_pages.unkept(page, refused.refusal.status if refused else 200)
@@ -155,7 +155,7 @@ def _asked(round_: Round, form: AnswerForm, refused: Refused | None = None) -> R
         crumbs=pages.breadcrumbs(round_),
         mine=mine[0] if mine else None,
         channel=_(rules.CHANNELS[mine[0][2]]) if mine else "",
-        answers=sample_rules.OF_HOUSEHOLD if round_.unit == "household" else sample_rules.ANSWERS,
+        answers=sample_rules.answers(round_.unit),
         form=form,
         refused=words(refused.refusal, refused.facts) if refused else (),
     )

@@ -69,6 +69,8 @@ def test_from_the_account_to_the_receipt(bank: Bank, client: Client) -> None:
     assert finance.post(f"{HERE}/orders/new", data={"payments": f"{bank.code}-P1"}).status_code == 303
     page = text(finance, f"{HERE}/orders/1")
     assert NUMBERS[1] not in page
+    downloads = re.findall(r'<form [^>]*/orders/1/file"[^>]*>', page)
+    assert [("data-once" in form) for form in downloads] == [False] * 4  # the page stays: each works again
     file = finance.post(f"{HERE}/orders/1/file", data={"form": "csv"})
     assert NUMBERS[1] in file.get_data().decode("gb18030")
     assert file.headers["Cache-Control"] == "no-store"

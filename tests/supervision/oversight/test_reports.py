@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from makers.oversight import Watched
@@ -9,8 +11,9 @@ from micro_projects.community.letters import queries as letters
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.supervision.oversight import rules
+from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits import report_actions, report_queries
 from micro_projects.web.acting import act
@@ -92,6 +95,18 @@ def name(works: Watched, login: str) -> str:
     from micro_projects.community.people.queries import names
 
     return names([works.person(login)])[works.person(login)]
+
+
+def test_who_only_stood_by_is_not_said_to_have_served(works: Watched, client) -> None:
+    served, stood_by = works.drawn().seated()[0], works.standing_by()[-1]
+    with act() as now:
+        for seat in queries.seats(works.project.id):
+            if seat.person_id in (works.person(served), works.person(stood_by)):
+                seat_actions.discharge(CLOCK_ACTOR, seat, now)
+    page = text(client.get(f"/projects/{works.code}/oversight"))
+    listed = dict(re.findall(r"<dt>(.*?)</dt>\s*<dd>(.*?)</dd>", page))
+    assert listed["已卸任"] == name(works, served)
+    assert listed["候补过，没有上任"] == name(works, stood_by)
 
 
 def test_three_sentences_are_shown_first_then_public_and_never_changed(works: Watched, client) -> None:
