@@ -42,6 +42,7 @@ FOLDER = "EVERY_ACT_FOLDER"
 """In the environment of the processes that play: where each leaves what it saw."""
 WHY = {
     "places.add": "the first act of a founding: nobody is served yet",
+    "places.import_map": "a test reads the map inside its act; the page reads it before",
     "round.bring_in": "all at once, as programs may; the page writes it in a chain of acts",
     "forum.prepare_draw": "the population is read in the act, as programs may; the page reads it before",
 }
@@ -109,11 +110,15 @@ def played(tests: Iterable[str]) -> tuple[list[Seen], str]:
     how = ["-q", "--tb=no", "-n", "2", "--dist", "loadgroup", "-p", "every_act", "-p", "no:cacheprovider"]
     quick = ["-m", "not postgres and not browser and not slow", "--no-loadscope-reorder"]
     with tempfile.TemporaryDirectory() as folder:
-        environment = os.environ | {FOLDER: folder, "PYTHONPATH": os.pathsep.join(sys.path)}
+        here = Path(__file__).resolve().parent
+        environment = os.environ | {
+            FOLDER: folder,
+            "PYTHONPATH": f"{here}{os.pathsep}{here.parent / 'tests'}",
+        }
         command = [sys.executable, "-m", "pytest", *how, *quick, *tests]
         run = subprocess.run(command, env=environment, stdout=subprocess.PIPE, text=True, check=False)
-        if run.returncode not in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED):
-            sys.exit(run.stdout)
+        if not run.stdout or run.returncode not in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED):
+            sys.exit(run.stdout or "The tests did not start.")
         seen = [Seen(*one) for path in Path(folder).iterdir() for one in json.loads(path.read_text())]
     return seen, run.stdout.splitlines()[-1]
 
