@@ -43,6 +43,8 @@ FOLDER = "EVERY_ACT_FOLDER"
 WHY = {
     "places.add": "the first act of a founding: nobody is served yet",
     "places.import_map": "a test reads the map inside its act; the page reads it before",
+    "proposal.ballot": "a round is frozen whole: list and money, the roll is noted, each project takes its step",
+    "log.succeed": "a command of the operator, after a lost or stolen key",
     "round.bring_in": "all at once, as programs may; the page writes it in a chain of acts",
     "forum.prepare_draw": "the population is read in the act, as programs may; the page reads it before",
 }
@@ -135,7 +137,8 @@ def main() -> None:
         elif others := [kind for kind in one.kinds if kind not in served]:
             calls.keep(others, one.held, one.cpu)
     print(
-        f"{PEOPLE:,} more on the roll; of the tests {outcome}. The journal knows {len(WORDS)} kinds of acts; "
+        f"{PEOPLE:,} more on the roll; of the tests {outcome}: they were written for a roll of 300, count it, or "
+        f"expect whom a lot draws. The journal knows {len(WORDS)} kinds of acts; "
         f"not played: {', '.join(sorted(WORDS.keys() - every)) or 'none'}.\n\n"
         f"{len(served & WORDS.keys())} of them as pages and the clock do them, several in one act at times:"
     )
