@@ -181,13 +181,15 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
     at, round_ = row
     if round_.state not in rules.COUNTED:
         said = {"title": _("列入居民投票的选票"), "url": url_for("voting.round", code=round_.code)}
-        return said | _to_vote(round_)
+        if round_.resolve_by == "council":
+            said["title"] = _("由议事会逐项表决")
+        return said | {"resolve_by": round_.resolve_by} | _to_vote(round_)
     votes = at.tally.votes if at.tally else None
     facts = {"rank": at.allocation.place if at.allocation else 0, "votes": votes}
     title = _("由议事会逐项表决") if votes is None else _("居民投票结果：第%(rank)s位，%(votes)s票", **facts)
     url = url_for("voting.result", code=round_.code) + f"#p-{at.project.code}"
     reason = round_files.explanations([at], round_files.voice(_, [at])).get(at.project.code, "")
-    return {"title": title, "url": url, "reason": reason}
+    return {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}
 
 
 def _to_vote(round_: Round) -> dict[str, str]:

@@ -8,10 +8,12 @@ from datetime import date, datetime
 
 import pytest
 import sqlalchemy as sa
+from sqlalchemy import select
 from sqlalchemy.exc import DatabaseError
 
 from makers import conditions
 from makers.proposals import TEXT, Story
+from micro_projects.community.letters.models import Letter
 from micro_projects.deliberation.discussion.opinions import queries as deliberations
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries as notices
@@ -21,7 +23,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
-from micro_projects.proposals.proposal import page_queries, queries
+from micro_projects.proposals.proposal import letters, page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
@@ -228,6 +230,10 @@ def test_a_late_approval_is_disclosed_and_goes_to_the_district(story: Story) -> 
     assert page_queries.overdue_approvals("QH/", story.now) == []
 
 
+def told(msgid: str) -> list[int]:
+    return list(db.session.scalars(select(Letter.person_id).where(Letter.msgid == msgid)))
+
+
 def test_the_district_is_asked_once(story: Story) -> None:
     proposal = story.selected()
     with act() as now:
@@ -242,6 +248,7 @@ def test_the_district_is_asked_once(story: Story) -> None:
     with act() as now:
         calls("motion_decided", "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now)
     assert proposal.state == "reconsidering"
+    assert told(letters.DISTRICT_ASKED) == [proposal.author_id]
     refused(
         "not_allowed",
         lambda now: decision_actions.decide_finally(story.as_("officer"), proposal, YES, now),
@@ -257,6 +264,8 @@ def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     with act() as now:
         calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
+    assert told(letters.DISTRICT_NOT_ASKED) == [proposal.author_id]
+    assert "议事会表决过，不提请区里复议" in story.app.test_client().get(f"/proposals/{proposal.code}").text
     story.pass_days(34)
     assert queries.by_id(proposal.id).state == "refused_finally"
     assert codes("proposal.refused_finally") == [proposal.code]

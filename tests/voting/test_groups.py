@@ -163,3 +163,7 @@ def test_the_council_funds_one_of_a_group_too(story: Story) -> None:
             result_actions.resolve_one(story.actor("moderator"), line.proposal_id, True, now)
     found = [line.allocation.funded for line in queries.result(story.round.id) if line.allocation]
     assert found == [True, False]
+    for code, said in zip(story.codes, ("议事会表决入选", "议事会表决没有入选"), strict=True):
+        page = story.app.test_client().get(f"/proposals/{code}").text
+        assert said in page
+        assert not any(words in page for words in ("居民投票入选", "居民投票未入选", "居民投票没有入选"))

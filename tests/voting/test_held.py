@@ -72,7 +72,7 @@ def test_a_chosen_one_waits_for_its_objection(voting, client):
     story.adopt()
     object_to(story, proposals.by_code(code), "D3")
     assert lede(client, f"/proposals/{code}").startswith(
-        "居民投票入选，但有异议没有办结，街道暂时不能审定：街道最迟"
+        "已经入选，但有异议没有办结，街道暂时不能审定：街道最迟"
     )
 
 

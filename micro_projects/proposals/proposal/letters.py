@@ -26,12 +26,16 @@ APPEAL_LATE = N_("对提案《%(title)s》初审的申诉逾期没有决定（�
 TAKEN_BACK = N_("提案《%(title)s》的一份书面同意或承诺被收回，重新取得以前不能列入投票。")
 APPROVED = N_("提案《%(title)s》已由街道审定立项，接下来进入实施。")
 REFUSED = N_("提案《%(title)s》街道不予审定，依据写在提案页；议事会可以提请区里复议一次。")
+DISTRICT_ASKED = N_("议事会已把提案《%(title)s》提请区里复议，区里决定以后再告诉您。")
+DISTRICT_NOT_ASKED = N_("议事会表决过，不把提案《%(title)s》提请区里复议。")
 REFUSED_FINALLY = N_("提案《%(title)s》终局不予审定。")
 LAPSED = N_("提案《%(title)s》随本周期结束而终止。")
 UNSENT = N_("征集已经截止，您的草稿《%(title)s》没有提交，不再往下办。文字还看得到，下次征集时可以接着用。")
 DEFERRED = N_("提案《%(title)s》顺延；附议保留，可以带到下一个周期。")
 URGENT = N_("“%(title)s”等不到投票，街道已按应急立项。下次议事会要决定是否追认，请先看一看。")
 CARRIED = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")
+RATIFIED = N_("议事会追认了应急立项“%(title)s”。")
+NOT_RATIFIED = N_("议事会没有追认应急立项“%(title)s”；本周期不能再按应急立项。")
 OVERDUE = N_("提案《%(title)s》%(step)s已经逾期，现在区里也可以办理。")
 
 

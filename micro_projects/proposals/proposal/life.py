@@ -30,6 +30,7 @@ STEPS = {
     "proposal.approve": N_("审定立项"),
     "proposal.refuse": N_("不予审定"),
     "proposal.ask_district": N_("议事会提请区里复议"),
+    "proposal.not_ask_district": N_("议事会不提请复议"),
     "proposal.overdue": N_("办理逾期，已公开"),
     "proposal.withdraw": N_("提案人撤回"),
     "proposal.lapse": N_("随期限或周期结束而终止"),
@@ -112,11 +113,30 @@ ANSWERS_NOW = {
 }
 """State → the first sentence of the page."""
 
+AFTER = {
+    ("withdrawn", "proposal.stop"): N_("对应急立项的异议成立，立项作废；原来反映的事继续按反映办理。"),
+    ("lapsed", "proposal.expire"): N_("异议成立以后，到期没有新的文本，提案失效。"),
+    ("refused", "proposal.not_ask_district"): N_(
+        "街道不予审定，依据和理由见下；议事会表决过，不提请区里复议。"
+    ),
+    ("on_ballot", "proposal.void"): N_("上一轮投票作废，这件提案重新交付表决。"),
+}
+"""A state, and a step that was taken → the first sentence, where the usual one would tell of another way."""
+
+BY_COUNCIL = {
+    STEPS["proposal.select"]: N_("议事会表决入选"),
+    STEPS["proposal.not_fund"]: N_("议事会表决未入选"),
+    ANSWERS_NOW["on_ballot"]: N_("由居民议事会逐项表决。"),
+    ANSWERS_NOW["selected"]: N_("议事会表决入选，等待决议公开期满和街道审定。"),
+    ANSWERS_NOW["not_funded"]: N_("议事会表决没有入选；为什么，见结果页的说明。"),
+}
+"""Words of the residents' vote → what is said where the council resolves instead."""
+
 HELD = {
     "screened_in": ("D1", N_("初审通过，但有异议没有办结，暂时不能进入商议：%(who)s")),
     "advanced": ("D2", N_("居民议事会同意交付表决，但有异议没有办结，暂时不能列入投票：%(who)s")),
     "deferred": ("D2", N_("顺延，而且有异议没有办结：%(who)s")),
-    "selected": ("D3", N_("居民投票入选，但有异议没有办结，街道暂时不能审定：%(who)s")),
+    "selected": ("D3", N_("已经入选，但有异议没有办结，街道暂时不能审定：%(who)s")),
     "urgent": ("E8", N_("街道按应急立项，但有异议没有办结，暂时不能开工：%(who)s")),
 }
 """State → the notice whose open objections hold it, and the first sentence then: who must do what until when."""

@@ -22,9 +22,11 @@ from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.points import rules as point_rules
 from micro_projects.proposals.proposal import page_queries, queries, rules
 from micro_projects.proposals.proposal.life import (
+    AFTER,
     ANSWERS_NOW,
     APPEAL_LOST,
     APPEALED,
+    BY_COUNCIL,
     HELD,
     OWED,
     SCREENING_LATE,
@@ -57,22 +59,28 @@ def said(sentence: Sentence) -> str:
 
 def life(proposal: Any) -> list[dict[str, Any]]:
     """The whole life at one address: our own steps, the notices, and what higher packages add."""
-    rows: list[tuple[datetime, str, str]] = []
-    for step in page_queries.past(proposal.id):
-        if step.notice:
-            title = f"{_(NOTICES[step.act].name)} {step.notice}"
-            rows.append((step.at, title, f"/notices/{step.notice}"))
-        else:
-            rows.append((step.at, _(STEPS[step.act]), ""))
     later: list[dict[str, Any]] = []
+    added: list[tuple[datetime, str, str, str]] = []
     reached = proposal.state not in rules.BEFORE_BALLOT  # before, no round and no project can know of it
     for told in calls.emit("proposal_life", "proposal", proposal.id) if reached else ():
         if isinstance(told, dict):
             later.append({"when": "", **told})
         else:
-            rows += [(e.at, said(e.title), e.url) for e in told or ()]
-    ordered = sorted(rows, key=lambda row: row[0])
-    return [{"when": moment(at), "title": title, "url": url} for at, title, url in ordered] + later
+            added += [(e.at, said(e.title), e.url, "") for e in told or ()]
+    rows = [
+        (step.at, f"{_(NOTICES[step.act].name)} {step.notice}", f"/notices/{step.notice}", "")
+        if step.notice
+        else (step.at, _(_as_resolved(STEPS[step.act], later)), "", step.act)
+        for step in page_queries.past(proposal.id)
+    ]
+    ordered = sorted(rows + added, key=lambda row: row[0])
+    return [
+        {"when": moment(at), "title": title, "url": url, "act": act} for at, title, url, act in ordered
+    ] + later
+
+
+def _as_resolved(text: str, life: Sequence[dict[str, Any]]) -> str:
+    return BY_COUNCIL.get(text, text) if any(row.get("resolve_by") == "council" for row in life) else text
 
 
 def told(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
@@ -185,7 +193,8 @@ def first_sentence(
         "until": until,
         "ends": sheet.window_ends,
     }
-    text = ANSWERS_NOW[sheet.proposal.state]
+    came = (AFTER.get((sheet.proposal.state, row.get("act", ""))) for row in life)
+    text = next(filter(None, came), "") or _as_resolved(ANSWERS_NOW[sheet.proposal.state], life)
     if unsent(sheet, now):
         text = UNSENT
     elif sheet.proposal.state == "seconded" and until is not None and until <= now:

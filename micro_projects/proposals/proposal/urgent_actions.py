@@ -55,3 +55,4 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
 def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None:
     """The council's motion to ratify was declared."""
     take(proposal, "ratify" if carried else "not_ratify", by=by, at=now)
+    letters.send([proposal.author_id], letters.RATIFIED if carried else letters.NOT_RATIFIED, proposal, now)

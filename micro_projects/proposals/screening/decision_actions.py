@@ -72,9 +72,11 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
     until = ask_until(proposal)
     if not carried:
         journal.write(by, "proposal.not_ask_district", proposal.ref, now)
+        letters.send([proposal.author_id], letters.DISTRICT_NOT_ASKED, proposal, now)
         return
     require(now < until, rules.ASK_OVER)
     take(proposal, "ask_district", by=by, at=now)
+    letters.send([proposal.author_id], letters.DISTRICT_ASKED, proposal, now)
 
 
 def ask_until(proposal: Proposal) -> datetime:

@@ -234,6 +234,9 @@ def test_a_version_owed_has_an_end(proposing, kind, begin):
     assert proposals.by_id(proposal.id).state == "lapsed"
     said = db.session.scalars(select(LogEntry.sentence).where(LogEntry.subject_id == proposal.id)).all()
     assert said.count(STEPPED["expire"]) == 1
+    page = proposing.app.test_client().get(f"/proposals/{proposal.code}").text
+    assert "到期没有新的文本，提案失效" in page
+    assert "随周期" not in page
 
 
 def test_d3_substance_defers_it_and_its_money_stays_in_the_pool(proposing):
@@ -261,6 +264,7 @@ def test_d3_procedure_voids_the_round_and_it_is_held_again(inside, clock, founde
     uphold(story.actor, proposal.ref, "D3", "procedure")
     db.session.rollback()
     assert {p.state for p in db.session.scalars(select(Proposal))} == {"on_ballot"}
+    assert "上一轮投票作废" in story.app.test_client().get(f"/proposals/{proposal.code}").text
     story.pass_days(3)
     assert story.round.code != first
     assert story.round.opens_at <= clock.now() + timedelta(days=30)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from neighbourhood.test_pages import signed_in, text
+from sqlalchemy import select
 from sqlalchemy.exc import IntegrityError
 
 from makers.troubles import Neighbourhood
@@ -19,6 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.models import Matter
+from micro_projects.proposals.proposal.letters import NOT_RATIFIED
 from micro_projects.proposals.proposal.queries import by_code, by_id
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run as verify
@@ -79,6 +81,8 @@ def test_what_is_not_ratified_stands_on_the_home_page(here: Neighbourhood, clien
     here.begin()
     matter = ordered(here, client)
     assert ratify(here, matter, "lose") == "not_ratified"
+    carrier = by_id(matter.proposal_id or 0).author_id
+    assert db.session.scalars(select(Letter.person_id).where(Letter.msgid == NOT_RATIFIED)).all() == [carrier]
     home = text(client.get("/"))
     assert "应急立项，没有追认" in home
     assert "井盖缺失（第2网格）" in home
@@ -104,6 +108,9 @@ def test_an_upheld_objection_stops_it(here: Neighbourhood, client) -> None:
         calls("objection_upheld", "proposal", proposal.id, notice, "substance", here.as_("officer2"), now)
     assert by_code(proposal.code).state == "withdrawn"
     assert here.read(matter).state == "dispatched"
+    page = client.get(f"/proposals/{proposal.code}").text
+    assert "异议成立，立项作废" in page
+    assert "提案人撤回" not in page
 
 
 def test_within_the_reserve_by_the_sub_district_alone(here: Neighbourhood, client) -> None:
