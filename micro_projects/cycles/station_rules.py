@@ -31,13 +31,21 @@ WORDS = {
     "agreed": N_("议事会同意交付投票的提案、价格和表决情况正在公示，有不同意见可以提异议。"),
     "preparing": N_("商议结果的公示已经结束，正在准备投票。"),
     "frozen": N_("选票上的项目和名册已经确定，投票马上开始。"),
+    "unkept": N_("开票钥匙还没有分给三个保管人，投票推迟；晚几天开始，就晚几天截止。"),
     "voting": N_("居民正在投票决定先办哪几件。"),
+    "resolving": N_("先办哪几件，正在由居民议事会逐项表决；表决结果会公示。"),
     "counting": N_("投票已经截止，正在计票，等议事会确认。"),
     "decided": N_("投票结果正在公示，有不同意见可以提异议。"),
     "executing": N_("入选的项目正在审定和实施，每一步都公开，居民监督员看着办。"),
     "ended": N_("这个周期的提案和项目都办完了，账也结清了。"),
 }
 """What people read about today, by the reason a cycle stands where it does."""
+BY_COUNCIL = {
+    "agreed": N_("议事会同意交付表决的提案、价格和表决情况正在公示，有不同意见可以提异议。"),
+    "preparing": N_("商议结果的公示已经结束，接下来由居民议事会逐项表决。"),
+    "decided": N_("议事会的表决结果正在公示，有不同意见可以提异议。"),
+}
+"""Instead of those, where the council resolves."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +77,10 @@ class Vote:
     decided: bool
     opens_at: datetime
     closes_at: datetime
+    begun: bool = True
+    keepers: bool = False
+    """It begins only once they hold its key."""
+    by_council: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,8 +118,12 @@ def standing(
 
 
 def _voting(vote: Vote, now: datetime) -> Standing:
+    if vote.by_council:
+        return Standing(RESOLVE, "resolving")
     if now < vote.opens_at:
         return Standing(RESOLVE, "frozen", vote.opens_at)
+    if not vote.begun:
+        return Standing(RESOLVE, "unkept" if vote.keepers else "frozen")
     if now < vote.closes_at:
         return Standing(RESOLVE, "voting", vote.closes_at)
     return Standing(RESOLVE, "counting")

@@ -34,7 +34,8 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
     acts = []
     if open_now:
         until = _("截止：%(end)s", end=last_minute(open_now.until)) if open_now.until else open_now.text
-        voted, voting = open_now.what == _(rules.VOTED.what), open_now.what == _(rules.VOTE.what)
+        voted = open_now.what in (_(rules.VOTED.what), _(rules.HOUSEHOLD_VOTED.what))
+        voting = open_now.what == _(rules.VOTE.what)
         url = link("voting.vote", code=first.round.code) if who and voting else open_now.url
         acts = [Act(open_now.what, until, url, not voted)]
         acts += [Act(label, "", url) for label, url in open_now.more][: MOST - 1]

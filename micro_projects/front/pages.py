@@ -33,9 +33,9 @@ from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal.machine import STATES as PROPOSAL_STATES
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.library import queries as library
+from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as voting
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.rules import STATES as ROUND_STATES
 from micro_projects.web.access import may
 from micro_projects.web.paging import SIZE, after_id, page
 
@@ -87,8 +87,10 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
     return {
         "first": first,
         "own": bool(own),
-        "vote_day": first.dates[RESOLVE] if first and 0 <= first.standing.at < RESOLVE else "",
-        "open_now": open_to(who, first.place, first, here, voted=_voted(who, first, now)) if first else None,
+        "vote_day": first.dates[RESOLVE]
+        if first and 0 <= first.standing.at < RESOLVE and not first.by_council
+        else "",
+        "open_now": open_to(who, first.place, first, here, voted=_voted(who, first)) if first else None,
         "lines": [line for line in lines if line is not first][:SHOWN_IN_FULL],
         "others": [line for line in lines if line is not first][SHOWN_IN_FULL:],
         "without": [p for p in every if p.id not in years],
@@ -116,11 +118,10 @@ def _by_cycle(rows: Sequence[T], cycle_of: Callable[[T], int | None]) -> default
     return found
 
 
-def _voted(who: Actor | None, line: Progress | None, now: datetime) -> bool:
+def _voted(who: Actor | None, line: Progress | None) -> bool:
     if who is None or line is None or line.standing.why != "voting" or line.round is None:
         return False
-    entry = who.roll_entry(line.place.id)
-    return entry is not None and line.round.id not in {r.id for r in voting.to_vote([entry], now)}
+    return voting.mine_of(line.round.id, who.id).channel is not None
 
 
 def _running(shown: Sequence[queries.Shown], known: dict[int, Place], now: datetime) -> list[dict[str, Any]]:
@@ -158,7 +159,7 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
         "desks": five.desks(place, current.cycle if current else None, at_hand, len(listed)),
         "place": place,
         "line": line,
-        "open_now": open_to(who, place, line, sessions, voted=_voted(who, line, now)),
+        "open_now": open_to(who, place, line, sessions, voted=_voted(who, line)),
         "running": listed,
         "done": library.newly_done(place.id, DONE),
         "sessions": [_session_line(s) for s in sessions],
@@ -262,9 +263,9 @@ def _forum_line(forum: Forum) -> dict[str, Any]:
 
 def _round_line(round_: Round) -> dict[str, Any]:
     return {
-        "title": _("第 %(n)s 轮居民投票", n=round_.number),
-        "state": _(ROUND_STATES[round_.state]),
-        "opens": round_.opens_at,
+        "title": round_pages.title_of(round_),
+        "state": round_pages.state_of(round_),
+        "opens": None if round_.without_vote else round_.opens_at,
         "closes": round_.closes_at,
         "url": link("voting.round", code=round_.code),
     }
@@ -298,7 +299,7 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
         "place": place,
         "line": line,
         "phases": own.phases,
-        "open_now": open_to(who, place, line, sessions, voted=_voted(who, line, now)),
+        "open_now": open_to(who, place, line, sessions, voted=_voted(who, line)),
         "notices": [notice_line(s, {place.id: place}) for s in line.shown],
         "sessions": [_session_line(s) for s in sessions if s.cycle_id in (None, own.cycle.id)],
         "rounds": [_round_line(r) for r in rounds if r.cycle_id == own.cycle.id],

@@ -20,7 +20,6 @@ from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal import showing as proposal_showing
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as rounds
-from micro_projects.voting.rounds.rules import STATES
 from micro_projects.web.show import last_minute, named
 from micro_projects.web.typesetting import drawn_code, picture, typeset
 
@@ -72,7 +71,7 @@ def _notice(code: str, now: datetime) -> PassedOn:
 
 def _round(code: str, now: datetime) -> PassedOn:
     one = rounds.round_or_404(code)
-    said = _(STATES[one.state])
+    said = round_pages.state_of(one)
     if one.state == "open" and one.resolve_by == "residents":
         said = _("正在投票，到%(closes)s截止。名册上的居民都可以投。", closes=last_minute(one.closes_at))
     place = db.session.get_one(Place, one.place_id)

@@ -39,7 +39,14 @@ class Progress:
     @property
     def words(self) -> str:
         """One sentence about today."""
-        return str(_(station_rules.WORDS[self.standing.why]))
+        why = self.standing.why
+        other = station_rules.BY_COUNCIL.get(why) if self.by_council else None
+        return str(_(other or station_rules.WORDS[why]))
+
+    @property
+    def by_council(self) -> bool:
+        """Whether the council resolves: by the pack, or because too few voted."""
+        return (self.round or self.cycle.pack).resolve_by == "council"
 
     @property
     def url(self) -> str:
@@ -63,7 +70,7 @@ def progress(
     cycle = year.cycle
     own = [s for s in shown if s.notice.cycle_id == cycle.id and s.notice.owner_code == cycle.code]
     newest = max((r for r in rounds if r.cycle_id == cycle.id), key=lambda r: r.id, default=None)
-    vote = Vote(newest.state == "adopted", newest.opens_at, newest.closes_at) if newest else None
+    vote = _vote(newest) if newest else None
     standing = station_rules.standing(cycle.state, year.phases, [s.posted for s in own], vote, now)
     return Progress(
         place,
@@ -76,10 +83,23 @@ def progress(
     )
 
 
+def _vote(one: Round) -> Vote:
+    return Vote(
+        one.state == "adopted",
+        one.opens_at,
+        one.closes_at,
+        begun=one.state != "frozen",
+        keepers=bool(one.keepers),
+        by_council=one.resolve_by == "council",
+    )
+
+
 def _dates(year: Year, notices: Sequence[Posted], round_: Round | None) -> list[str]:
     first = {n.kind: n for n in reversed(notices)}
     proposing, deliberating = year.phases["proposing"], year.phases["deliberating"]
-    voting = (round_.opens_at, round_.closes_at) if round_ else (year.phases["voting"][0], None)
+    voting: tuple[datetime, datetime | None] = (year.phases["voting"][0], None)
+    if round_ and not round_.without_vote:
+        voting = (round_.opens_at, round_.closes_at)
     return [
         _span(*proposing),
         _notice_span(first.get("D1")),
@@ -134,6 +154,7 @@ def open_to(
         who is not None and who.roll_entry(place.id) is not None,
         who is not None,
         voted,
+        now_at is not None and now_at.round is not None and now_at.round.unit == "household",
     )
     pages = _pages(place, now_at, sessions)
     standing = now_at.standing if now_at else None

@@ -37,6 +37,8 @@ class Visitor:
     on_roll: bool = False
     signed_in: bool = False
     voted: bool = False
+    household: bool = False
+    """Their household has one ballot, whoever casts it."""
 
 
 PLAN = Offer(
@@ -76,9 +78,7 @@ DISCUSS = Offer(
     "proposals",
     N_("看提案"),
 )
-VOTE = Offer(
-    N_("投票选您想先办的项目"), N_("一人一票，截止前可以改；您选了什么没有人能看到。"), "vote", N_("去投票")
-)
+VOTE = Offer(N_("投票选您想先办的项目"), N_("截止前可以改；您选了什么没有人能看到。"), "vote", N_("去投票"))
 CAST = replace(VOTE, page="ballot")
 """Who may vote needs no page between."""
 VOTED = Offer(
@@ -87,7 +87,11 @@ VOTED = Offer(
     "vote",
     N_("查看或改投"),
 )
+HOUSEHOLD_VOTED = replace(VOTED, what=N_("您家的选票已经收到"))
 BALLOT = Offer(N_("先看看选票上有哪些项目"), N_("投票开始以后在同一页投票。"), "vote", N_("看选票上的项目"))
+RESOLVING = Offer(
+    N_("看议事会表决哪些项目"), N_("这一轮由居民议事会逐项表决，居民不再投票。"), "vote", N_("看这些项目")
+)
 RESULT = Offer(N_("看投票情况"), N_("投票已经截止；结果由议事会确认后公示。"), "vote", N_("看这一轮投票"))
 PROJECTS = Offer(
     N_("看项目办得怎么样"), N_("进度、付款、验收都在项目页上，发现问题可以反映。"), "projects", N_("看项目")
@@ -117,7 +121,14 @@ _EVERYBODY = {
     EXECUTE: (PROJECTS,),
     AFTER: (PAST, PROJECTS),
 }
-_VOTING = {"preparing": (DISCUSS,), "frozen": (BALLOT,), "voting": (VOTE,), "counting": (RESULT,)}
+_VOTING = {
+    "preparing": (DISCUSS,),
+    "frozen": (BALLOT,),
+    "unkept": (BALLOT,),
+    "voting": (VOTE,),
+    "resolving": (RESOLVING,),
+    "counting": (RESULT,),
+}
 _STARTING = {"pack": (READ_RULES,), "held": (READ_RULES,)}
 
 
@@ -143,7 +154,7 @@ def _wanted(who: Visitor, standing: Standing | None) -> list[Offer]:
     if "council_member" in who.roles:
         found.append(SESSION)
     if standing.why == "voting" and who.voted:
-        return [*found, VOTED]
+        return [*found, HOUSEHOLD_VOTED if who.household else VOTED]
     if standing.why == "screening":
         return [*found, SECOND]
     may_vote = standing.why == "voting" and who.on_roll

@@ -139,6 +139,7 @@ def proposal(code: str) -> Any:
         p=p,
         text=sheet.version or sheet.draft,
         until=until,
+        state=showing.state_words(sheet.proposal, life),
         first=showing.held_sentence(sheet, held) or showing.first_sentence(sheet, until, at, life),
         told=showing.told(life),
         open_acts=open_acts,

@@ -42,12 +42,7 @@ ADOPT_WITH = N_(
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """A round as others speak of it."""
     rows = db.session.scalars(select(Round).where(Round.id.in_(ids)))
-    return {
-        r.id: Described(
-            r.title or _("第%(number)d轮居民投票", number=r.number), url_for("voting.round", code=r.code)
-        )
-        for r in rows
-    }
+    return {r.id: Described(pages.title_of(r), url_for("voting.round", code=r.code)) for r in rows}
 
 
 def interested(subject_id: int) -> set[int]:

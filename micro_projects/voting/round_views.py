@@ -37,7 +37,6 @@ def index(place: str, year: int) -> Any:
         year=year,
         rounds=rounds,
         pages=pages,
-        states=rules.STATES,
         may_group=may(me_or_none(), "ballot.group", community.id, community.path),
         may_simulate=may(me_or_none(), "round.simulate", community.id, community.path),
     )
@@ -78,7 +77,6 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         steps=steps,
         going=next((step for step in steps if step.state in ("now", "late")), None),
         mine=queries.mine_of(round_.id, actor.id if actor else None),
-        states=rules.STATES,
         grounds=rules.GROUNDS,
         counted=round_.state in rules.COUNTED,
         lot=queries.tie_lot(round_.id) if round_.state == "reconciled" else None,

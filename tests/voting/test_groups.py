@@ -163,6 +163,8 @@ def test_the_council_funds_one_of_a_group_too(story: Story) -> None:
             result_actions.resolve_one(story.actor("moderator"), line.proposal_id, True, now)
     found = [line.allocation.funded for line in queries.result(story.round.id) if line.allocation]
     assert found == [True, False]
+    result = story.app.test_client().get(f"/rounds/{story.round.code}/result").text
+    assert "它和“花园加座椅”只能办一件" in result
     for code, said in zip(story.codes, ("议事会表决入选", "议事会表决没有入选"), strict=True):
         page = story.app.test_client().get(f"/proposals/{code}").text
         assert said in page

@@ -117,7 +117,7 @@ def test_the_round_opens_only_once_three_have_their_share_on_paper_and_the_serve
     assert entry.subject_code == code
 
 
-def test_opening_late_for_want_of_keepers_moves_closing_by_whole_days(kept: Story) -> None:
+def test_opening_late_for_want_of_keepers_moves_closing_by_whole_days(kept: Story, client, sign_in) -> None:
     opens, closes = kept.round.opens_at, kept.round.closes_at
     kept.to(opens - timedelta(hours=20))
     told = db.session.scalars(select(Letter).where(Letter.url == f"/rounds/{kept.round.code}/key")).all()
@@ -126,6 +126,11 @@ def test_opening_late_for_want_of_keepers_moves_closing_by_whole_days(kept: Stor
     kept.to(opens + timedelta(hours=30))
     late = db.session.scalars(select(LogEntry).where(LogEntry.kind == "round.keepers_late")).all()
     assert len(late) == 1
+    sign_in("resident01")
+    for path in ("/", f"/rounds/{kept.round.code}", f"/rounds/{kept.round.code}/vote"):
+        page = client.get(path).text
+        assert "投票推迟" in page
+        assert "选票已经收到" not in page
     for seat in LOGINS:
         confirm(kept, seat, take(kept, seat))
     kept.to(kept.clock.now())

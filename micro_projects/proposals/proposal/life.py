@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal.machine import STATES
 
 STEPS = {
     "proposal.submit": N_("提案已提交"),
@@ -124,6 +125,8 @@ AFTER = {
 """A state, and a step that was taken → the first sentence, where the usual one would tell of another way."""
 
 BY_COUNCIL = {
+    STATES["on_ballot"]: N_("居民议事会逐项表决"),
+    STEPS["proposal.ballot"]: N_("交付议事会表决"),
     STEPS["proposal.select"]: N_("议事会表决入选"),
     STEPS["proposal.not_fund"]: N_("议事会表决未入选"),
     ANSWERS_NOW["on_ballot"]: N_("由居民议事会逐项表决。"),

@@ -33,7 +33,7 @@ from micro_projects.proposals.proposal.life import (
     STEPS,
     UNSENT,
 )
-from micro_projects.proposals.proposal.machine import MACHINE
+from micro_projects.proposals.proposal.machine import MACHINE, STATES
 from micro_projects.proposals.proposal.page_queries import Sheet
 from micro_projects.proposals.versions import rules as version_rules
 from micro_projects.web.access import may
@@ -77,6 +77,11 @@ def life(proposal: Any) -> list[dict[str, Any]]:
     return [
         {"when": moment(at), "title": title, "url": url, "act": act} for at, title, url, act in ordered
     ] + later
+
+
+def state_words(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
+    """What its state is called on its page."""
+    return _as_resolved(STATES[proposal.state], life)
 
 
 def _as_resolved(text: str, life: Sequence[dict[str, Any]]) -> str:

@@ -72,6 +72,7 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
         form,
         way,
         open=open_,
+        at=now(),
         items=listed.items,
         kept=listed.kept,
         map=map_,

@@ -104,7 +104,7 @@ def mine() -> Any:
             "url": url_for("voting.round", code=recorded.round.code),
             "closes": recorded.round.closes_at,
             "cast": bool(recorded.channel),
-            "state": _(rules.STATES[recorded.round.state]),
+            "state": pages.state_of(recorded.round),
             "recorded": _("有，%(channel)s", channel=_(rules.CHANNELS[recorded.channel]))
             if recorded.channel
             else _("没有"),

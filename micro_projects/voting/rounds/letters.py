@@ -18,6 +18,12 @@ TO_COUNCIL = N_("您的提案“%(title)s”交由居民议事会逐项表决，
 SELECTED = N_("您的提案“%(title)s”入选了。接下来由议事会确认结果并公示，公示期满后由街道审定。")
 NOT_FUNDED = N_("您的提案“%(title)s”这次没有入选。原因和差多少票，请看结果页。")
 AGAIN = N_("第%(round)s轮投票作废，您的提案“%(title)s”会重新交由居民投票。")
+BY_COUNCIL = {
+    SELECTED: N_("议事会表决，您的提案“%(title)s”入选了。全部表决完以后公示，公示期满后由街道审定。"),
+    NOT_FUNDED: N_("议事会表决，您的提案“%(title)s”这次没有入选。原因请看结果页。"),
+    AGAIN: N_("第%(round)s轮作废，您的提案“%(title)s”会重新交付表决。"),
+}
+"""Instead of those, where the council resolves."""
 
 DEFERRED = N_(
     "您的提案“%(title)s”没有赶上这一轮投票，顺延。%(why)s附议保留：补齐以后可以再表决，也可以带到下一个周期。"
@@ -58,13 +64,22 @@ def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> No
 def resolved(proposal: Proposal, round_: Round, now: datetime) -> None:
     """To the author, when the round is counted."""
     text = SELECTED if proposal.state == "selected" else NOT_FUNDED
-    send([proposal.author_id], say(text, title=proposal.title), _url(round_, "/result"), now)
+    send(
+        [proposal.author_id],
+        say(_as_resolved(text, round_), title=proposal.title),
+        _url(round_, "/result"),
+        now,
+    )
 
 
 def again(proposal: Proposal, round_: Round, now: datetime) -> None:
     """To the author, when the round is voided."""
-    text = say(AGAIN, round=round_.code, title=proposal.title)
+    text = say(_as_resolved(AGAIN, round_), round=round_.code, title=proposal.title)
     send([proposal.author_id], text, _url(round_), now)
+
+
+def _as_resolved(text: str, round_: Round) -> str:
+    return BY_COUNCIL[text] if round_.resolve_by == "council" else text
 
 
 def _url(round_: Round, page: str = "") -> str:

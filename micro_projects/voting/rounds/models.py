@@ -91,6 +91,11 @@ class Round(IsSubject, HasState, Base):
     key_destroyed_at: Mapped[datetime | None]
     void_ground: Mapped[str | None]
 
+    @property
+    def without_vote(self) -> bool:
+        """The pack has the council resolve: no ballot was ever asked for, unlike where too few voted."""
+        return self.resolve_by == "council" and self.extended_from is None
+
 
 class RoundProject(Base):
     """One line of the ballot, as frozen."""

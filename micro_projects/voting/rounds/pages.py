@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.kernel.money import Money
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.rules import CHANNELS
+from micro_projects.voting.rounds.rules import CHANNELS, RUNNING, STATES
 from micro_projects.web.show import named
 
 
@@ -29,7 +29,18 @@ def amounts(currency: str) -> type[Money]:
 
 def title_of(round_: Round) -> str:
     """What the round is called."""
+    if round_.without_vote:
+        return str(_("第%(number)d轮议事会表决", number=round_.number))
     return round_.title or _("第%(number)d轮居民投票", number=round_.number)
+
+
+def state_of(round_: Round) -> str:
+    """Where it stands, in a few words."""
+    if round_.imported:
+        return str(_("已计票"))
+    if round_.resolve_by == "council" and round_.state in RUNNING:
+        return str(_("居民议事会逐项表决"))
+    return str(_(STATES[round_.state]))
 
 
 def turnout_parts(by_channel: Mapping[str, int], channels: str = "web") -> list[tuple[str, int, int]]:

@@ -21,6 +21,7 @@ LAST = N_("%(place)s的居民投票到%(closes)s截止，还没有投的请抓�
 LAST_BEFORE = N_("%(place)s的居民投票到%(closes)s截止，您还没有投票。")
 """Letters of the first release say so; a slip of paper must not."""
 RESULT = N_("%(place)s的投票结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
+RESOLVED = N_("%(place)s的议事会表决结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
 VOTERS = "round.need_not_vote"
 """Who is left out: whoever voted, or cannot."""
 A_DAY = timedelta(days=1)
@@ -38,7 +39,7 @@ def began(round_: Round, now: datetime) -> None:
 def result(round_: Round, winners: int, now: datetime) -> None:
     """What was chosen."""
     place = db.session.get_one(Place, round_.place_id)
-    sentence = say(RESULT, place=place.name, winners=winners)
+    sentence = say(RESOLVED if round_.resolve_by == "council" else RESULT, place=place.name, winners=winners)
     url = f"/rounds/{round_.code}/result"
     delivery.announce(place, round_.ref, "result", sentence, url, now + RESULT_IS_NEWS, now)
 

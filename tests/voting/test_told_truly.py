@@ -1,0 +1,128 @@
+"""What the first pages say of a round is true of it: whoever resolves, whoever has a ballot, whenever it begins."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from micro_projects.community.people.models import RollEntry
+from micro_projects.extensions import db
+from micro_projects.voting import answers
+from micro_projects.web.acting import act
+from support.voting import Story
+
+FRONT = ("/", "/c/FT-LH", "/c/FT-LH/2026")
+RECEIVED = "选票已经收到"
+ASKS_FOR_VOTES = (
+    "居民正在投票",
+    "去投票",
+    "投票马上开始",
+    "投票还没有开始",
+    "待投票",
+    "等待计票",
+    "正在计票",
+    RECEIVED,
+)
+
+
+def said_on(client, words, paths=FRONT):
+    """The pages that say it."""
+    return [path for path in paths if words in client.get(path).text]
+
+
+def resolve(story: Story, *choices: str) -> None:
+    due = answers.proposals_due(story.round.place_id, story.clock.now())
+    with act() as now:
+        for item, choice in zip(due, choices, strict=True):
+            answers.proposal_decided(item.subject.id, choice, story.actor("moderator"), now)
+    story.to(story.clock.now())
+
+
+def nobody_is_asked_to_vote(story: Story, client) -> None:
+    own = f"/rounds/{story.round.code}"
+    pages = (
+        *FRONT,
+        "/c/FT-LH/2026/rounds",
+        own,
+        f"{own}/vote",
+        f"{own}/result",
+        f"/proposals/{story.codes[0]}",
+    )
+    assert said_on(client, "议事会逐项表决", pages) == list(pages)
+    assert {words: found for words in ASKS_FOR_VOTES if (found := said_on(client, words, pages))} == {}
+
+
+@pytest.fixture
+def by_council(story: Story) -> Story:
+    """450,000 to decide over, by the council as the pack says."""
+    story.open_cycle(resolve_by="council", pool=500_000_00)
+    story.advance({"长者饭堂": 300_000, "夜间照明": 200_000, "健身角": 100_000})
+    story.freeze()
+    return story
+
+
+def test_only_a_ballot_that_was_cast_is_called_received(voting: Story, client, sign_in) -> None:
+    with act() as now:
+        late = voting.actor("worker1").id
+        db.session.add(
+            RollEntry(
+                code="late", place_id=voting.founded.community, person_id=late, household="", added_at=now
+            )
+        )
+    for login in ("worker1", "resident01"):
+        sign_in(login)
+        assert said_on(client, RECEIVED) == []
+    voting.cast("resident01", voting.codes[0])
+    assert said_on(client, f"您的{RECEIVED}") == list(FRONT)
+
+
+def test_a_vote_that_has_not_begun_is_not_called_running(frozen: Story, client, sign_in) -> None:
+    frozen.clock.move_to(frozen.round.opens_at + timedelta(seconds=1))
+    sign_in("resident01")
+    assert said_on(client, "投票马上开始") == list(FRONT)
+    assert said_on(client, RECEIVED) == []
+
+
+def test_a_household_is_told_of_its_ballot(story: Story, client, sign_in) -> None:
+    story.open_cycle(unit="household")
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    sign_in("resident02")
+    assert said_on(client, "一人一票", ("/", "/c/FT-LH", f"/rounds/{story.round.code}")) == []
+    story.cast("resident01", story.codes[0])
+    assert said_on(client, f"您家的{RECEIVED}") == list(FRONT)
+
+
+@pytest.mark.parametrize("days", [-1, 1, 40], ids=["before the days of voting", "in them", "after them"])
+def test_where_the_council_resolves_nobody_is_asked_to_vote(by_council: Story, client, sign_in, days) -> None:
+    by_council.to(by_council.round.opens_at + timedelta(days=days))
+    sign_in("resident01")
+    nobody_is_asked_to_vote(by_council, client)
+    assert "第1轮议事会表决" in client.get("/c/FT-LH").text
+
+
+def test_nor_after_too_few_have_voted_twice(voting: Story, client, sign_in) -> None:
+    voting.close()
+    assert voting.close().resolve_by == "council"
+    sign_in("resident01")
+    nobody_is_asked_to_vote(voting, client)
+    assert "第1轮居民投票" in client.get("/c/FT-LH").text
+
+
+def test_the_councils_result_says_of_each_project_why(by_council: Story, client, sign_in) -> None:
+    resolve(by_council, "carry", "carry", "lose")
+    page = client.get(f"/rounds/{by_council.round.code}/result").text
+    reasons = (
+        "议事会表决通过。",
+        "表决到它时预算只剩 ¥150,000.00，不够 ¥200,000.00。",
+        "议事会表决没有通过。",
+    )
+    assert sorted(reasons, key=page.index) == list(reasons)
+    assert "0 票" not in page
+    assert said_on(client, "议事会的表决结果正在公示") == list(FRONT)
+    sign_in("resident01")
+    letters = client.get("/letters").text
+    assert "议事会表决，您的提案“长者饭堂”入选了" in letters
+    assert "议事会表决结果公布了" in letters
