@@ -19,12 +19,13 @@ from micro_projects.cycles.folding import folded
 from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.cycles.rules import STATES as CYCLE_STATES
 from micro_projects.cycles.station_rules import RESOLVE
+from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.forums import queries as forums
 from micro_projects.deliberation.forums.models import Forum
 from micro_projects.deliberation.forums.rules import FORMS as FORUM_FORMS
 from micro_projects.front import five, lists, queries, search_queries, search_rules
 from micro_projects.front.links import link
-from micro_projects.front.progress import Progress, notice_line, open_to, progress
+from micro_projects.front.progress import Open, Progress, notice_line, open_to, progress
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -90,7 +91,7 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
         "vote_day": first.dates[RESOLVE]
         if first and 0 <= first.standing.at < RESOLVE and not first.by_council
         else "",
-        "open_now": open_to(who, first.place, first, here, voted=_voted(who, first)) if first else None,
+        "open_now": _open_now(who, first.place, first, here) if first else None,
         "lines": [line for line in lines if line is not first][:SHOWN_IN_FULL],
         "others": [line for line in lines if line is not first][SHOWN_IN_FULL:],
         "without": [p for p in every if p.id not in years],
@@ -118,10 +119,14 @@ def _by_cycle(rows: Sequence[T], cycle_of: Callable[[T], int | None]) -> default
     return found
 
 
-def _voted(who: Actor | None, line: Progress | None) -> bool:
-    if who is None or line is None or line.standing.why != "voting" or line.round is None:
-        return False
-    return voting.mine_of(line.round.id, who.id).channel is not None
+def _open_now(
+    who: Actor | None, place: Place, line: Progress | None, sessions: Sequence[CouncilSession]
+) -> Open | None:
+    """Whether a ballot is theirs is asked of the round's own roll, while it is open."""
+    marked = None
+    if who and line and line.round and line.standing.why == "voting":
+        marked = voting.mine_of(line.round.id, who.id).channel
+    return open_to(who, place, line, sessions, voted=marked is not None, on_paper=marked == "paper")
 
 
 def _running(shown: Sequence[queries.Shown], known: dict[int, Place], now: datetime) -> list[dict[str, Any]]:
@@ -159,7 +164,7 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
         "desks": five.desks(place, current.cycle if current else None, at_hand, len(listed)),
         "place": place,
         "line": line,
-        "open_now": open_to(who, place, line, sessions, voted=_voted(who, line)),
+        "open_now": _open_now(who, place, line, sessions),
         "running": listed,
         "done": library.newly_done(place.id, DONE),
         "sessions": [_session_line(s) for s in sessions],
@@ -299,7 +304,7 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
         "place": place,
         "line": line,
         "phases": own.phases,
-        "open_now": open_to(who, place, line, sessions, voted=_voted(who, line)),
+        "open_now": _open_now(who, place, line, sessions),
         "notices": [notice_line(s, {place.id: place}) for s in line.shown],
         "sessions": [_session_line(s) for s in sessions if s.cycle_id in (None, own.cycle.id)],
         "rounds": [_round_line(r) for r in rounds if r.cycle_id == own.cycle.id],

@@ -147,14 +147,17 @@ def open_to(
     sessions: Sequence[CouncilSession],
     *,
     voted: bool = False,
+    on_paper: bool = False,
 ) -> Open | None:
     """What is open to somebody in a community now: the most pressing act, the others small beside it."""
+    round_ = now_at.round if now_at else None
     visitor = rules.Visitor(
         frozenset(who.roles_in(place.path)) if who else frozenset(),
         who is not None and who.roll_entry(place.id) is not None,
         who is not None,
         voted,
-        now_at is not None and now_at.round is not None and now_at.round.unit == "household",
+        household=round_ is not None and round_.unit == "household",
+        on_web=round_ is not None and round_.on_web and not on_paper,
     )
     pages = _pages(place, now_at, sessions)
     standing = now_at.standing if now_at else None

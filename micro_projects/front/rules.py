@@ -39,6 +39,8 @@ class Visitor:
     voted: bool = False
     household: bool = False
     """Their household has one ballot, whoever casts it."""
+    on_web: bool = True
+    """They may vote with their account: the round has that way, and they handed in no paper."""
 
 
 PLAN = Offer(
@@ -88,7 +90,15 @@ VOTED = Offer(
     N_("查看或改投"),
 )
 HOUSEHOLD_VOTED = replace(VOTED, what=N_("您家的选票已经收到"))
-BALLOT = Offer(N_("先看看选票上有哪些项目"), N_("投票开始以后在同一页投票。"), "vote", N_("看选票上的项目"))
+AT_COUNTER = Offer(
+    N_("请到社区服务窗口投票"),
+    N_("带身份证到社区服务窗口领一张纸质选票，填好当面交。"),
+    "vote",
+    N_("看怎样投票"),
+)
+BALLOT = Offer(
+    N_("先看看选票上有哪些项目"), N_("什么时候投、怎样投，都在同一页上。"), "vote", N_("看选票上的项目")
+)
 RESOLVING = Offer(
     N_("看议事会表决哪些项目"), N_("这一轮由居民议事会逐项表决，居民不再投票。"), "vote", N_("看这些项目")
 )
@@ -154,7 +164,9 @@ def _wanted(who: Visitor, standing: Standing | None) -> list[Offer]:
     if "council_member" in who.roles:
         found.append(SESSION)
     if standing.why == "voting" and who.voted:
-        return [*found, HOUSEHOLD_VOTED if who.household else VOTED]
+        return [*found, _received(who)]
+    if standing.why == "voting" and not who.on_web:
+        return [*found, AT_COUNTER]
     if standing.why == "screening":
         return [*found, SECOND]
     may_vote = standing.why == "voting" and who.on_roll
@@ -164,3 +176,8 @@ def _wanted(who: Visitor, standing: Standing | None) -> list[Offer]:
         *((CAST,) if may_vote else _VOTING.get(standing.why, ())),
         *_STARTING.get(standing.why, ()),
     ]
+
+
+def _received(who: Visitor) -> Offer:
+    offer = HOUSEHOLD_VOTED if who.household else VOTED
+    return offer if who.on_web else replace(offer, text=N_("结果在截止后公布。"), label=RESULT.label)

@@ -209,7 +209,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         items += [
             DeskItem(
                 N_("%(round)s：请您投票"),
-                "voting.vote",
+                "voting.vote" if r.on_web else "voting.round",
                 {"code": r.code},
                 deadline=r.closes_at,
                 facts={"round": pages.title_of(r)},

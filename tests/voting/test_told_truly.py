@@ -8,8 +8,11 @@ import pytest
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import answers
+from micro_projects.voting.rounds import casting, queries
 from micro_projects.web.acting import act
+from support import papers
 from support.voting import Story
 
 FRONT = ("/", "/c/FT-LH", "/c/FT-LH/2026")
@@ -126,3 +129,44 @@ def test_the_councils_result_says_of_each_project_why(by_council: Story, client,
     letters = client.get("/letters").text
     assert "议事会表决，您的提案“长者饭堂”入选了" in letters
     assert "议事会表决结果公布了" in letters
+
+
+@pytest.mark.parametrize("channels", ["paper", "paper booth letter_code"])
+def test_a_round_without_the_web_takes_no_ballot_there(story: Story, client, sign_in, channels) -> None:
+    story.open_cycle(channels=channels, receipts=False)
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    own = f"/rounds/{story.round.code}"
+    with pytest.raises(Refused, match="no_web_channel"):
+        story.cast("resident01", story.codes[0])
+    sign_in("resident01")
+    for step in ("vote", "ballot"):
+        answer = client.post(f"{own}/{step}", data={"choices": story.codes[0]})
+        assert (answer.status_code, "这张选票没有计入" in answer.text) == (403, True)
+    assert queries.turnout(story.round.id) == {}
+    pages = (*FRONT, own, f"{own}/vote")
+    assert said_on(client, "带身份证到社区服务窗口领一张纸质选票", pages) == list(pages)
+    assert said_on(client, f'href="{own}/vote"', (*pages, "/desk", "/letters", f"{own}/recorded")) == []
+    assert "请带身份证到社区窗口投" in client.get("/letters").text
+
+
+def test_nobody_is_sent_to_a_counter_that_takes_no_ballot(story: Story, client, sign_in) -> None:
+    story.open_cycle(channels="web")
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    sign_in("resident01")
+    assert "可以在手机上投。" in client.get("/letters").text
+
+
+def test_who_handed_in_paper_is_not_asked_to_vote_again(voting: Story, client, sign_in) -> None:
+    with act() as now:
+        casting.hand_in(voting.round, papers.entry_of(voting, "resident01").id, now)
+    sign_in("resident01")
+    own = f"/rounds/{voting.round.code}"
+    assert said_on(client, f"您的{RECEIVED}") == list(FRONT)
+    pages = (*FRONT, own, f"{own}/recorded", f"{own}/vote")
+    assert said_on(client, "纸质选票已经交来", pages) == list(pages[3:])
+    for words in ("改投", "重新投", "再投一次"):
+        assert said_on(client, words, pages) == []

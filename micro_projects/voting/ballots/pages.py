@@ -42,7 +42,8 @@ class Way:
     `choose`: the ballot; POST filters, compares, reviews · `cast`: POST casts, GET shows that · `leave`: away without
     voting, and after casting · `again`: where to vote once more; empty: nowhere · `mine`: the voter's place in it ·
     `crumbs`: the way back on top, none at a tablet · `carried`: fields every form of the way brings along ·
-    `voter`: whose ballot it is, where no account says so · `frame`: the template that frames the pages.
+    `voter`: whose ballot it is, where no account says so · `frame`: the template that frames the pages ·
+    `channel`: `web`, where no code has shown that the round has this way.
     """
 
     choose: str
@@ -54,11 +55,14 @@ class Way:
     carried: Mapping[str, str] = field(default_factory=dict)
     voter: str = ""
     frame: str = "_frame/page.html"
+    channel: str = ""
 
 
 def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None = None) -> Response:
     """The ballot, with what was chosen so far; the projects in an order drawn for this view."""
-    open_ = round_.state == "open" and round_.opens_at <= now() < round_.closes_at
+    in_time = round_.state == "open" and round_.opens_at <= now() < round_.closes_at
+    barred = rules.barred(round_.channels, way.channel, way.mine.channel) if in_time else None
+    open_ = in_time and not barred
     lines = ballot_queries.lines(round_.id) if open_ and way.mine.voter else []
     asked = form.page.data
     order = ballot_list.order(asked.order, lines, random.SystemRandom())
@@ -73,6 +77,7 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
         way,
         open=open_,
         at=now(),
+        barred=words(barred, {}) if barred else (),
         items=listed.items,
         kept=listed.kept,
         map=map_,
@@ -96,6 +101,8 @@ def step(round_: Round, form: BallotForm, way: Way) -> Response:
 
 def reviewing(round_: Round, form: BallotForm, way: Way, wrong: Refused | None = None) -> Response:
     """Look at one's choices before casting; nothing is written."""
+    if barred := rules.barred(round_.channels, way.channel, way.mine.channel):
+        return choosing(round_, form, way, Refused(barred))
     lines = ballot_queries.lines(round_.id)
     terms = ballot_queries.terms_of(round_, lines)
     try:

@@ -39,6 +39,7 @@ def _addresses(round_: Round) -> Way:
         leave=url_for("voting.round", code=round_.code),
         again=url_for("voting.vote", code=round_.code),
         mine=Mine(True, "web"),
+        channel="web",
     )
 
 
@@ -127,6 +128,7 @@ def recorded(code: str) -> Any:
         crumbs=pages.breadcrumbs(round_),
         mine=mine,
         open=round_.state == "open" and now() < round_.closes_at,
+        barred=rules.barred(round_.channels, "web", mine.channel) is not None,
         receipt=bool(ballot and ballot.code and _stands(round_, ballot)),
         channel=_(rules.CHANNELS[mine.channel]) if mine.channel else "",
     )

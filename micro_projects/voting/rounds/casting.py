@@ -18,7 +18,7 @@ from sqlalchemy import delete, select
 
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import Refused, found
 from micro_projects.statements import insert_few
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
@@ -68,7 +68,7 @@ def seal(
     sheet: str = "",
 ) -> Sealed:
     """The same for somebody whose place in the round was just read, without writing it; refused when it may not be."""
-    entry_id = _permitted(round_, mine, now)
+    entry_id = _permitted(round_, mine, channel, now)
     named = ballot_rules.require_ballot(queries.terms(round_), ballot)
     receipt = receipts.new(word, _repeated(round_.id, entry_id, sheet)) if round_.receipts else None
     content = record_content.Content(named, receipt.hash if receipt else "")
@@ -121,13 +121,14 @@ def hand_in(round_: Round, entry_id: int, now: datetime) -> None:
 
 def require_voter(round_: Round, entry_id: int, now: datetime) -> None:
     """In time, on the frozen roll, and no paper handed in: else refused."""
-    _permitted(round_, queries.mine(round_.id, entry_id), now)
+    _permitted(round_, queries.mine(round_.id, entry_id), "paper", now)
 
 
-def _permitted(round_: Round | Casting, mine: Mine, now: datetime) -> int:
+def _permitted(round_: Round | Casting, mine: Mine, channel: str, now: datetime) -> int:
     rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)
     entry_id = found(mine.entry_id, rules.NOT_VOTER)
-    require(mine.channel != "paper", rules.PAPER_IS_IN)
+    if refusal := rules.barred(round_.channels, channel, mine.channel):
+        raise Refused(refusal)
     return entry_id
 
 

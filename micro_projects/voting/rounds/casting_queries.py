@@ -45,6 +45,7 @@ class Casting(NamedTuple):
     public_key: bytes | None
     frozen_hash: bytes
     ballot_size: int
+    channels: str
 
     @property
     def ref(self) -> Subject:

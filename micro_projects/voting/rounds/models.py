@@ -92,6 +92,11 @@ class Round(IsSubject, HasState, Base):
     void_ground: Mapped[str | None]
 
     @property
+    def on_web(self) -> bool:
+        """Whether one may vote with one's account."""
+        return "web" in self.channels.split()
+
+    @property
     def without_vote(self) -> bool:
         """The pack has the council resolve: no ballot was ever asked for, unlike where too few voted."""
         return self.resolve_by == "council" and self.extended_from is None

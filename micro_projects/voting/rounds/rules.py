@@ -100,6 +100,12 @@ PAPER_IS_IN = Refusal(
     N_("只算一张选票，以交来的纸质选票为准。如果没有交过，请马上到社区服务窗口核对。"),
     403,
 )
+NOT_ON_WEB = Refusal(
+    "no_web_channel",
+    N_("这一轮不能用账号在网上投票。"),
+    N_("带身份证到社区服务窗口领一张纸质选票，填好当面交。"),
+    403,
+)
 NOT_ROUND_YET = Refusal(
     "not_ready_to_freeze", N_("还有提案在等待，这一轮还不能冻结。"), N_("条件齐备后系统会自动冻结并公布。")
 )
@@ -153,6 +159,13 @@ FRACTION_OF_FEN = Refusal(
     N_("请把金额改为最多两位小数后再导入。"),
     422,
 )
+
+
+def barred(channels: str, channel: str, marked: str | None) -> Refusal | None:
+    """What keeps a voter from casting by `channel`; `marked` is the one by which they did before."""
+    if marked == "paper":
+        return PAPER_IS_IN
+    return NOT_ON_WEB if channel == "web" and channel not in channels.split() else None
 
 
 def require_in_time(state: str, opens_at: datetime, closes_at: datetime, now: datetime) -> None:

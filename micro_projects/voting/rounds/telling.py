@@ -17,6 +17,8 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.sentence import say
 
 BEGAN = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投，也可以到社区窗口投。")
+BEGAN_ON_WEB = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投。")
+BEGAN_AT_COUNTER = N_("%(place)s的居民投票开始了，到%(closes)s为止。请带身份证到社区窗口投。")
 LAST = N_("%(place)s的居民投票到%(closes)s截止，还没有投的请抓紧。")
 LAST_BEFORE = N_("%(place)s的居民投票到%(closes)s截止，您还没有投票。")
 """Letters of the first release say so; a slip of paper must not."""
@@ -31,9 +33,14 @@ RESULT_IS_NEWS = timedelta(days=7)
 def began(round_: Round, now: datetime) -> None:
     """Voting began."""
     place = db.session.get_one(Place, round_.place_id)
-    sentence = say(BEGAN, place=place.name, closes=round_.closes_at)
-    url = f"/rounds/{round_.code}/vote"
-    delivery.announce(place, round_.ref, "began", sentence, url, round_.closes_at, now, VOTERS)
+    text = BEGAN_ON_WEB if round_.channels == "web" else BEGAN if round_.on_web else BEGAN_AT_COUNTER
+    sentence = say(text, place=place.name, closes=round_.closes_at)
+    delivery.announce(place, round_.ref, "began", sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
+
+
+def _to_vote(round_: Round) -> str:
+    """The ballot; or the page that says how one votes."""
+    return f"/rounds/{round_.code}/vote" if round_.on_web else f"/rounds/{round_.code}"
 
 
 def result(round_: Round, winners: int, now: datetime) -> None:
@@ -63,7 +70,7 @@ def tell(due: Due, now: datetime) -> None:
     round_ = queries.by_id(int(due.key.partition(":")[0]))
     place = db.session.get_one(Place, round_.place_id)
     sentence = say(LAST, place=place.name, closes=round_.closes_at)
-    url = f"/rounds/{round_.code}/vote"
+    url = _to_vote(round_)
     delivery.announce(place, round_.ref, _ends(round_), sentence, url, round_.closes_at, now, VOTERS)
 
 
