@@ -60,8 +60,14 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
         vote_effects.void_session(by, subject_id, now)
 
 
+def proposals_moved(proposals: Sequence[Any], act: str, by: Actor, now: datetime) -> None:
+    """Proposals returned to deliberation (D2 upheld): what the council decided about them is void."""
+    if act == "return":
+        vote_effects.void_about_each(by, [one.id for one in proposals], now)
+
+
 def proposal_moved(proposal: Any, act: str, now: datetime) -> None:
-    """A proposal returned to deliberation (D2 upheld): what the council decided about it is void."""
+    """The same of one, by whoever took its step."""
     if act == "return":
         vote_effects.void_about(queries.who_took(proposal.ref, "proposal.return"), proposal.id, now)
 
@@ -82,7 +88,7 @@ ANSWERS = {
 }
 LISTENS = (
     ("lot_drawn", LOT_PURPOSE, minutes_actions.signers_drawn),
-    ("proposal_moved", "proposal", proposal_moved),
+    ("proposals_moved", "proposal", proposals_moved),
     ("role_given", "person", live.members_changed),
     ("role_ended", "person", live.members_changed),
 )

@@ -70,6 +70,7 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
         if act in STEPPED and (before, act) not in QUIET:
             _disclose(proposal, act, before, at)
         calls.emit("proposal_moved", "proposal", proposal, act, at)
+    calls.emit("proposals_moved", "proposal", proposals, act, by, at)
 
 
 def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:

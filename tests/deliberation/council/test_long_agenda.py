@@ -7,10 +7,14 @@ from sqlalchemy import select
 
 from makers.conditions import opine
 from makers.council import Council
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
+from micro_projects.deliberation.council.motions import vote_actions
 from micro_projects.deliberation.council.recusals import finding
+from micro_projects.deliberation.council.sessions import actions as sessions
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.proposals.proposal.moving import take_each
 from micro_projects.web.acting import act
 from support.statements import counted
 from support.voting import Story
@@ -59,6 +63,53 @@ def test_a_notice_asks_nothing_for_each_proposal(story):
             story.disclose("D2", some)
         found.append(questions(asked))
     assert found[1] - found[0] < MORE
+
+
+@pytest.mark.each_database
+def test_proposals_that_go_back_void_their_votes_and_no_other_by_one_question(story):
+    made = [story.propose(f"项目{n}", 10_000) for n in range(4)]
+    story.deliberate(made)
+    with act() as now:
+        for proposal in made:
+            opine(story.actor("officer"), proposal, proposal.estimate, now)
+    council = Council(story.app, story.clock, story.founded)
+    council.convene()
+    council.open()
+    for number in range(1, 5):
+        council.open_item(number)
+        council.call(number)
+        council.vote(number, yes=range(1, 13))
+        assert council.declare(number) == "carried"
+    officer = story.actor("officer")
+    with counted() as asked, act() as now:
+        take_each(made[:3], "return", by=officer, at=now)
+    states = {council.item(n).subject_id: council.motion(n).state for n in range(1, 5)}
+    assert [states[one.id] for one in made] == ["voided", "voided", "voided", "carried"]
+    voided = select(JournalEntry.person_id).where(JournalEntry.act == "motion.void")
+    assert db.session.scalars(voided).all() == [officer.id] * 3
+    assert sum(one.startswith("SELECT") and "JOIN motion" in one for one in asked) == 1
+
+
+@pytest.mark.postgres
+def test_who_came_and_how_they_voted_is_written_at_once(story):
+    council = Council(story.app, story.clock, story.founded)
+    council.convene("垃圾分类")
+    council.begin()
+    people = [council.member(n).id for n in range(1, 17)]
+    with counted() as asked:
+        with act() as now:
+            sessions.check_in_others(council.moderator, council.session, [*people, people[0]], now)
+        with act() as now:
+            sessions.open_session(council.moderator, council.session, now)
+        council.open_item()
+        council.move("main", "各楼设一个回收点")
+        council.second(1)
+        council.call()
+        with act() as now:
+            vote_actions.record_others(council.moderator, council.session, council.motion(), people, now)
+    assert len(council.hall.here) == len(council.hall.voted(council.motion())) == 16
+    for table in ("attendance", "council_vote"):
+        assert sum(one.startswith(f"INSERT INTO {table} ") for one in asked) == 1
 
 
 def test_the_authors_of_two_proposals_of_one_title_are_both_told(story, monkeypatch):

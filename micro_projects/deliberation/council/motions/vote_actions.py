@@ -147,7 +147,6 @@ def _by_name(by: Actor, hall: Hall, motion: Motion, person_id: int, choice: str,
     db.session.add(
         CouncilVote(motion_id=motion.id, person_id=person_id, choice=choice, at=now, entered_by=by.id)
     )
-    db.session.flush()
     hall.votes[motion.id].append(halls.Vote(person_id, hall.names[person_id], choice, by.id))
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
@@ -149,7 +150,12 @@ def void_session(by: Actor, session_id: int, now: datetime) -> None:
 
 def void_about(by: Actor, subject_id: int, now: datetime) -> None:
     """A subject went back to be decided anew: the newest result about it is void."""
-    void(by, list(queries.decided_about(subject_id))[:1], now)
+    void_about_each(by, [subject_id], now)
+
+
+def void_about_each(by: Actor, subject_ids: Sequence[int], now: datetime) -> None:
+    """The same of several."""
+    void(by, [newest for newest, *_ in queries.decided_about_each(subject_ids).values()], now)
 
 
 def _disclose(

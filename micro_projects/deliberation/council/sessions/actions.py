@@ -119,7 +119,7 @@ def check_in_others(by: Actor, session: CouncilSession, people: Sequence[int], n
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session), refusals.ONLINE_ONLY)
     hall = halls.hall(session)
-    for person in people:
+    for person in dict.fromkeys(people):
         if person not in hall.here:
             record_presence(by, hall, person, "in_person", now)
 
@@ -138,7 +138,6 @@ def record_presence(by: Actor, hall: Hall, person_id: int, channel: str, now: da
             entered_by=by.id,
         )
     )
-    db.session.flush()
     journal.write(by, "session.check_in", hall.session.ref, now, person=person_id, channel=channel)
 
 

@@ -277,13 +277,21 @@ def passed_on(place_id: int) -> Sequence[tuple[Motion, str]]:
 
 def decided_about(subject_id: int) -> Sequence[Motion]:
     """Motions on a subject whose result stands, newest first."""
-    query = select(Motion).join(AgendaItem, AgendaItem.id == Motion.item_id)
+    return decided_about_each([subject_id]).get(subject_id, [])
+
+
+def decided_about_each(subject_ids: Sequence[int]) -> dict[int | None, list[Motion]]:
+    """The same by subject, of those that have any."""
+    query = select(AgendaItem.subject_id, Motion).join(Motion, AgendaItem.id == Motion.item_id)
     query = query.where(
-        AgendaItem.subject_id == subject_id,
+        AgendaItem.subject_id.in_(subject_ids),
         Motion.kind.in_(("main", "defer", "refer")),
         Motion.state.in_(("carried", "lost", "to_residents")),
     )
-    return db.session.scalars(query.order_by(Motion.id.desc())).all()
+    found: dict[int | None, list[Motion]] = {}
+    for subject_id, one in db.session.execute(query.order_by(Motion.id.desc())):
+        found.setdefault(subject_id, []).append(one)
+    return found
 
 
 def name(person_id: int | None) -> str:
