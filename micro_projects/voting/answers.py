@@ -179,9 +179,13 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
         if round_.resolve_by == "council":
             said["title"] = _("由议事会逐项表决")
         return said | {"resolve_by": round_.resolve_by} | _to_vote(round_)
-    votes = at.tally.votes if at.tally else None
-    facts = {"rank": at.allocation.place if at.allocation else 0, "votes": votes}
-    title = _("由议事会逐项表决") if votes is None else _("居民投票结果：第%(rank)s位，%(votes)s票", **facts)
+    rank = at.allocation.place if at.allocation else 0
+    if at.tally is None:
+        title = _("由议事会逐项表决")
+    elif round_.in_points:
+        title = _("居民投票结果：第%(rank)s位，%(score)s分", rank=rank, score=at.tally.score)
+    else:
+        title = _("居民投票结果：第%(rank)s位，%(votes)s票", rank=rank, votes=at.tally.votes)
     url = url_for("voting.result", code=round_.code) + f"#p-{at.project.code}"
     reason = round_files.explanations([at], round_files.voice(_, [at])).get(at.project.code, "")
     return {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}

@@ -179,6 +179,7 @@ CODES = {
     "round.held_by": {"worker": N_("社区工作人员")},
     "round.ground": GROUNDS,
     "round.step": STEPS,
+    "rule_by": {"points": N_("得分，不是选它的选票有几张")},
     "ties": TIE_RULE,
 }
 """What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""

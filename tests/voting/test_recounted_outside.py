@@ -53,6 +53,7 @@ def test_records_and_frozen_terms_give_the_result(story: Story, pack: dict[str, 
     assert found.winners == list(ours.winners)
     assert found.order == list(ours.order)
     assert found.votes == dict(ours.votes)
+    assert found.scores == dict(ours.scores)
     assert found.spent == ours.spent
 
 

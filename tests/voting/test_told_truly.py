@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from io import BytesIO
 
 import pytest
+from pypdf import PdfReader
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
@@ -158,6 +160,22 @@ def test_nobody_is_sent_to_a_counter_that_takes_no_ballot(story: Story, client, 
     story.to(story.round.opens_at)
     sign_in("resident01")
     assert "可以在手机上投。" in client.get("/letters").text
+    assert "纸质" not in client.get("/rounds/mine").text
+
+
+@pytest.mark.parametrize("channel", ["web", "paper"])
+def test_a_voting_letter_names_no_way_that_the_round_lacks(story: Story, client, sign_in, channel) -> None:
+    story.open_cycle(channels=f"{channel} letter_code")
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    sign_in("worker1")
+    entry = papers.entry_of(story, "resident01").code
+    letter = client.post(f"/rounds/{story.round.code}/letters/one", data={"entry": entry})
+    said = "".join(PdfReader(BytesIO(letter.data)).pages[0].extract_text().replace("\u200b", "").split())
+    assert ("登录" in said, "纸质" in said) == (channel == "web", channel == "paper")
+    sign_in("resident01")
+    assert ("纸质" in client.get("/rounds/mine").text) == (channel == "paper")
 
 
 def test_who_handed_in_paper_is_not_asked_to_vote_again(voting: Story, client, sign_in) -> None:

@@ -33,7 +33,7 @@ class Rate(NamedTuple):
     answers: int
     yes: int
     asked_again: int
-    """The same after a year."""
+    """The same when asked again."""
     solved_again: int
     silent: int
     """Projects of which too few answered."""

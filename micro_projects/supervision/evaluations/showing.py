@@ -34,7 +34,7 @@ class Shown(NamedTuple):
 def course(one: Course, now: datetime) -> Shown:
     """One asking as its page tells it."""
     made, number = one.evaluation, (one.draw or one.evaluation).number  # type: ignore[union-attr]
-    title = _("启用一年后再问") if number == 2 else _("启用后第一次问")
+    title = _("启用后第二次问") if number == 2 else _("启用后第一次问")
     if made is None:
         waits = (
             _("已经抽签，到日子就请抽到的居民回答。")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import csv
 import io
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Any
 
@@ -30,6 +30,7 @@ class Result:
     spent: int
     costs: dict[str, int]
     needs_lot: bool
+    scores: dict[str, int] = field(default_factory=dict)
 
 
 def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], str]:
@@ -105,6 +106,7 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
         int(found.spent),
         dict(terms.costs),
         bool(found.needs_lot),
+        {code: int(score) for code, score in found.scores.items()},
     )
 
 

@@ -62,6 +62,16 @@ def _letter(to: Recipient, name: str, code: str) -> dict[str, Any]:
     }
 
 
+def _once(round_: Round) -> str:
+    if round_.unit == "household":
+        return str(_("一户一票：这是您全家的一张选票，家里谁来投都行。截止前可以再投，以最后一次为准。"))
+    if not round_.on_web:
+        return str(_("一人一票。截止前可以再投，以最后一次为准。"))
+    return str(
+        _("一人一票。截止前可以再投，以最后一次为准；有账号的，登录后投和用这个码投，也以最后一次为准。")
+    )
+
+
 def _said(round_: Round) -> dict[str, Any]:
     """What every letter of the round says."""
     place = queries.place_of(round_)
@@ -73,12 +83,8 @@ def _said(round_: Round) -> dict[str, Any]:
     ]
     home = round_.unit == "household"
     notes = [
-        _("一户一票：这是您全家的一张选票，家里谁来投都行。截止前可以再投，以最后一次为准。")
-        if home
-        else _(
-            "一人一票。截止前可以再投，以最后一次为准；有账号的，登录后投和用这个码投，也以最后一次为准。"
-        ),
-        _("交了纸质选票，就以纸质选票为准，这个码不能再用。"),
+        _once(round_),
+        *([_("交了纸质选票，就以纸质选票为准，这个码不能再用。")] if round_.on_paper else []),
         _("码是您家的，请不要给外人看，也不要拍照发出去。信丢了，到窗口补发，旧码就作废。")
         if home
         else _("码是您本人的，请不要给别人看，也不要拍照发出去。信丢了，到窗口补发，旧码就作废。"),

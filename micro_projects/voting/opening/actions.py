@@ -218,7 +218,7 @@ def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) 
         winners=len(counted.winners),
         spent=Money(int(counted.spent)),
         least={"score": round_.least},
-        result=as_disclosed(counted),
+        result=as_disclosed(counted, in_points=round_.in_points),
     )
 
 
@@ -277,9 +277,10 @@ def _resolve(by: Actor, proposals: Sequence[Proposal], funded: bool, round_: Rou
         letters.resolved(proposal, round_, now)
 
 
-def as_disclosed(counted: Count) -> dict[str, Any]:
-    """The result for machines: per project votes, place and whether funded."""
-    return {
+def as_disclosed(counted: Count, *, in_points: bool = False) -> dict[str, Any]:
+    """The result for machines: per project votes, place and whether funded; its points, where those decide."""
+    scores = {"scores": {code: int(score) for code, score in counted.scores.items()}} if in_points else {}
+    return scores | {
         "order": list(counted.order),
         "spent": int(counted.spent),
         "votes": dict(counted.votes),

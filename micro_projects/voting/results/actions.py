@@ -226,7 +226,7 @@ def _sentence(round_: Round) -> Sentence:
 
 def _facts(round_: Round, lines: Sequence[queries.Line]) -> dict[str, Any]:
     differs = reconcile_rules.differing(reconcile_queries.account(round_.id))
-    return {
+    return ({"rule_by": "points"} if round_.in_points and round_.ballots is not None else {}) | {
         "differences": [reconcile_rules.figures(line) for line in differs],
         "round": round_.code,
         "frozen_hash": round_.frozen_hash.hex(),
@@ -247,6 +247,7 @@ def _facts(round_: Round, lines: Sequence[queries.Line]) -> dict[str, Any]:
                 "title": line.project.title,
                 "votes": line.tally.votes if line.tally else None,
             }
+            | ({"score": int(line.tally.score)} if line.tally and round_.in_points else {})
             for line in lines
         ],
     }

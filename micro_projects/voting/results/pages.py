@@ -211,7 +211,7 @@ def _bar(round_: Round, plain: Explanation | None, before: int, cost: int, funde
 
 
 def _unit(round_: Round) -> str:
-    return "" if round_.form in ("approval", "budgeted") else _(" 分")
+    return _(" 分") if round_.in_points else ""
 
 
 def _ties(known: Sequence[Explanation], voice: Voice, by_shares: bool) -> list[str]:

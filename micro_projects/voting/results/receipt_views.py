@@ -98,6 +98,7 @@ def _page(
 @allow("round.mine")
 def mine() -> Any:
     """In which rounds a ballot is recorded in one's name: yes or no and the channel, never what it says."""
+    every = receipt_queries.recorded(me().id)
     rows = [
         {
             "title": f"{recorded.place} {pages.title_of(recorded.round)}",
@@ -109,9 +110,10 @@ def mine() -> Any:
             if recorded.channel
             else _("没有"),
         }
-        for recorded in receipt_queries.recorded(me().id)
+        for recorded in every
     ]
-    return _unkept(render_template("voting/results/mine.html", rows=rows))
+    paper = any(one.round.on_paper and one.round.state == "open" for one in every)
+    return _unkept(render_template("voting/results/mine.html", rows=rows, paper=paper))
 
 
 def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:

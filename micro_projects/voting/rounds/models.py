@@ -97,6 +97,16 @@ class Round(IsSubject, HasState, Base):
         return "web" in self.channels.split()
 
     @property
+    def on_paper(self) -> bool:
+        """Whether one may hand in a paper ballot."""
+        return "paper" in self.channels.split()
+
+    @property
+    def in_points(self) -> bool:
+        """Whether the rule goes by a project's points, not by how many ballots name it."""
+        return self.form in ("ranked", "points")
+
+    @property
     def without_vote(self) -> bool:
         """The pack has the council resolve: no ballot was ever asked for, unlike where too few voted."""
         return self.resolve_by == "council" and self.extended_from is None

@@ -178,6 +178,12 @@ WRONG: dict[str, tuple[tuple[str, int], Edit, set[tuple[str, str]]]] = {
         put(6, "result", "votes", "FT-LH-2026-001"),
         {("tally", "tally_other")},
     ),
+    "points of a project": (
+        ("round.counted", 0),
+        put({"FT-LH-2026-001": 60}, "result", "scores"),
+        {("tally", "tally_other")},
+    ),
+    "a project's points on the result": (D3, put(60, "projects", 0, "score"), {("tally", "tally_other")}),
     "winners": (
         ("round.counted", 0),
         put(["FT-LH-2026-001"], "result", "winners"),

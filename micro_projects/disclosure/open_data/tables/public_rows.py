@@ -120,9 +120,9 @@ def results(data: Dataset) -> Iterator[Row]:
     frozen = {d.about: d for d in data.of("round.frozen")}
     for code, told in {d.about: d for d in data.of("round.counted")}.items():
         result = told.facts.get("result") or {}
-        costs = (
-            {p["code"]: p["cost"] for p in frozen[code].facts.get("projects", ())} if code in frozen else {}
-        )
+        terms = frozen[code].facts if code in frozen else {}
+        costs = {p["code"]: p["cost"] for p in terms.get("projects", ())}
+        scores = result.get("scores" if terms.get("form") in ("ranked", "points") else "votes", {})
         for rank, project in enumerate(result.get("order", ()), 1):
             if data.is_mine(project):
                 yield {
@@ -133,6 +133,7 @@ def results(data: Dataset) -> Iterator[Row]:
                     "votes": result["votes"].get(project),
                     "rank": rank,
                     "funded": project in result["winners"],
+                    "score": scores.get(project),
                 }
 
 

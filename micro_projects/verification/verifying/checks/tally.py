@@ -120,7 +120,7 @@ def _compare(code: str, found: _Round, right: Result, least: int | None) -> Iter
         facts, where = found.counted.facts, found.counted.where
         told = shape.mapping(facts, "result")
         yield from _same(where, code, "ballots", shape.number(facts, "ballots"), right.ballots)
-        for what in ("order", "votes", "spent"):
+        for what in ("order", "votes", "spent", *(["scores"] if "scores" in told else [])):
             yield from _same(where, code, what, told.get(what), getattr(right, what))
         yield from _same(where, code, "winners", told.get("winners"), right.winners)
         score = shape.mapping(facts, "least").get("score")
@@ -142,6 +142,8 @@ def _compare(code: str, found: _Round, right: Result, least: int | None) -> Iter
         said = (line.get("votes"), line.get("funded"), line.get("cost"))
         again = (right.votes.get(project), project in right.winners, right.costs.get(project))
         yield from _same(where, code, project[:40], list(said), list(again))
+        if "score" in line:
+            yield from _same(where, code, project[:40], line["score"], right.scores.get(project))
 
 
 def _same(where: str, code: str, what: str, said: object, right: object) -> Iterator[Line]:

@@ -19,6 +19,15 @@ NAMES = {
     "mes_add1+greedy": N_("均等份额，逐步加高，余款再按得票"),
 }
 STOPS_AT_LEAST = N_("按得票排，放不下就停，至少 %(least)s")
+IN_POINTS = {
+    NAMES["greedy"]: N_("按得分排，放不下的跳过"),
+    NAMES["greedy_no_skip"]: N_("按得分排，放不下就停"),
+    NAMES["greedy_threshold"]: N_("按得分排，至少 %(least)s"),
+    NAMES["mes+greedy"]: N_("均等份额，余款再按得分"),
+    NAMES["mes_add1+greedy"]: N_("均等份额，逐步加高，余款再按得分"),
+    STOPS_AT_LEAST: N_("按得分排，放不下就停，至少 %(least)s"),
+}
+"""Where ballots rank or give points."""
 SAME = N_("同一批选票，%(rules)s 种规则选出的项目完全一样。")
 DIFFER = N_("同一批选票，%(rules)s 种规则有 %(results)s 种结果：%(some)s要看用哪种规则。")
 ALWAYS = N_("%(count)s 个项目不论哪种规则都入选。")
@@ -44,7 +53,7 @@ def rule_name(rule: Rule, form: str, voice: Voice) -> str:
     """What the column of a rule is called."""
     least = "" if rule.min_score is None else voice.figure(rule.min_score, form)
     named = STOPS_AT_LEAST if rule.name == "greedy_no_skip" and least else NAMES[rule.name]
-    return voice.say(named, least=least)
+    return voice.say(named if form == "approval" else IN_POINTS.get(named, named), least=least)
 
 
 def headline(outcomes: Sequence[Outcome], voice: Voice) -> str:
