@@ -78,6 +78,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         going=next((step for step in steps if step.state in ("now", "late")), None),
         mine=queries.mine_of(round_.id, actor.id if actor else None),
         grounds=rules.GROUNDS,
+        counting_rules=rules.RULES,
         counted=round_.state in rules.COUNTED,
         lot=queries.tie_lot(round_.id) if round_.state == "reconciled" else None,
         motion=motion,

@@ -57,6 +57,15 @@ def test_notice_proposal_recount_and_open_data_tell_the_points(adopted: Story, c
     assert ("按得分排" in compared, "按得票" in compared) == (True, False)
 
 
+def test_voters_are_told_beforehand_how_it_is_counted(story: Story, client) -> None:
+    story.open_cycle(ballot_form="ranked", ballot_choices=2, rule="mes+greedy", overshoot=250)
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+    page = words(client, f"/rounds/{story.freeze().code}")
+    assert "计票规则：均等份额法；剩下的钱再从得票最多的开始选。 按得分算" in page
+    assert "排第 1 的得 2 分，每往后一位少 1 分" in page
+    assert "最后一项可超出预算的比例 2.5%" in page
+
+
 def test_where_ballots_tick_nothing_speaks_of_points(voting: Story, client) -> None:
     voting.cast_many([voting.codes[:1]] * 15)
     voting.close()

@@ -9,9 +9,11 @@ import pytest
 from pypdf import PdfReader
 
 from micro_projects.community.people.models import RollEntry
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import answers
+from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import casting, queries
 from micro_projects.web.acting import act
 from support import papers
@@ -126,6 +128,11 @@ def test_the_councils_result_says_of_each_project_why(by_council: Story, client,
     )
     assert sorted(reasons, key=page.index) == list(reasons)
     assert "0 票" not in page
+    notice = notices.newest(by_council.round.id, "D3")[0]
+    attached = round_files.attached_to(notice)["explanations"][1].decode()
+    assert [line.partition("：")[2] for line in attached.splitlines()] == list(reasons)
+    posted = client.get(f"/notices/{notice.code}").text
+    assert ("结果说明" in posted, "得票" in posted) == (True, False)
     assert said_on(client, "议事会的表决结果正在公示") == list(FRONT)
     sign_in("resident01")
     letters = client.get("/letters").text

@@ -221,7 +221,9 @@ def _listed(
 def table(key: str, rows: Sequence[Mapping[str, Any]], at: Where = NOWHERE) -> Table:
     """Dicts of plain values as a table; a column is there when some row has it."""
     there = at.under(key)
-    keys = sorted({k for row in rows for k in row}, key=lambda k: _order(k, there))
+    keys = sorted(
+        {k for row in rows for k, v in row.items() if v is not None}, key=lambda k: _order(k, there)
+    )
     kinds = ["money" if k in MONEY else "number" if _counts(k, rows) else "text" for k in keys]
     cells = [[_cell(k, row.get(k), there) for k in keys] for row in rows]
     return Table(label(key), [(label(k, there), kind) for k, kind in zip(keys, kinds, strict=True)], cells)

@@ -226,7 +226,8 @@ def _sentence(round_: Round) -> Sentence:
 
 def _facts(round_: Round, lines: Sequence[queries.Line]) -> dict[str, Any]:
     differs = reconcile_rules.differing(reconcile_queries.account(round_.id))
-    return ({"rule_by": "points"} if round_.in_points and round_.ballots is not None else {}) | {
+    rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})
+    return ({} if round_.ballots is None else rule) | {
         "differences": [reconcile_rules.figures(line) for line in differs],
         "round": round_.code,
         "frozen_hash": round_.frozen_hash.hex(),
@@ -236,7 +237,6 @@ def _facts(round_: Round, lines: Sequence[queries.Line]) -> dict[str, Any]:
         "invalid": round_.invalid,
         "roll": round_.roll_size,
         "turnout": queries.turnout(round_.id),
-        "rule": round_.rule,
         "least": round_.least,
         "projects": [
             {

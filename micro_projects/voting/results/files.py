@@ -11,7 +11,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel import csv_file
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.voting.counting import Count
 from micro_projects.voting.counting.pabulib.writer import Cast, write
 from micro_projects.voting.counting.round_json import Record, write_json
@@ -21,6 +21,11 @@ from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.results import file_about
 from micro_projects.voting.rounds import queries, record_content, rules
 from micro_projects.voting.rounds.models import Round
+
+CARRIED = N_("议事会表决通过。")
+RIVAL = N_("它和“%(other)s”只能办一件，那一件先表决，已经入选。")
+TOO_DEAR = N_("表决到它时预算只剩 %(left)s，不够 %(cost)s。")
+LOST = N_("议事会表决没有通过。")
 
 
 def records_public(round_: Round) -> bool:
@@ -110,6 +115,27 @@ def explanations(lines: Sequence[queries.Line], said: Voice) -> dict[str, str]:
     return {project: said.text(told_) for project, told_ in told(known, said).items()}
 
 
+def resolved(round_: Round, lines: Sequence[queries.Line], said: Voice) -> dict[str, str]:
+    """The same where the council resolved one by one. What could not be funded says so, however it voted."""
+    reasons, left = {}, round_.budget.fen
+    funded_of: dict[str, str] = {}
+    for line in lines:
+        project, group = line.project, line.project.exclusive_group
+        if line.allocation and line.allocation.funded:
+            reasons[project.code] = said.say(CARRIED)
+            left -= project.cost.fen
+            funded_of[group] = project.title
+        elif group and group in funded_of:
+            reasons[project.code] = said.say(RIVAL, other=funded_of[group])
+        elif project.cost.fen > left:
+            reasons[project.code] = said.say(
+                TOO_DEAR, left=said.money(left), cost=said.money(project.cost.fen)
+            )
+        else:
+            reasons[project.code] = said.say(LOST)
+    return reasons
+
+
 def voice(translate: Translate, lines: Sequence[queries.Line], money: type[Money] = Money) -> Voice:
     """How explanations speak: a language, amounts with their sign, projects by title."""
     titles = {line.project.code: line.project.title for line in lines}
@@ -132,7 +158,10 @@ ATTACHED = ("explanations", "result.json", "records.csv", "round.json", "records
 def attachments(round_: Round) -> Attachments:
     """What goes with D3: explanations always, records where there are enough of them."""
     if round_.ballots is None:
-        return {}
+        lines = queries.result(round_.id)
+        reasons = resolved(round_, lines, voice(str, lines))
+        text = "\n".join(f"“{line.project.title}”：{reasons[line.project.code]}" for line in lines)  # zh only
+        return {"explanations": ("text/plain", text.encode())}
     counted = count_queries.counted(round_)
     parts = {
         "explanations": ("text/plain", explained(round_, counted).encode()),

@@ -139,10 +139,11 @@ def _rows(round_: Round, lines: Sequence[queries.Line], voice: Voice) -> list[Ro
     money, rows, spent = amounts(round_.currency), [], 0
     plains = {line.project.code: _plain(line) for line in lines}
     winners = bought_in(plain for plain in plains.values() if plain)
+    resolved = {} if all(plains.values()) else round_files.resolved(round_, lines, voice)
     for rank, line in enumerate(lines, start=1):
         plain, cost = plains[line.project.code], line.project.cost.fen
         funded = bool(line.allocation and line.allocation.funded)
-        said = sentences(plain, voice, winners) if plain else [_council(round_, line, lines[: rank - 1])]
+        said = sentences(plain, voice, winners) if plain else [resolved[line.project.code]]
         before, spent = spent, spent + (cost if funded else 0)
         rows.append(
             Row(
@@ -180,20 +181,6 @@ def _url(line: queries.Line) -> str:
     if line.project.proposal_id is None:
         return ""
     return str(url_for("proposals.proposal", code=line.project.code))
-
-
-def _council(round_: Round, line: queries.Line, before: Sequence[queries.Line]) -> str:
-    """The council resolved one by one; there was no count. What could not be funded says so, however it voted."""
-    if line.allocation and line.allocation.funded:
-        return str(_("议事会表决通过。"))
-    funded = [other.project for other in before if other.allocation and other.allocation.funded]
-    group = line.project.exclusive_group
-    if rival := next((other for other in funded if group and other.exclusive_group == group), None):
-        return str(_("它和“%(other)s”只能办一件，那一件先表决，已经入选。", other=rival.title))
-    left = Money(round_.budget.fen - sum(other.cost.fen for other in funded))
-    if line.project.cost > left:
-        return str(_("表决到它时预算只剩 %(left)s，不够 %(cost)s。", left=left, cost=line.project.cost))
-    return str(_("议事会表决没有通过。"))
 
 
 def _bar(round_: Round, plain: Explanation | None, before: int, cost: int, funded: bool) -> Bar | None:

@@ -55,6 +55,7 @@ COUNTED = ("counted", "adopted")
 
 CHANNELS = pack_rules.CHANNELS
 FORMS = pack_rules.FORMS
+RULES = pack_rules.RULES
 """Ballot forms, as people read them (`ballot_rules.FORMS` says what each allows)."""
 
 ANNOUNCED = timedelta(days=3)
