@@ -414,9 +414,12 @@ class Works(Story):
             due = self.lots()[0].number_due_at - self.now
             if due > timedelta(0):
                 self.pass_days(due / timedelta(days=1) + 0.01)
+            lot = self.lots()[0]
             for login in ("worker1", "affairs"):
                 with act() as now:
-                    lots.enter_number(self.as_(login), self.lots()[0], number, now)
+                    lots.enter_number(self.as_(login), lot, number, now)
+            if lot.drawn_at is None:  # the clock draws from many
+                self.pass_days(0.01)
 
     @kept
     def evaluating(self) -> Works:

@@ -284,6 +284,7 @@ def test_drawn_by_lot_asked_and_replaced(hall: Hall) -> None:
     hall.clock.move_to(soon)
     for login in ("worker1", "moderator"):
         done(lots.enter_number, hall.as_(login), lot, "52017")
+    tick(hall.app)
     rows = queries.participants(hall.forum.id)
     assert len(rows) == 6
     assert {p.row.state for p in rows} == {"asked"}

@@ -65,6 +65,7 @@ def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, f
     for login in ("worker1", "moderator"):
         with act() as now:
             lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
+    tick(inside)
     assert "本人答复" not in chair.open(RUN).text, "only a worker answers for somebody"
     listed = worker.press(RUN, "本人答复参加")
     assert (listed.path, "已确定1人参加" in listed.text) == (RUN, True)
