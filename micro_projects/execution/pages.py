@@ -184,7 +184,8 @@ def _flow(whole: page_queries.Whole) -> dict[str, Any]:
     elif whole.contract:
         stages.append((_("合同金额"), contracted, _("含变更，已减去决算结余")))
     if whole.contract:
-        stages.append((_("已拨付"), balances["paid"], _("质保金%(sum)s另存", sum=balances["retention"])))
+        kept = _("质保金%(sum)s另存", sum=balances["retention"]) if balances["retention"] else ""
+        stages.append((_("已拨付"), balances["paid"], kept))
     where = _("按出资比例退回") if others else _("退回资金池")
     return {
         "stages": stages,

@@ -82,7 +82,9 @@ def _contract(whole: Whole) -> Document:
                 (_("预付款"), contract.advance if contract.advance > ZERO else ""),
                 (
                     _("质保金"),
-                    _("每次付节点款留%(share)s%%，预付款不留", share=f"{contract.retention / 100:g}"),
+                    _("每次付节点款留%(share)s%%，预付款不留", share=f"{contract.retention / 100:g}")
+                    if contract.retention
+                    else "",
                 ),
                 (_("逾期违约金"), _late(contract)),
                 (_("签订"), day(contract.signed_on)),

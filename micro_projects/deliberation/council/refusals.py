@@ -190,6 +190,9 @@ NOTHING_TO_ADD = Refusal(
 OBSERVERS_CLOSED = Refusal(
     "observers_closed", N_("这次会议已经不能再报名旁听。"), N_("可以到会场看看是否还有空位。")
 )
+NO_OBSERVER_SEATS = Refusal(
+    "no_observer_seats", N_("这次会议不预留旁听席，不用报名。"), N_("可以到会场看看是否还有空位。")
+)
 ALREADY_OBSERVER = Refusal("already_observer", N_("已经报过名了。"), N_("不需要再报。"))
 MEMBER_IS_NO_OBSERVER = Refusal(
     "member_is_no_observer", N_("议事会成员到会签到即可，不占旁听席。"), N_("请按时到会。"), 422

@@ -60,6 +60,20 @@ def text(
     return Document(title, office, project.code, now, pieces, watermark=_("待签"))
 
 
+def _kept(pack: Pack) -> str:
+    """The warranty runs from the day of first use, which may lie before that of the acceptance."""
+    if not pack.retention:
+        return str(_("不留质保金；质保期自启用之日起%(months)d个月。", months=pack.retention_months))
+    return str(
+        _(
+            "每次付节点款留%(share)s%%作质保金，预付款不留；质保期自启用之日起%(months)d个月，"
+            "期满、没有未修好的缺陷时退还。",
+            share=f"{pack.retention / 100:g}",
+            months=pack.retention_months,
+        )
+    )
+
+
 def _clauses(kind: str, pack: Pack) -> list[str]:
     own = {
         "service": _("乙方安排有相应资格的人员到场；人员变动要提前告诉社区，服务次数和时长不得减少。"),
@@ -70,16 +84,14 @@ def _clauses(kind: str, pack: Pack) -> list[str]:
         _("乙方按居民决议的内容完成。要改变内容、金额或工期的，先按规定办理变更并公示，没有生效前不得改变。"),
         own,
         _("每个节点完成后，乙方提交表中的佐证，由居民监督员查验、社区工作者核实。核实后才付这个节点的款。"),
-        _(
-            "每次付节点款留%(share)s%%作质保金，预付款不留；验收合格满%(months)d个月、没有未修好的缺陷时退还。",
-            share=f"{pack.retention / 100:g}",
-            months=pack.retention_months,
-        ),
+        _kept(pack),
         _(
             "因乙方原因迟延完工的，每天按合同金额的%(day)s%%计违约金，最多%(most)s%%，从结算款中扣除。",
             day=f"{pack.penalty / 100:g}",
             most=f"{pack.penalty_most / 100:g}",
-        ),
+        )
+        if pack.penalty
+        else _("迟延完工不按天计违约金。"),
         _("质保期内出现的缺陷，乙方应在接到通知后%(days)d个工作日内免费修好。", days=pack.defect_days),
         _("节点、付款、变更、验收和决算都会公开；个人信息遮盖。乙方不得向居民另外收费。"),
         _("有争议的先协商；协商不成的，向项目所在地人民法院起诉。"),

@@ -12,6 +12,7 @@ from sqlalchemy import select, text
 
 from makers.council import Council, Waiting
 from makers.cycles import dates, opened
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles import actions as cycles
@@ -218,6 +219,16 @@ def test_pages(council: Council, waiting: Waiting) -> None:
     get("", at + "/sign-in-sheet.pdf")
     post("resident01", at + "/observe/cancel")
     assert "还空20个" in get("", at)
+
+
+def test_nobody_waits_for_a_seat_where_none_is_reserved(council: Council, waiting: Waiting) -> None:
+    opened(council.founded, council.now, Pack(observers=0), year=2025)
+    at, visits = f"/sessions/{council.convene().code}", Visits(council.app, council.clock)
+    for who in ("resident01", "worker1"):
+        page = visits.sees(who, at)
+        assert ("不预留旁听席" in page, "候补" in page, f"{at}/observe" in page) == (True, False, False)
+    assert "不预留旁听席" in visits.sends("resident01", f"{at}/observe", 409)
+    assert visits.browser("moderator").get(f"{at}/sign-in-sheet.pdf").mimetype == "application/pdf"
 
 
 def test_a_planned_pack_does_not_bind_the_session_that_votes_on_it(

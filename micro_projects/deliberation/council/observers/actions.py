@@ -27,6 +27,7 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
     """Take a seat, or the next place on the waiting list (None). `entry_code`: at a worker's counter."""
     permit(by, "observer.sign_up", session.place_id, session.path)
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
+    require(session.observers, refusals.NO_OBSERVER_SEATS)
     person = _who(by, session, entry_code)
     members = {m.person_id for m in member_queries.members_of(session)}
     require(person not in members, refusals.MEMBER_IS_NO_OBSERVER)

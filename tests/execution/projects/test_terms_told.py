@@ -1,0 +1,45 @@
+"""What a contract says of retention and penalty is what the program will do, also where the pack has neither."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+import pytest
+from pypdf import PdfReader
+
+from makers.projects import Works
+from makers.visits import Visits
+from micro_projects.cycles.pack import Pack
+
+pytestmark = pytest.mark.founded
+
+
+def drafted(works: Works, visits: Visits) -> str:
+    """The paper to be signed, of the form as it comes."""
+    at = f"/projects/{works.code}/contract"
+    form = visits.opens("officer", at).form("/contract")
+    made = visits.browser("officer").post(f"{at}/text", data=form.values)
+    text = "".join(page.extract_text() for page in PdfReader(BytesIO(made.data)).pages)
+    return "".join(text.replace("\u200b", "").split())
+
+
+def test_the_warranty_runs_from_the_day_of_first_use(works: Works) -> None:
+    works.born().registered().procuring().quoted().awarded()
+    assert "留3%作质保金，预付款不留；质保期自启用之日起12个月" in drafted(
+        works, Visits(works.app, works.clock)
+    )
+
+
+def test_what_the_pack_does_without_is_not_spoken_of(inside, clock, founded, monkeypatch) -> None:
+    works, visits = Works(inside, clock, founded), Visits(inside, clock)
+    works.begin(Pack(retention=0, penalty=0, penalty_most=0, advance=0))
+    works.oversee(monkeypatch)
+    works.born().registered().procuring().quoted().awarded()
+    own = f"/projects/{works.code}"
+    for said in (drafted(works, visits), visits.opens("officer", f"{own}/contract").text):
+        assert ("不留质保金" in said, "不按天计违约金" in said) == (True, True)
+        assert ("留0%" in said, "的0%" in said) == (False, False)
+    works.contracted(advance=0)
+    assert "不留质保金" in visits.opens("officer", f"{own}/warranty").text
+    for path in (own, f"{own}/plan"):
+        assert "质保金" not in visits.opens("officer", path).text
