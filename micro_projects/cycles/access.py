@@ -7,5 +7,6 @@ ACTS = {
     "cycle.plan": role("moderator", "worker"),
     "cycle.carry": role("moderator"),
     "cycle.open": role("officer"),
+    "cycle.postpone": THE_CLOCK,
     "cycle.end": THE_CLOCK,
 }

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from sqlalchemy import delete
 
@@ -18,6 +18,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
+from micro_projects.web.show import ZONE
 
 Dates = dict[str, tuple[datetime, datetime | None]]
 """When each phase begins at the earliest, and when the proposing window ends."""
@@ -92,6 +93,19 @@ def open_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     cycle.pack_hash = hashlib.sha256(cycle.pack_json.encode()).digest()
     db.session.flush()
     calls.emit("cycle_opened", "cycle", cycle, by, now)
+
+
+def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
+    """Proposing begins on that day, not earlier as planned: every phase moves by as many days, and lasts as long."""
+    permit(by, "cycle.postpone", cycle.place_id, cycle.path)
+    phases = queries.phases(cycle.id)
+    if not (days := rules.days_late(phases["proposing"].starts_at, begins, ZONE)):
+        return
+    for phase in phases.values():
+        phase.starts_at += timedelta(days=days)
+        phase.ends_at = phase.ends_at and phase.ends_at + timedelta(days=days)
+    journal.write(by, "cycle.postpone", cycle.ref, now, days=days)
+    calls.emit("cycle_postponed", "cycle", cycle, days, now)
 
 
 def end_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:

@@ -10,6 +10,12 @@ from micro_projects.kernel.refusal import N_
 
 KINDS = (
     DisclosureKind(
+        "cycle.postponed",
+        N_("周期顺延"),
+        N_("规则包公示占用了提案征集的时间，各阶段的日期顺延时公开。"),
+        "cycle.postpone",
+    ),
+    DisclosureKind(
         "cycle.ended",
         N_("周期结束"),
         N_("周期里的提案和项目全部了结后公开。"),

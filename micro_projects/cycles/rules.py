@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import datetime, timedelta
 from itertools import pairwise
+from zoneinfo import ZoneInfo
 
 from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_, Refusal
@@ -53,6 +54,15 @@ NOT_PROPOSING = Refusal(
 NOT_FINISHED = Refusal(
     "not_finished", N_("这个周期还有没办完的提案或项目。"), N_("全部办完后，系统会自动结束周期。")
 )
+
+
+LEAST_LEFT = timedelta(days=7)
+"""Where the rule pack's notice would leave less of the proposing window, the year's dates move."""
+
+
+def days_late(planned: datetime, begins: datetime, zone: ZoneInfo) -> int:
+    """By how many local days something begins later than was planned; never below nought."""
+    return max(0, (begins.astimezone(zone).date() - planned.astimezone(zone).date()).days)
 
 
 def in_order(dates: list[datetime]) -> bool:

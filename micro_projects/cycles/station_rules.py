@@ -147,7 +147,7 @@ def _proposing(window: Window, pack: Posted | None, now: datetime) -> Standing:
     if pack is not None and not pack.passed:
         if pack.held(now):
             return Standing(BEFORE, "held")
-        return Standing(BEFORE, "pack", max(starts, pack.ends_at) if pack.ends_at else starts)
+        return Standing(BEFORE, "pack", pack.ends_at if pack.ends_at and now < pack.ends_at else None)
     if now < starts:
         return Standing(BEFORE, "soon", starts)
     if ends is None or now < ends:

@@ -15,6 +15,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.due import Due, Job
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.sentence import say
@@ -33,6 +34,7 @@ def _windows(now: Moment) -> Select[Phase]:
         select(Phase)
         .join(Cycle, Cycle.id == Phase.cycle_id)
         .where(Cycle.state == "open", Phase.name == "proposing", Phase.starts_at <= now, Phase.ends_at > now)
+        .where(calls("pack_passed", "cycle"))
     )
 
 
@@ -70,4 +72,4 @@ def tell(due: Due, now: datetime) -> None:
     )
 
 
-JOB = Job("cycle.tell", proposing, tell, among=any_of(_untold(NOW)))
+JOB = Job("cycle.tell", proposing, tell, among=lambda: any_of(_untold(NOW)))

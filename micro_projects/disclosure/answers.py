@@ -38,14 +38,7 @@ def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None 
             "cycle": cycle.code,
             "pack": canonical.load(cycle.pack_json.encode()),
             "pack_hash": cycle.pack_hash.hex(),
-            "phases": [
-                {
-                    "ends_at": phase.ends_at.isoformat() if phase.ends_at else None,
-                    "phase": phase.name,
-                    "starts_at": phase.starts_at.isoformat(),
-                }
-                for phase in cycles.phases(cycle.id).values()
-            ],
+            "phases": standing.phases_of(cycle),
             "roll": people.roll_size(cycle.place_id),
             "year": cycle.year,
             **({"correction": own_parts.said(answer)} if answer else {}),
@@ -68,6 +61,7 @@ ANSWERS: dict[tuple[str, str], object] = {
 LISTENS = (
     ("cycle_opened", "cycle", post_pack),
     ("cycle_opened", "cycle", standing.cycle_opened),
+    ("cycle_postponed", "cycle", standing.cycle_postponed),
     ("cycle_ended", "cycle", standing.cycle_ended),
     ("calendar_made", "place", standing.calendar_made),
     ("roll_drawn_up", "place", standing.roll_drawn_up),

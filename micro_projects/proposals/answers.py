@@ -9,7 +9,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described
-from micro_projects.proposals import desk_queries, due_queries
+from micro_projects.proposals import desk_queries, due_queries, postponing
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.proposal import (
     actions,
@@ -165,11 +165,13 @@ ANSWERS = {
     ("motion_decided", "proposal.ratify"): urgent_decided,
     ("objection_upheld", "proposal"): disclosure_actions.objection_upheld,
     ("objection_upheld_each", "proposal"): disclosure_actions.objection_upheld_each,
+    ("pack_passed", "cycle"): postponing.pack_passed,
     ("desk", "proposals"): desk_queries.desk,
 }
 LISTENS = (
     ("notice_posted", "notice", disclosure_actions.note_texts),
     ("gate_opened", "proposal", gate_opened),
+    ("gate_opened", "cycle", postponing.gate_opened),
     ("cycle_ending", "cycle", cycle_ending),
     ("cycle_unfinished", "cycle", unfinished),
     ("cycle_waits", "cycle", due_queries.cycle_waits),

@@ -11,7 +11,7 @@ from micro_projects.community.places.queries import calendar
 from micro_projects.cycles import queries as cycles
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
-from micro_projects.proposals import due_queries
+from micro_projects.proposals import due_queries, postponing
 from micro_projects.proposals.conditions import reminding
 from micro_projects.proposals.proposal import actions, disclosure_actions, queries, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun
@@ -154,6 +154,7 @@ def refusal_stands(due: Due, now: datetime) -> None:
 
 
 JOBS = (
+    postponing.JOB,
     Job("proposal.lapse_draft", stale_drafts, lapse_draft, among=Proposal.state == "draft"),
     Job(
         "proposal.fail_seconding",

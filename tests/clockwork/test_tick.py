@@ -18,7 +18,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 def test_nothing_is_due_before_its_time(inside, founded, clock):
     tick(inside)  # what a founded district leaves to the clock
-    opened(founded, clock.now())
+    cycle = opened(founded, clock.now())
+    assert tick(inside) == 0
+    clock.move_to(notices.newest(cycle.id, "C1")[0].gate_unconfirmed_at)
+    db.session.rollback()
     assert tick(inside) > 0, "residents are told that ideas are asked for"
     assert tick(inside) == 0
 

@@ -33,6 +33,7 @@ from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
+from micro_projects.web.show import ZONE
 from support.kept import kept
 
 CONDITIONS = ("risk", "legality", "consent", "maintainer")
@@ -94,6 +95,11 @@ class Story:
             cycles.decided(cycle.id, True, CLOCK_ACTOR, now)
             cycles.open_cycle(self.actor("officer"), cycle, now)
         return self.cycle
+
+    def ask_for_ideas(self) -> None:
+        """Go to the morning after the pack's notice: residents are told that they may propose."""
+        opens = notice_queries.newest(self.cycle.id, "C1")[0].gate_unconfirmed_at
+        self.to(opens.astimezone(ZONE).replace(hour=9) + timedelta(days=1))
 
     @kept
     def propose(self, title: str, yuan: int) -> Proposal:

@@ -132,7 +132,7 @@ COLUMNS: Mapping[str, tuple[str, ...]] = {
         *("good", "open_findings", "marks", "least_answers"),
     ),
     "notice.E6": ("number", "fen", "days", "scope", "council"),
-    "phases": ("phase", "opens", "opens_at", "closes", "closes_at"),
+    "phases": ("phase", "opens", "opens_at", "starts_at", "closes", "closes_at", "ends_at"),
     "postings": ("act", "subject", "amount", "from", "to", "number"),
     "projects": ("title", "code", "funded", "score", "votes", "cost", "group", "text_hash"),
     "quotations": ("name", "contractor", "fen", "days", "text", "receipt", "salt"),

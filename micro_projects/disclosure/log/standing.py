@@ -15,6 +15,7 @@ from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.rules import ROLES, THEIRS_AFTER
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.own_parts import person
 from micro_projects.disclosure.log.disclosing import disclose, disclose_about, has_log
@@ -29,7 +30,13 @@ HOLDERS = N_("%(place)s现有%(count)d个岗位由人担任，姓名和任期附
 GIVEN = N_("%(place)s：%(name)s从%(since)s起担任%(role)s。")
 ENDED = N_("%(place)s：自%(until)s起，%(name)s不再担任%(role)s。")
 PASSWORD = N_("%(place)s：管理员重设了%(name)s的登录密码，%(until)s前不能经手付款。")
+POSTPONED = N_(
+    "规则包公示结束以后才能提案，%(year)d年的提案征集和以后各阶段顺延%(days)d天：征集到%(ends)s为止。"
+)
 CYCLE_ENDED = N_("%(year)d年民生微实事周期结束：全部提案和项目都已了结，剩余资金退回财政。")
+CYCLE_ENDED_CARRYING = N_(
+    "%(year)d年民生微实事周期结束：全部提案和项目都已了结，剩余资金按规则包的比例结转下年，其余退回财政。"
+)
 UNNAMED = ("supervisor", "contractor")
 """Roles whose holders are not listed: residents drawn by lot, and firms, which contracts name."""
 
@@ -152,12 +159,36 @@ def _holders(place: Place, paths: list[str], now: datetime) -> None:
     )
 
 
+def phases_of(cycle: Cycle) -> list[dict[str, str | None]]:
+    """A cycle's dates as they are disclosed."""
+    return [
+        {
+            "ends_at": phase.ends_at.isoformat() if phase.ends_at else None,
+            "phase": phase.name,
+            "starts_at": phase.starts_at.isoformat(),
+        }
+        for phase in cycles.phases(cycle.id).values()
+    ]
+
+
+def cycle_postponed(cycle: Cycle, days: int, now: datetime) -> None:
+    """Other dates than those that stood with the rule pack."""
+    ends = cycles.phases(cycle.id)["proposing"].ends_at
+    disclose_about(
+        cycle,
+        "cycle.postponed",
+        say(POSTPONED, year=cycle.year, days=days, ends=ends),
+        at=now,
+        facts={"cycle": cycle.code, "days": days, "phases": phases_of(cycle)},
+    )
+
+
 def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
     """C3."""
     disclose_about(
         cycle,
         "cycle.ended",
-        say(CYCLE_ENDED, year=cycle.year),
+        say(CYCLE_ENDED_CARRYING if cycle.pack.carry_over else CYCLE_ENDED, year=cycle.year),
         at=now,
         facts={"cycle": cycle.code, "year": cycle.year},
     )

@@ -78,6 +78,9 @@ def test_everybody_on_the_roll_hears_of_the_vote_and_no_voter_is_reminded(story,
     choose(story, "resident03", "wecom", VOTE, "zhang.san")
     story.open_cycle()
     sent(story.app)
+    assert not any("开始征集" in text for _, text in provider.sms), "nobody could propose yet"
+    story.ask_for_ideas()
+    sent(story.app)
     assert sum("开始征集" in text for _, text in provider.sms) >= 3
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()

@@ -44,6 +44,7 @@ def story(inside, clock, founded, provider):
             one = people.add_person(CLOCK_ACTOR, name, at, phone=phone)
             people.enrol(founded.community, None, one.id, door, at)
     made.open_cycle()
+    made.ask_for_ideas()
     return made
 
 

@@ -12,11 +12,13 @@ from makers import cycles as cycle_makers
 from makers.projects import Works
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
+from micro_projects.disclosure.log import standing
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.funds import checks, queries
 from micro_projects.execution.funds.statement import closing_actions, closing_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.acting import act
 from support.plain_sql import refused
@@ -66,6 +68,11 @@ class TestCarryOver:
     """A quarter of ¥2,000,000."""
 
     QUARTER = Money.yuan(500_000)
+
+    def test_the_years_end_says_so(self, carrying: int, clock: ManualClock, client: Client) -> None:
+        with act() as now:
+            standing.cycle_ended(cycles.by_id(carrying), CLOCK_ACTOR, now)
+        assert "按规则包的比例结转下年" in client.get("/log/QH/entries").text
 
     def test_it_waits_for_the_next_year_to_open(
         self, founded: Founded, carrying: int, clock: ManualClock

@@ -34,6 +34,7 @@ WORDS = talking_acts.WORDS | {
     "cycle.end": N_("周期结束"),
     "cycle.open": N_("启动周期"),
     "cycle.plan": N_("筹备周期"),
+    "cycle.postpone": N_("周期顺延"),
     "cycle.replan": N_("重新筹备议事会没有同意的周期"),
     "delivery.choose": N_("选择通知方式"),
     "delivery.print": N_("印通知条"),

@@ -1,0 +1,79 @@
+"""The rule pack's notice delays proposing, it does not use it up: while nobody could propose, the year's dates move."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, Select, exists, func, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.waiting import NOW, Moment, any_of
+from micro_projects.cycles import actions as cycle_actions
+from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.cycles.rules import LEAST_LEFT, days_late
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.objections.models import Objection
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.due import Due, Job
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.show import ZONE
+
+_PACK = (Notice.cycle_id == Cycle.id) & (Notice.kind == "C1")
+
+
+def pack_passed() -> ColumnElement[bool]:
+    """That a cycle's rule pack was let go, so that proposals could be submitted."""
+    let_go = NoticeSubject.released_at.is_not(None)
+    return exists().where(NoticeSubject.subject_id == Cycle.id, let_go).correlate(Cycle)
+
+
+def _untouched() -> ColumnElement[bool]:
+    """Once a proposal is in or D1 is posted, people were told dates that follow from the window's end: it stands."""
+    submitted = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
+    submitted = submitted.where(SubjectRow.cycle_id == Cycle.id, Proposal.submitted_at.is_not(None))
+    disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1").correlate(Cycle)
+    return (Cycle.state == "open") & ~submitted.correlate(Cycle).exists() & ~disclosed
+
+
+def _running_out(now: Moment) -> Select[Phase, datetime | None]:
+    """Windows of which little is left while their gate is shut, and when that opens at the earliest."""
+    opens = select(func.max(Notice.gate_confirmed_at)).where(_PACK).correlate(Cycle).scalar_subquery()
+    return (
+        select(Phase, opens)
+        .join(Cycle, Cycle.id == Phase.cycle_id)
+        .where(Cycle.state == "open", Phase.name == "proposing", Phase.starts_at <= now)
+        .where(Phase.ends_at < now + LEAST_LEFT, ~pack_passed(), _untouched())
+    )
+
+
+def running_out(now: datetime) -> Iterator[Due]:
+    """Due before the window's end, so before whatever follows from that end."""
+    for window, opens in db.session.execute(_running_out(now)):
+        if window.ends_at and days_late(window.starts_at, max(now, opens or now), ZONE):
+            since = max(window.starts_at, window.ends_at - LEAST_LEFT)
+            yield Due(f"{window.cycle_id}:{window.ends_at.isoformat()}", since)
+
+
+def postpone(due: Due, now: datetime) -> None:
+    """To the day on which the gate can open."""
+    cycle = cycles.by_id(int(due.key.partition(":")[0]))
+    for _window, opens in db.session.execute(_running_out(now).where(Cycle.id == cycle.id)).all():
+        cycle_actions.postpone(CLOCK_ACTOR, cycle, max(now, opens or now), now)
+
+
+def gate_opened(cycle_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
+    """Proposing begins now, for as long as was planned, where it was objected to or little of it is left."""
+    objected = exists().where(Objection.notice_id == Notice.id, _PACK).correlate(Cycle)
+    shortened = (
+        select(Cycle)
+        .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
+        .where(Cycle.id == cycle_id, objected | (Phase.ends_at < now + LEAST_LEFT), _untouched())
+    )
+    if notice_kind == "C1" and (cycle := db.session.scalar(shortened)):
+        cycle_actions.postpone(by, cycle, now, now)
+
+
+JOB = Job("cycle.postpone", running_out, postpone, among=any_of(_running_out(NOW)))

@@ -1,0 +1,125 @@
+"""However long the rule pack's notice takes, residents get their time to propose, and the year's money stays."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import select
+
+from makers import cycles as cycle_makers
+from makers.proposals import Story
+from makers.visits import Visits
+from micro_projects.community.delivery.models import Announcement
+from micro_projects.cycles import actions as cycle_actions
+from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.pack import Pack
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.objections import actions as objections
+from micro_projects.disclosure.objections import deciding
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+PLANNED = timedelta(days=21)
+
+
+@pytest.fixture
+def year(inside, clock, founded) -> Story:
+    return Story(inside, clock, founded)
+
+
+def window(year: Story):
+    return cycles.phases(year.cycle_id)["proposing"]
+
+
+def moves(year: Story) -> int:
+    return [entry.kind for entry in notices.entries_of(year.cycle.ref)].count("cycle.postponed")
+
+
+def invited() -> bool:
+    return any("proposing-began" in key for key in db.session.scalars(select(Announcement.key)))
+
+
+def until_the_gate_opens(year: Story) -> None:
+    for _ in range(90):
+        if notices.newest(year.cycle_id, "C1")[1].released_at:
+            return
+        assert not invited()
+        year.pass_days(1)
+    raise AssertionError(year.cycle.state)
+
+
+def residents_have_their_time(year: Story, left: timedelta = PLANNED) -> None:
+    assert (year.cycle.state, invited()) == ("open", True)
+    assert window(year).ends_at - year.now >= left
+    phases = cycles.phases(year.cycle_id)
+    assert phases["deliberating"].starts_at - window(year).ends_at == timedelta(days=9)
+    assert year.submitted().state == "submitted"
+    told = Visits(year.app, year.clock).sees("resident01", "/log/QH/entries")
+    assert f"征集到{last_minute(window(year).ends_at)}为止" in told
+
+
+def test_an_objection_that_outlasts_the_window_does_not_end_the_year(year: Story) -> None:
+    year.cycle_id = cycle_makers.opened(year.founded, year.now).id
+    draft = year.draft(who="resident03")
+    with act() as now:
+        said = objections.Said(year.cycle.ref, "资金池写错了")
+        made = objections.file_objection(
+            year.as_("resident02"), notices.newest(year.cycle_id, "C1")[0], said, now
+        )
+    by = next(one for one in map(year.as_, ("officer", "officer2", "district")) if one.id == made.handler_id)
+    with act() as now:
+        deciding.acknowledge(by, made, now)
+    year.pass_days(13)
+    with act() as now:
+        deciding.decide(by, made, "fact", "属实，已更正。", now)
+    until_the_gate_opens(year)
+    residents_have_their_time(year)
+    assert draft.state == "draft"
+    assert moves(year) <= 2
+
+
+def test_nor_does_an_officer_who_opens_it_after_the_windows_end(year: Story) -> None:
+    moderator = year.as_("moderator")
+    with act() as now:
+        cycle = cycle_actions.plan(
+            moderator, year.founded.place(), 2026, Pack(), cycle_makers.dates(now), now
+        )
+        cycle_actions.decided(cycle.id, True, moderator, now)
+    year.cycle_id = cycle.id
+    year.clock.forward(timedelta(days=30))
+    with act() as now:
+        cycle_actions.open_cycle(year.as_("officer"), cycle, now)
+    until_the_gate_opens(year)
+    residents_have_their_time(year, PLANNED - timedelta(days=5))  # nobody looked into the letter box
+    assert moves(year) == 1
+
+
+def test_nor_a_program_that_was_down_all_the_time(year: Story) -> None:
+    year.cycle_id = cycle_makers.opened(year.founded, year.now).id
+    year.clock.forward(timedelta(days=30))
+    year.pass_days(1)
+    until_the_gate_opens(year)
+    residents_have_their_time(year)
+
+
+def test_the_rules_are_offered_until_their_notice_ends_not_until_proposing_begins(year: Story) -> None:
+    moderator = year.as_("moderator")
+    with act() as now:
+        dates = cycle_makers.dates(now + timedelta(days=40))
+        cycle = cycle_actions.plan(moderator, year.founded.place(), 2026, Pack(), dates, now)
+        cycle_actions.decided(cycle.id, True, moderator, now)
+        cycle_actions.open_cycle(year.as_("officer"), cycle, now)
+    ends = last_minute(notices.newest(cycle.id, "C1")[0].ends_at)
+    page = Visits(year.app, year.clock).opens("resident01", "/c/FT-LH/2026")
+    assert f"截止：{ends}" in page.text
+
+
+def test_the_dates_stand_where_a_week_is_left_and_nobody_objected(year: Story) -> None:
+    began = year.now
+    year.begin()
+    assert (window(year).starts_at, window(year).ends_at, moves(year)) == (began, began + PLANNED, 0)
+    year.pass_days(30)
+    assert moves(year) == 0
