@@ -150,6 +150,8 @@ def _adopt(round_: Round, state: str) -> Step:
 def _result(round_: Round, state: str) -> Step:
     url = url_for("voting.result", code=round_.code) if state == "now" else ""
     told = _("结果、每个项目的说明和匿名投票记录都公示。")
+    if round_.ballots is not None and round_.ballots < round_.records_from:
+        told = _("结果和每个项目的说明都公示；选票太少，不公布逐张记录。")
     return Step(_("公示结果"), "done" if state == "now" else state, told, url)
 
 

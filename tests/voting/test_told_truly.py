@@ -54,6 +54,8 @@ def nobody_is_asked_to_vote(story: Story, client) -> None:
         own,
         f"{own}/vote",
         f"{own}/result",
+        f"{own}/find",
+        f"{own}/reconciliation",
         f"/proposals/{story.codes[0]}",
     )
     assert said_on(client, "议事会逐项表决", pages) == list(pages)
@@ -183,6 +185,13 @@ def test_a_voting_letter_names_no_way_that_the_round_lacks(story: Story, client,
     assert ("登录" in said, "纸质" in said) == (channel == "web", channel == "paper")
     sign_in("resident01")
     assert ("纸质" in client.get("/rounds/mine").text) == (channel == "paper")
+
+
+@pytest.mark.parametrize("ballots", [19, 20])
+def test_records_are_promised_only_where_they_are_published(voting: Story, client, ballots) -> None:
+    voting.cast_many([voting.codes[:1]] * ballots)
+    own = f"/rounds/{voting.close().code}"
+    assert ("匿名投票记录都公示" in client.get(own).text) == (ballots == 20)
 
 
 def test_who_handed_in_paper_is_not_asked_to_vote_again(voting: Story, client, sign_in) -> None:
