@@ -7,7 +7,6 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, Select, exists, func, select
 
-from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import NOW, Moment, any_of
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles import queries as cycles
@@ -18,7 +17,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.due import Due, Job
-from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.listing.models import ProposalCount
 from micro_projects.web.show import ZONE
 
 _PACK = (Notice.cycle_id == Cycle.id) & (Notice.kind == "C1")
@@ -32,10 +31,9 @@ def pack_passed() -> ColumnElement[bool]:
 
 def _untouched() -> ColumnElement[bool]:
     """Once a proposal is in or D1 is posted, people were told dates that follow from the window's end: it stands."""
-    submitted = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
-    submitted = submitted.where(SubjectRow.cycle_id == Cycle.id, Proposal.submitted_at.is_not(None))
+    submitted = exists().where(ProposalCount.cycle_id == Phase.cycle_id).correlate(Phase)
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1").correlate(Cycle)
-    return (Cycle.state == "open") & ~submitted.correlate(Cycle).exists() & ~disclosed
+    return ~submitted & (Cycle.state == "open") & ~disclosed
 
 
 def _running_out(now: Moment) -> Select[Phase, datetime | None]:
@@ -44,8 +42,8 @@ def _running_out(now: Moment) -> Select[Phase, datetime | None]:
     return (
         select(Phase, opens)
         .join(Cycle, Cycle.id == Phase.cycle_id)
-        .where(Cycle.state == "open", Phase.name == "proposing", Phase.starts_at <= now)
-        .where(Phase.ends_at < now + LEAST_LEFT, ~pack_passed(), _untouched())
+        .where(Phase.name == "proposing", Phase.starts_at <= now)
+        .where(Phase.ends_at < now + LEAST_LEFT, _untouched(), ~pack_passed())
     )
 
 

@@ -10,6 +10,7 @@ from sqlalchemy import select
 from makers import cycles as cycle_makers
 from makers.proposals import Story
 from makers.visits import Visits
+from micro_projects import packages
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles import queries as cycles
@@ -57,6 +58,8 @@ def residents_have_their_time(year: Story, left: timedelta = PLANNED) -> None:
     phases = cycles.phases(year.cycle_id)
     assert phases["deliberating"].starts_at - window(year).ends_at == timedelta(days=9)
     assert year.submitted().state == "submitted"
+    year.pass_days(1)
+    assert [f for module in packages.modules("checks") for check in module.CHECKS for f in check()] == []
     told = Visits(year.app, year.clock).sees("resident01", "/log/QH/entries")
     assert f"征集到{last_minute(window(year).ends_at)}为止" in told
 
