@@ -21,6 +21,8 @@ from micro_projects.proposals.listing.models import ProposalCount
 from micro_projects.web.show import ZONE
 
 _PACK = (Notice.cycle_id == Cycle.id) & (Notice.kind == "C1")
+_NOT_BY_RESIDENTS = ("urgent", "ratified", "not_ratified", "withdrawn")
+"""What the sub-district orders as urgent waits for no gate; it is withdrawn when an objection stops it."""
 
 
 def pack_passed() -> ColumnElement[bool]:
@@ -31,9 +33,13 @@ def pack_passed() -> ColumnElement[bool]:
 
 def _untouched() -> ColumnElement[bool]:
     """Once a proposal is in or D1 is posted, people were told dates that follow from the window's end: it stands."""
-    submitted = exists().where(ProposalCount.cycle_id == Phase.cycle_id).correlate(Phase)
+    submitted = exists().where(
+        ProposalCount.cycle_id == Phase.cycle_id,
+        ProposalCount.in_state.not_in(_NOT_BY_RESIDENTS),
+        ProposalCount.proposals > 0,
+    )
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1").correlate(Cycle)
-    return ~submitted & (Cycle.state == "open") & ~disclosed
+    return ~submitted.correlate(Phase) & (Cycle.state == "open") & ~disclosed
 
 
 def _running_out(now: Moment) -> Select[Phase, datetime | None]:

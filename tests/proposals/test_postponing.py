@@ -8,10 +8,10 @@ import pytest
 from sqlalchemy import select
 
 from makers import cycles as cycle_makers
-from makers.proposals import Story
+from makers.proposals import TEXT, Story
 from makers.visits import Visits
-from micro_projects import packages
 from micro_projects.community.delivery.models import Announcement
+from micro_projects.community.journal.checks import transitions
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
@@ -19,6 +19,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding
 from micro_projects.extensions import db
+from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute
 
@@ -58,8 +59,7 @@ def residents_have_their_time(year: Story, left: timedelta = PLANNED) -> None:
     phases = cycles.phases(year.cycle_id)
     assert phases["deliberating"].starts_at - window(year).ends_at == timedelta(days=9)
     assert year.submitted().state == "submitted"
-    year.pass_days(1)
-    assert [f for module in packages.modules("checks") for check in module.CHECKS for f in check()] == []
+    assert list(transitions()) == []
     told = Visits(year.app, year.clock).sees("resident01", "/log/QH/entries")
     assert f"征集到{last_minute(window(year).ends_at)}为止" in told
 
@@ -106,6 +106,16 @@ def test_nor_a_program_that_was_down_all_the_time(year: Story) -> None:
     year.pass_days(1)
     until_the_gate_opens(year)
     residents_have_their_time(year)
+
+
+def test_an_urgent_order_meanwhile_takes_nothing_from_residents(year: Story) -> None:
+    year.cycle_id = cycle_makers.opened(year.founded, year.now).id
+    with act() as now:
+        urgent_actions.order(year.as_("officer"), year.as_("worker1").id, year.cycle, TEXT, now, matter=None)
+    year.clock.forward(timedelta(days=30))
+    year.pass_days(1)
+    until_the_gate_opens(year)
+    assert window(year).ends_at - year.now >= PLANNED
 
 
 def test_the_rules_are_offered_until_their_notice_ends_not_until_proposing_begins(year: Story) -> None:
