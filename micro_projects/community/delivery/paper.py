@@ -9,8 +9,8 @@ from typing import Any
 
 from flask import current_app
 from flask_babel import gettext as _
-from sqlalchemy import insert
 
+from micro_projects import bulk
 from micro_projects.community.delivery import paper_queries, rules
 from micro_projects.community.delivery.models import Announcement, Dispatch
 from micro_projects.community.delivery.paper_queries import OnPaper
@@ -83,23 +83,14 @@ def note(by: Actor, place: Place, announcement: Announcement, told: Sequence[OnP
             "url": announcement.url,
         }
     ]
-    common = {
-        "place_id": None,
-        "channel": rules.PAPER,
-        "said": canonical.dump(lines).decode(),
-        "at": now,
-        "until": announcement.until,
-        "state": "sent",
-        "tries": 1,
-        "next_at": None,
-        "sent_at": now,
-        "error": "",
-    }
-    rows = [
-        {**common, "key": f"{announcement.key}-{one.person_id}-{rules.PAPER}", "person_id": one.person_id}
-        for one in told
-    ]
-    db.session.execute(insert(Dispatch), rows)
+    at, until = bulk.stored(now), bulk.stored(announcement.until)
+    common = rules.PAPER, canonical.dump(lines).decode(), at, until, "sent", 1, at, ""
+    key = announcement.key
+    bulk.put(
+        Dispatch,
+        "key person_id channel said at until state tries sent_at error",
+        [(f"{key}-{one.person_id}-{rules.PAPER}", one.person_id, *common) for one in told],
+    )
     about = db.session.get_one(SubjectRow, announcement.subject_id)
     ref = Subject(about.kind, about.id)
     journal.write(by, "delivery.print", ref, now, occasion=announcement.key, people=len(told))

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import extract, insert, literal, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
@@ -63,16 +63,19 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
     before = db.session.scalar(select(CalendarVersion.id).order_by(CalendarVersion.id.desc()).limit(1))
     db.session.add(version)
     db.session.flush()
-    for year in sorted(years):
-        first = next(line for line in lines if line.on.year == year)
-        db.session.add(
-            CalendarYear(version_id=version.id, year=year, source=first.source, provisional=first.provisional)
-        )
-    for line in lines:
-        if line.working != (line.on.weekday() < 5):
-            db.session.add(
-                CalendarDay(version_id=version.id, on=line.on, working=line.working, name=line.name)
-            )
+    firsts = {line.on.year: line for line in reversed(lines)}
+    _put(
+        CalendarYear,
+        version.id,
+        [
+            {"year": year, "source": line.source, "provisional": line.provisional}
+            for year, line in sorted(firsts.items())
+        ],
+    )
+    unusual = [line for line in lines if line.working != (line.on.weekday() < 5)]
+    _put(
+        CalendarDay, version.id, [{"on": one.on, "working": one.working, "name": one.name} for one in unusual]
+    )
     if before is not None:
         _keep(before, version.id, years)
     journal.write(by, "places.import_calendar", None, now, version=version.id, years=sorted(years))
@@ -85,14 +88,20 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
     return version
 
 
+def _put(model: type[CalendarYear | CalendarDay], version: int, rows: list[dict[str, object]]) -> None:
+    if rows:
+        db.session.connection().execute(insert(model).values(version_id=version), rows)
+
+
 def _keep(before: int, version: int, replaced: set[int]) -> None:
-    for year in db.session.scalars(select(CalendarYear).where(CalendarYear.version_id == before)):
-        if year.year not in replaced:
-            db.session.add(
-                CalendarYear(
-                    version_id=version, year=year.year, source=year.source, provisional=year.provisional
-                )
-            )
-    for day in db.session.scalars(select(CalendarDay).where(CalendarDay.version_id == before)):
-        if day.on.year not in replaced:
-            db.session.add(CalendarDay(version_id=version, on=day.on, working=day.working, name=day.name))
+    """The other years go on as they were."""
+    years = select(literal(version), CalendarYear.year, CalendarYear.source, CalendarYear.provisional).where(
+        CalendarYear.version_id == before, CalendarYear.year.not_in(replaced)
+    )
+    db.session.execute(
+        insert(CalendarYear).from_select(["version_id", "year", "source", "provisional"], years)
+    )
+    days = select(literal(version), CalendarDay.on, CalendarDay.working, CalendarDay.name).where(
+        CalendarDay.version_id == before, extract("year", CalendarDay.on).not_in(replaced)
+    )
+    db.session.execute(insert(CalendarDay).from_select(["version_id", "on", "working", "name"], days))

@@ -14,7 +14,6 @@ from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.arguments import bridging
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
-from micro_projects.deliberation.viewpoints.arguments.bridging import Marks
 from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentMark, ArgumentRank
 from micro_projects.extensions import db
 from micro_projects.kernel import contacts
@@ -90,7 +89,7 @@ def _add(
     act = "argument.pick" if comment else "argument.write"
     other = None if comment or by.person_id == author else author
     journal.write(by, act, proposal.ref, now, on_behalf_of=other, argument=row.number, side=side)
-    _rank(proposal)
+    _rank(proposal, row)
     return row
 
 
@@ -120,22 +119,20 @@ def mark(
     else:
         known.agrees = agrees
     db.session.flush()
-    _rank(proposal)
+    _rank(proposal, row)
 
 
-def _rank(proposal: Proposal) -> None:
-    """Put a proposal's arguments in order, by the groups there are now."""
+def _rank(proposal: Proposal, changed: Argument) -> None:
+    """Put a proposal's arguments in order, by the groups there are now; `changed` is new, or has another mark."""
     grouped = argument_queries.groups(proposal.id, proposal.place_id)
     marks = argument_queries.marks(proposal.id, grouped)
-    totals, ranks = argument_queries.totals(proposal.id), argument_queries.ranks(proposal.id)
+    total, ranks = argument_queries.total(changed), argument_queries.ranks(proposal.id)
+    if changed.id not in ranks:
+        ranks[changed.id] = ArgumentRank(argument_id=changed.id)
+        db.session.add(ranks[changed.id])
+    ranks[changed.id].agree, ranks[changed.id].disagree = total.right, total.wrong
     for place, argument_id in enumerate(bridging.order(marks), 1):
-        row = ranks.get(argument_id)
-        if row is None:
-            row = ArgumentRank(argument_id=argument_id)
-            db.session.add(row)
-        total = totals.get(argument_id, Marks())
-        row.place, row.agree, row.disagree = place, total.right, total.wrong
-        row.basis = grouped.basis
+        ranks[argument_id].place, ranks[argument_id].basis = place, grouped.basis
     db.session.flush()
 
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from itertools import repeat
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Select, Text, and_, cast, func, select
+from sqlalchemy import Executable, FunctionElement, Select, Text, and_, cast, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
@@ -139,9 +139,10 @@ def _stances(proposal_id: int, place_id: int) -> dict[int, str]:
 def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
     """The marks of each argument (by its id), counted by group; who is of no group is undecided, or left out."""
     other, order = "undecided" if grouped.basis == "stance" else None, sorted(grouped.all, key=str)
+    group_of = {str(entry): group for entry, group in grouped.of.items()}.get
 
     def by_group(entries: str | None) -> Counter[object]:
-        return Counter(map(grouped.of.get, map(int, (entries or "").split()), repeat(other)))
+        return Counter(map(group_of, (entries or "").split(), repeat(other)))
 
     who = func.aggregate_strings(cast(ArgumentMark.entry_id, Text), " ")  # thousands: not a row for each
     counted = {}
@@ -151,11 +152,15 @@ def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
     return counted
 
 
-def _of_each(proposal_id: int, what: ColumnElement[Any]) -> Select[int, Any, Any]:
+def _of_each(proposal_id: int, what: FunctionElement[Any]) -> Select[int, Any, Any]:
     """For each argument: `what` of those who find it right, and of those who do not."""
-    its = select(what).where(ArgumentMark.argument_id == Argument.id)
-    right, wrong = (its.where(ArgumentMark.agrees.is_(so)).scalar_subquery() for so in (True, False))
-    return select(Argument.id, right, wrong).where(Argument.proposal_id == proposal_id)
+    right, wrong = (what.filter(ArgumentMark.agrees.is_(so)) for so in (True, False))
+    return (
+        select(Argument.id, right, wrong)
+        .outerjoin(ArgumentMark, ArgumentMark.argument_id == Argument.id)
+        .where(Argument.proposal_id == proposal_id)
+        .group_by(Argument.number, Argument.id)
+    )
 
 
 def ranks(proposal_id: int) -> dict[int, ArgumentRank]:
@@ -170,6 +175,12 @@ def totals(proposal_id: int) -> dict[int, Marks]:
     """All marks of each argument, by its id."""
     rows = db.session.execute(_of_each(proposal_id, func.count()))
     return {argument_id: Marks(right, wrong) for argument_id, right, wrong in rows if right or wrong}
+
+
+def total(argument: Argument) -> Marks:
+    """All marks of one."""
+    query = _of_each(argument.proposal_id, func.count()).where(Argument.id == argument.id)
+    return Marks(*db.session.execute(query).one()[1:])
 
 
 class Side(NamedTuple):
