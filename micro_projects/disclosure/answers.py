@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from sqlalchemy import ColumnElement, exists
+
 from micro_projects.community.people import queries as people
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure import desk
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import standing
-from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.models import Lot, Notice
 from micro_projects.disclosure.notices import actions, previewing
 from micro_projects.disclosure.objections import handling as objection_handling
 from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -53,7 +56,13 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
     post_pack(cycles.by_id(subject_id), by, now, supersedes=notice)
 
 
+def lot_wanted() -> ColumnElement[bool]:
+    """Until the objection is over, or another panel is drawn."""
+    return exists().where(Objection.panel_lot_id == Lot.id, Objection.state.in_(("received", "acknowledged")))
+
+
 ANSWERS: dict[tuple[str, str], object] = {
+    ("lot_wanted", "panel"): lot_wanted,
     ("objection_upheld", "cycle"): objection_upheld,
     ("desk", "notices"): desk.items,
     ("preview_page", "disclosure"): previewing.page,

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, case, exists, func, or_, select
+from sqlalchemy import Executable, case, exists, func, or_, select, true
 from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.community.places.models import Place
@@ -15,6 +15,7 @@ from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject, Pos
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import MOST
 from micro_projects.statements import built_once, in_or_below
 
@@ -60,6 +61,17 @@ def _outdated() -> ColumnElement[bool]:
     )
 
 
+def _wanted() -> ColumnElement[bool]:
+    """Whether what a lot was prepared for still waits for it."""
+    purposes = calls.kinds("lot_wanted")
+    return case(*((Lot.purpose == one, calls("lot_wanted", one)) for one in purposes), else_=true())
+
+
+def is_wanted(lot: Lot) -> bool:
+    """The same of one."""
+    return bool(db.session.scalar(select(_wanted()).where(Lot.id == lot.id)))
+
+
 def lots_without_number(actor: Actor) -> Sequence[Lot]:
     """Lots whose number somebody with this role has still to enter: not one they entered first."""
     if not actor.paths(*ENTER_NUMBERS):
@@ -73,6 +85,8 @@ def _lots_without_number(actor: Actor) -> Executable:
         in_or_below(Lot.path, actor.paths(*ENTER_NUMBERS)),
         Lot.drawn_at.is_(None),
         Lot.second_entered_by.is_(None),
+        Lot.purpose != "signers",  # on the council's own line, with the day by which the minutes are signed
+        _wanted(),
         or_(Lot.first_entered_by.is_(None), Lot.first_entered_by != actor.person_id),
     )
     return query.order_by(Lot.number_due_at, Lot.id)

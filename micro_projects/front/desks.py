@@ -56,15 +56,16 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
 
 
 def _line(item: DeskItem, now: datetime) -> dict[str, Any]:
-    due = item.deadline
-    late = due is not None and due <= now
-    last = (due - timedelta.resolution).astimezone(ZONE).date() if due else None
+    due, today = item.deadline, now.astimezone(ZONE).date()
+    last = (due if item.begins else due - timedelta.resolution).astimezone(ZONE).date() if due else None
+    late = due is not None and due <= now and not (item.begins and last == today)
     return {
         "what": _filled(item.what, item),
         "url": link(item.endpoint, **item.args),
         "deadline": due,
         "late": late,
-        "today": not late and last == now.astimezone(ZONE).date(),
+        "today": not late and last == today,
+        "begins": item.begins,
         "blocked": [_filled(condition, item) for condition in item.blocked],
     }
 

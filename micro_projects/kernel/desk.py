@@ -24,3 +24,5 @@ class DeskItem:
     """Unmet conditions, as message ids."""
     waits: bool = False
     """Somebody else has to act: told apart from one's own work, and never late here."""
+    begins: bool = False
+    """`deadline` is when a meeting begins, at which this is done: it is late only once that day is over."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
+from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
@@ -54,8 +55,8 @@ def site(subject_id: int) -> tuple[int, int] | None:
 
 def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
     """Appeals against screening wait for the council (P4)."""
-    waiting = [p for p, _ in queries.appeals_waiting(place_id)]
-    texts = queries.versions([p.id for p in waiting])
+    waiting = queries.appeals_waiting(place_id)
+    texts = queries.versions([p.id for p, _ in waiting])
     return [
         AgendaDue(
             p.ref,
@@ -63,8 +64,9 @@ def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
             say(READMIT_TITLE, code=p.code, title=p.title),
             say(READMIT_TEXT, code=p.code, title=p.title),
             texts[p.id].text_hash,
+            places.due_after(appeal.at, queries.cycle_of(p).pack.appeal_council_days),
         )
-        for p in waiting
+        for p, appeal in waiting
     ]
 
 
@@ -84,9 +86,10 @@ def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
             say(ASK_TITLE, code=p.code, title=p.title),
             say(ASK_TEXT, code=p.code, title=p.title),
             texts[p.id].text_hash,
+            until,
         )
         for p in waiting
-        if now < decision_actions.ask_until(p)
+        if now < (until := decision_actions.ask_until(p))
     ]
 
 

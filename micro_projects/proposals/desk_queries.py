@@ -17,6 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals import due_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NAMES
@@ -34,6 +35,7 @@ FINISH = N_("草稿还没提交：%(title)s")
 APPEAL = N_("初审没有通过，可以申诉一次：%(title)s")
 HEAR = N_("召集议事会决定申诉：%(title)s")
 AMEND = N_("异议成立，请修改文本：%(title)s")
+D3_FIRST = N_("决议公开期满，异议都已办结")
 UNTITLED = N_("未命名")
 _ROLES = frozenset({"worker", "officer", "district"})
 _OWN = ("draft", "screened_out", "screened_in", "deliberating", "advanced")
@@ -60,12 +62,14 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     for proposal, cycle, screening, rerun, appeal, ends_at in rows:
         if proposal.author_id == actor.person_id:
             items += _own(proposal, rerun, appeal, ends_at, now) or _owed(proposal, lacking.get(proposal.id))
+        since, days = {
+            "seconded": (proposal.state_since, cycle.pack.screening_days),
+            "selected": (ends_at, cycle.pack.approval_days),
+        }.get(proposal.state, (None, 0))
+        until = add_working_days(since, days, working_days) if since else None
         lines: list[DeskItem] = []
         for role in sorted(_ROLES):
             if actor.holds(frozenset({role}), proposal.path):
-                days = {"seconded": cycle.pack.screening_days, "selected": cycle.pack.approval_days}
-                wait = days.get(proposal.state)
-                until = add_working_days(proposal.state_since, wait, working_days) if wait else None
                 line = _office(role, proposal, screening, until, lacking.get(proposal.id), now)
                 lines += [one for one in line if one not in lines]
         items += lines
@@ -80,6 +84,7 @@ def _waiting(actor: Actor) -> Executable:
     window = select(Phase.ends_at).where(Phase.cycle_id == Cycle.id, Phase.name == "proposing")
     ends = case(
         (Proposal.state == "draft", window.correlate(Cycle).scalar_subquery()),
+        (Proposal.state == "selected", due_queries.d3_let_go()),
         else_=d1.correlate(Cycle).scalar_subquery(),
     )
     return (
@@ -197,7 +202,8 @@ def _office(
     if lacking is not None and state == "advanced" and role in ("worker", "officer"):
         return [lacking]
     if state == "selected" and (role == "officer" or (role == "district" and late)):
-        return [_item(DECIDE, "proposals.decision", proposal, until)]
+        item = _item(DECIDE, "proposals.decision", proposal, until)
+        return [item if until else replace(item, blocked=(D3_FIRST,), waits=True)]
     if state == "reconsidering" and role == "district":
         return [_item(RECONSIDER, "proposals.decision", proposal)]
     return []

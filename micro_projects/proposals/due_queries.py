@@ -6,7 +6,17 @@ from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, SQLColumnExpression, Text, cast, exists, func, select
+from sqlalchemy import (
+    ColumnElement,
+    ScalarSelect,
+    Select,
+    SQLColumnExpression,
+    Text,
+    cast,
+    exists,
+    func,
+    select,
+)
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
@@ -181,15 +191,22 @@ def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
     )
 
 
-def d3_released() -> list[Waiting]:
-    """Selected proposals whose D3 let them go: when, for the officer's time to decide (P14)."""
-    released = (
-        select(func.max(NoticeSubject.released_at))
+def d3_let_go() -> ScalarSelect[datetime | None]:
+    """When the D3 in force let a `Proposal` go; NULL before. From then the officer has their time to decide (P14)."""
+    return (
+        select(NoticeSubject.released_at)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D3")
+        .order_by(Notice.id.desc())
+        .limit(1)
         .correlate(Proposal)
         .scalar_subquery()
     )
+
+
+def d3_released() -> list[Waiting]:
+    """Selected proposals whose D3 let them go, and when."""
+    released = d3_let_go()
     query = (
         select(Proposal.id, released, Cycle)
         .join(SubjectRow, SubjectRow.id == Proposal.id)

@@ -8,7 +8,7 @@ from typing import Any
 
 from flask import url_for
 from flask_babel import gettext as _
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.disclosure.log.models import Lot, Notice
 from micro_projects.extensions import db
@@ -238,7 +238,13 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     return items
 
 
+def lot_wanted() -> ColumnElement[bool]:
+    """A void round has no equals to put in order."""
+    return ~exists().where(Round.id == Lot.subject_id, Round.state == "void")
+
+
 ANSWERS = {
+    ("lot_wanted", "tie"): lot_wanted,
     ("describe", "round"): describe,
     ("interested", "round"): interested,
     ("need_not_vote", "round"): queries.need_not_vote,

@@ -39,6 +39,8 @@ class AgendaDue(NamedTuple):
     text: Sentence
     text_hash: bytes | None = None
     """SHA-256 of the papers it rests on: a proposal's text, a rule pack, what a round froze."""
+    until: datetime | None = None
+    """By when the council has to have decided, where the procedure names a day."""
 
 
 def say(msgid: str, **facts: Any) -> Sentence:

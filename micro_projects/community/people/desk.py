@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.people.requests import queries as requests
+from micro_projects.community.people.requests.rules import LAPSES
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
@@ -20,7 +21,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             WAITING,
             "people.person_requests",
             {"place": one.code},
-            None,
+            one.since + LAPSES,
             {"place": one.name, "number": one.number},
         )
         for one in requests.counters(paths)

@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from flask_babel import gettext as _
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -17,9 +17,11 @@ from micro_projects.deliberation.council.desk import desk
 from micro_projects.deliberation.council.live import now as live
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
+from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.sessions import queries
+from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
@@ -72,7 +74,15 @@ def proposal_moved(proposal: Any, act: str, now: datetime) -> None:
         vote_effects.void_about(queries.who_took(proposal.ref, "proposal.return"), proposal.id, now)
 
 
+def lot_wanted() -> ColumnElement[bool]:
+    """Until the minutes stand, or their signers are drawn anew."""
+    return exists().where(
+        Minutes.session_id == Lot.subject_id, Minutes.lot_id == Lot.id, Minutes.stood_at.is_(None)
+    )
+
+
 ANSWERS = {
+    ("lot_wanted", LOT_PURPOSE): lot_wanted,
     ("describe", "session"): describe,
     ("interested", "session"): interested,
     ("panel_members", "place"): panel_members,

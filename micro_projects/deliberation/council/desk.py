@@ -6,6 +6,8 @@ from datetime import datetime
 
 from micro_projects.deliberation.council import desk_queries
 from micro_projects.deliberation.council.convening.actions import due_motions
+from micro_projects.deliberation.council.sessions.rules import COLLECTING
+from micro_projects.disclosure.desk import ENTRANTS, NOT_YET
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
@@ -35,7 +37,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     items = [
         item
         for line in desk_queries.sessions(actor, now.astimezone(ZONE).date())
-        for item in _of_session(line, actor.roles_in(line.path))
+        for item in _of_session(line, actor.roles_in(line.path), now)
     ]
     for line in desk_queries.requirements(actor):
         there = actor.roles_in(line.path)
@@ -44,13 +46,13 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             where, what = {"place": line.place}, {"topic": line.topic}
             items.append(DeskItem(asked, "council.convene", where, line.due_at, what))
         elif line.state == "open" and line.by == "members" and "council_member" in there and not line.signed:
-            items.append(
-                DeskItem(SUPPORT, "council.sessions", {"place": line.place}, None, {"topic": line.topic})
-            )
+            where, until = {"place": line.place}, line.started_at and line.started_at + COLLECTING
+            items.append(DeskItem(SUPPORT, "council.sessions", where, until, {"topic": line.topic}))
     for holding in actor.holdings if "moderator" in roles else ():
-        if holding.role == "moderator" and (waiting := len(due_motions(holding.place_id, now))):
+        if holding.role == "moderator" and (waiting := due_motions(holding.place_id, now)):
             place = holding.path.strip("/").rpartition("/")[2]
-            items.append(DeskItem(CONVENE, "council.convene", {"place": place}, None, {"n": waiting}))
+            until = min((one.due.until for one in waiting if one.due.until), default=None)
+            items.append(DeskItem(CONVENE, "council.convene", {"place": place}, until, {"n": len(waiting)}))
     if roles & {"officer", "district"}:
         items += [
             DeskItem(OFFICE, "council.session", {"code": line.code}, line.due_at, {"session": line.code})
@@ -59,15 +61,15 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     return items
 
 
-def _of_session(line: desk_queries.SessionLine, roles: set[str]) -> list[DeskItem]:
+def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) -> list[DeskItem]:
     named = {"code": line.code}
     facts = {"session": line.code}
     items = []
     if "moderator" in roles:
         if line.too_few:
-            items.append(DeskItem(TOO_FEW, "council.chair", named, line.starts_at, facts))
+            items.append(DeskItem(TOO_FEW, "council.chair", named, line.starts_at, facts, begins=True))
         if line.state in ("convened", "checking_in"):
-            items.append(DeskItem(CHECK_IN, "council.chair", named, line.starts_at, facts))
+            items.append(DeskItem(CHECK_IN, "council.chair", named, line.starts_at, facts, begins=True))
         elif line.state == "open":
             items.append(DeskItem(GO_ON, "council.chair", named, None, facts))
         elif line.open_corrections:
@@ -75,13 +77,14 @@ def _of_session(line: desk_queries.SessionLine, roles: set[str]) -> list[DeskIte
     if line.state == "minutes_drafted":
         if "moderator" in roles and not line.lot and not line.drawn:
             items.append(DeskItem(SIGNERS, "council.minutes", named, line.due_at, facts))
-        if line.lot and not line.drawn and roles & {"moderator", "worker", "affairs", "officer"}:
-            items.append(DeskItem(NUMBER, "council.minutes", named, line.number_due_at, facts))
+        if line.lot and not line.drawn and not line.entered and roles & ENTRANTS:
+            early = (NOT_YET,) if line.number_due_at and now < line.number_due_at else ()
+            items.append(DeskItem(NUMBER, "council.minutes", named, line.due_at, facts, early))
         if line.must_sign:
             items.append(DeskItem(SIGN, "council.minutes", named, line.due_at, facts))
     elif "council_member" in roles:
         if line.state == "convened":
-            items.append(DeskItem(READ, "council.session", named, line.starts_at, facts))
+            items.append(DeskItem(READ, "council.session", named, line.starts_at, facts, begins=True))
         else:
-            items.append(DeskItem(ATTEND, "council.seat", named, line.starts_at, facts))
+            items.append(DeskItem(ATTEND, "council.seat", named, line.starts_at, facts, begins=True))
     return items

@@ -45,6 +45,8 @@ class SessionLine(NamedTuple):
     members: int = 0
     apologies: int = 0
     path: str = ""
+    entered: bool | None = None
+    """Whether this person has entered the number of its lot; the second time it is somebody else."""
 
     @property
     def too_few(self) -> bool:
@@ -105,6 +107,7 @@ def _sessions(actor: Actor, on: date) -> Executable:
             _members(on),
             _apologies(),
             SubjectRow.path,
+            Lot.first_entered_by == actor.person_id,
         )
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .outerjoin(Minutes, Minutes.session_id == CouncilSession.id)
@@ -150,6 +153,7 @@ class RequirementLine(NamedTuple):
     by: str
     signed: bool
     path: str = ""
+    started_at: datetime | None = None
 
 
 def requirements(actor: Actor) -> Sequence[RequirementLine]:
@@ -172,6 +176,7 @@ def _requirements(actor: Actor) -> Executable:
             Requirement.by,
             signed,
             Requirement.path,
+            Requirement.started_at,
         )
         .join(Place, Place.id == Requirement.place_id)
         .where(

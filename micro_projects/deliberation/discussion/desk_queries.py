@@ -96,12 +96,14 @@ def _agendas(actor: Actor, now: datetime) -> list[DeskItem]:
 
 def _merges(actor: Actor) -> list[DeskItem]:
     query = (
-        select(Merge.token, Proposal.title)
+        select(Merge.token, Merge.due_at, Proposal.title)
         .join(MergePart, MergePart.merge_id == Merge.id)
         .join(Proposal, Proposal.id == MergePart.proposal_id)
         .where(Merge.outcome == "open", MergePart.agreed.is_(None), Proposal.author_id == actor.person_id)
         .order_by(Merge.id)
         .limit(MOST)
     )
-    rows = db.session.execute(query)
-    return [DeskItem(MERGE, "deliberation.merge", {"token": t}, None, {"title": title}) for t, title in rows]
+    return [
+        DeskItem(MERGE, "deliberation.merge", {"token": token}, until, {"title": title})
+        for token, until, title in db.session.execute(query)
+    ]

@@ -8,12 +8,13 @@ from datetime import datetime
 from flask import render_template
 from flask_babel import gettext as _
 from markupsafe import Markup
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.forums import draw_actions, queries, rules
 from micro_projects.deliberation.forums.desk import desk
 from micro_projects.deliberation.forums.models import Forum
+from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
@@ -61,7 +62,13 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     )
 
 
+def lot_wanted() -> ColumnElement[bool]:
+    """While the forum waits for this very lot."""
+    return exists().where(Forum.id == Lot.subject_id, Forum.lot_id == Lot.id, Forum.state == "drawing")
+
+
 ANSWERS = {
+    ("lot_wanted", draw_actions.PURPOSE): lot_wanted,
     ("describe", "forum"): describe,
     ("interested", "forum"): interested,
     ("hearing_held", "proposal"): queries.hearing_held,

@@ -79,7 +79,7 @@ def _of(forum: Forum, unconfirmed: bool, actor: Actor) -> list[DeskItem]:
         return []
     if forum.chosen == "lot" and forum.state == "called":
         return [DeskItem(DRAW, "forums.run", named, forum.starts_at, facts)]
-    items = [DeskItem(RUN, "forums.run", named, forum.starts_at, facts)]
+    items = [DeskItem(RUN, "forums.run", named, forum.starts_at, facts, begins=True)]
     if unconfirmed:
         items.insert(0, DeskItem(CONFIRM, "forums.run", named, forum.starts_at, facts))
     return items

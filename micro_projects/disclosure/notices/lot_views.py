@@ -8,6 +8,7 @@ from unicodedata import normalize
 
 from flask import render_template, url_for
 
+from micro_projects.disclosure import desk_queries
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.forms import EnterNumber
 from micro_projects.disclosure.log import lots
@@ -63,6 +64,8 @@ def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
     drawn = [c for c, rank in codes if rank is not None]
     disclosed = page_queries.lot_entries(one)
     asked, again = _asked(), None
+    waits = one.second_entered_by is None
+    needless = waits and not desk_queries.is_wanted(one)
     if one.number is not None and one.seed is not None:
         draw = Draw(one.population_hash, one.log_root, one.number, one.seed, tuple(drawn))
         again = redraw(draw, [c for c, _ in codes])
@@ -78,7 +81,8 @@ def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
         again=again,
         disclosed=disclosed,
         log=page_queries.log_of(one),
-        enters=one.second_entered_by is None and may(by, "lot.enter_number", one.place_id, one.path),
+        needless=needless,
+        enters=waits and not needless and may(by, "lot.enter_number", one.place_id, one.path),
         entered=by is not None and one.first_entered_by == by.person_id,
         early=at < one.number_due_at,
         form=form,

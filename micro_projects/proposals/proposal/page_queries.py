@@ -95,9 +95,12 @@ def _authors(ids: Sequence[int]) -> Select[int, int | None, int]:
 
 
 def refused(place_id: int) -> Sequence[Proposal]:
-    """Proposals of a community the sub-district refused."""
+    """Proposals of a community the sub-district refused; not those that the council voted to leave so."""
+    left = exists().where(
+        JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.not_ask_district"
+    )
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
-    query = query.where(SubjectRow.place_id == place_id, Proposal.state == "refused")
+    query = query.where(SubjectRow.place_id == place_id, Proposal.state == "refused", ~left)
     return db.session.scalars(query.order_by(Proposal.id)).all()
 
 

@@ -26,6 +26,8 @@ from micro_projects.proposals.proposal.life import (
     ANSWERS_NOW,
     APPEAL_LOST,
     APPEALED,
+    APPROVAL_DUE,
+    APPROVAL_LATE,
     BY_COUNCIL,
     HELD,
     OWED,
@@ -35,6 +37,7 @@ from micro_projects.proposals.proposal.life import (
 )
 from micro_projects.proposals.proposal.machine import MACHINE, STATES
 from micro_projects.proposals.proposal.page_queries import Sheet
+from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.versions import rules as version_rules
 from micro_projects.web.access import may
 from micro_projects.web.language import language
@@ -167,8 +170,10 @@ def deadline(sheet: Sheet) -> datetime | None:
         start, days = rules.window_last(sheet.window_ends), pack.seconding_days
     elif state == "seconded":
         start, days = sheet.proposal.state_since, pack.screening_days
+    elif state == "refused":
+        return decision_actions.ask_until(sheet.proposal)
     else:
-        return None
+        return decision_actions.decide_until(sheet.proposal) if state == "selected" else None
     return places.due_after(start, days)
 
 
@@ -204,6 +209,8 @@ def first_sentence(
         text = UNSENT
     elif sheet.proposal.state == "seconded" and until is not None and until <= now:
         text = SCREENING_LATE
+    elif sheet.proposal.state == "selected" and until is not None:
+        text = APPROVAL_LATE if until <= now else APPROVAL_DUE
     elif sheet.proposal.state == "screened_out" and sheet.appeal:
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}

@@ -138,6 +138,7 @@ def _decision_page(code: str, form: Any, extra: Any = ()) -> str:
         text=sheet.version,
         form=form,
         sound=p.version > 0 and rules.same_text(decision_actions.hashes(p)),
+        until=showing.deadline(sheet),
         extra=list(extra),
         **WORDS,
     )

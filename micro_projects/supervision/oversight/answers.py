@@ -9,12 +9,13 @@ from typing import Any
 from flask import render_template
 from flask_babel import gettext as _
 from markupsafe import Markup
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.ending.retention_queries import Defect
 from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -137,7 +138,13 @@ def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> Non
     finding_actions.raise_finding(by, round_, "serious", text, now)
 
 
+def lot_wanted() -> ColumnElement[bool]:
+    """Until the project is over."""
+    return exists().where(Project.id == Lot.subject_id, Project.state.not_in(sorted(PROJECT.finals)))
+
+
 ANSWERS = {
+    ("lot_wanted", queries.PURPOSE): lot_wanted,
     ("supervisors", "project"): supervisors,
     ("supervised_by", "project"): queries.supervised_by,
     ("describe", "finding"): describe,

@@ -60,7 +60,7 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
     meets = board is not None and bool(form.committee.data)
     due = convening_actions.waiting(community.id, board if meets else None, now())
     required = [] if meets else queries.unmet(community.id)
-    left = []
+    left, earliest = [], now() + timedelta(days=pack.convene_days)
     if not meets and form.topics.data is None and request.method != "POST":
         listed = {one.topic for one in required}
         left = [topic for topic in convening_queries.topics_left(community.id) if topic not in listed]
@@ -76,7 +76,8 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
         required=required,
         left=left,
         pack=pack,
-        earliest=now() + timedelta(days=pack.convene_days),
+        earliest=earliest,
+        until=min((d.due.until for d in due if d.due.until and earliest < d.due.until), default=None),
         committee=board,
         officer=me().holds(frozenset({"officer"}), community.path),
         shown=wording.sentence_shown,

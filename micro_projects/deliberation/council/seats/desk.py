@@ -31,7 +31,9 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             items.append(DeskItem(DECLARE, "council.interests", {"place": code}, None, {}))
         for session, number, starts_at in member_queries.challenged(actor.id):
             facts = {"session": session, "item": number}
-            items.append(DeskItem(CHALLENGED, "council.recusals", {"code": session}, starts_at, facts))
+            items.append(
+                DeskItem(CHALLENGED, "council.recusals", {"code": session}, starts_at, facts, begins=True)
+            )
     if administers := [h.path for h in actor.holdings if h.role == "admin"]:
         for code, token, name in seat_queries.off_roll(administers, now.astimezone(ZONE).date()):
             at = {"place": code, "token": token}
@@ -47,10 +49,9 @@ def _by_elections(places_by_role: dict[str, list[int]], actor: Actor, now: datet
     certifies = places_by_role.get("affairs", [])
     if organises or certifies:
         for code, row, number in seat_queries.waiting(organises + certifies):
-            on = datetime.combine(row.held_on, time(), ZONE)
             at = {"place": code, "number": number}
             if row.state == "announced" and row.place_id in organises and row.held_on <= today:
-                items.append(DeskItem(COUNT, "council.council_seat", at, on, {"number": number}))
+                items.append(DeskItem(COUNT, "council.council_seat", at, None, {"number": number}))
             if row.state == "counted" and row.place_id in certifies and row.counted_by != actor.id:
                 items.append(DeskItem(CERTIFY, "council.council_seat", at, None, {"number": number}))
     if organises:
