@@ -32,6 +32,7 @@ from micro_projects.voting.rounds import actions as round_actions
 from micro_projects.voting.rounds import letters, queries, roots
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 from support.voting import CONDITIONS, Story
 
 NOW_KINDS = select(LogEntry.kind).order_by(LogEntry.log_id, LogEntry.index)
@@ -208,6 +209,20 @@ def decide_void(story: Story, choice: str = "carry") -> None:
     by, round_ = story.actor("moderator"), story.round
     with act() as now:
         answers.void_decided(round_.id, choice, by, now)
+
+
+def test_the_lot_of_a_tie_leaves_the_desks_when_the_round_is_void(story: Story) -> None:
+    story.open_cycle(pool=500_000_00)
+    story.advance({"一": 300_000, "二": 300_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    one, two = story.codes
+    story.cast_many([[one]] * 10 + [[two]] * 10)
+    story.close()
+    assert desk_lines(story.actor("worker1"), story.clock.now(), "公开抽签")
+    ask_void(story)
+    decide_void(story)
+    assert not desk_lines(story.actor("worker1"), story.clock.now(), "公开抽签")
 
 
 def test_a_voided_round_is_held_again(voting: Story) -> None:

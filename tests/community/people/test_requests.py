@@ -16,6 +16,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.supervision.audits.flags.queries import same_origin
 from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -181,6 +182,9 @@ def test_what_changed_of_oneself(client, app, resident):
 
 def test_what_nobody_decides_is_not_kept(client, app, clock):
     code = ask(client)
+    sign_in(client, "worker1")
+    assert last_minute(clock.now() + timedelta(days=60), lang="zh") in client.get("/desk").text
+    client.post("/sign-out")
     clock.forward(timedelta(days=60))
     with app.app_context():
         tick(app)

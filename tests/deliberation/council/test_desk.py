@@ -1,11 +1,14 @@
-"""A role counts on the desk where it is held."""
+"""The council on desks: a role counts where it is held; a meeting is an appointment, not a deadline."""
 
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 
 from micro_projects.deliberation.council import desk
 from micro_projects.kernel.actor import Holding
+from support.desks import desk_lines
+from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
 
@@ -21,3 +24,25 @@ def test_a_seat_elsewhere_brings_no_work_here(council, waiting, clock, role, log
 
     assert sessions(here) == [council.code]
     assert sessions(elsewhere) == []
+
+
+@pytest.mark.parametrize("login", ["moderator", "council01"])
+def test_a_session_is_not_overdue_on_its_own_day(council, waiting, clock, client, login):
+    starts_at = council.convene("楼道").starts_at
+
+    def line():
+        (found,) = desk_lines(council.as_(login), clock.now(), council.code)
+        return found["late"], found["today"]
+
+    assert line() == (False, False)
+    clock.move_to(starts_at)
+    assert line() == (False, True)
+    council.begin()
+    clock.forward(timedelta(minutes=10))
+    assert line() == (False, True)
+    client.post("/sign-in", data={"login": login, "password": PASSWORD})
+    page = client.get("/desk").text
+    assert "就在今天" in page
+    assert "逾期" not in page
+    clock.forward(timedelta(days=1))
+    assert line() == (True, False)

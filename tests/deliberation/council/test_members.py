@@ -27,6 +27,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
+from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
 
@@ -120,6 +121,7 @@ def test_a_member_resigns_and_the_seat_is_filled_by_a_by_election(council: Counc
     with refused("not_held_yet"):
         done(count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     council.clock.forward(timedelta(days=3))
+    assert [one["late"] for one in desk_lines(council.as_("worker1"), council.now, "录入结果")] == [False]
     row = seat_queries.by_election(place.id, row.id)
     with refused("counts_wrong"):
         done(count, council.as_("worker1"), place, row, 100, 30, {1: 25, 2: 15}, "")

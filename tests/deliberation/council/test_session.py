@@ -29,6 +29,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
 
@@ -662,6 +663,27 @@ def test_unsigned_minutes_are_redrawn_once_then_stand(ended: Council) -> None:
     assert minutes.reservation
 
 
+@pytest.mark.each_database
+def test_the_signers_number_is_asked_for_once_while_it_is_of_use(ended: Council, client) -> None:
+    def asked(login):
+        return desk_lines(ended.as_(login), ended.now, "抽签")
+
+    lot = done(minutes_actions.name_lot, ended.moderator, ended.session, "", None)
+    page, until = f"/lots/{lot.code}", queries.minutes(ended.session.id).due_at
+    assert [(one["deadline"], bool(one["blocked"])) for one in asked("worker1")] == [(until, True)]
+    ended.clock.move_to(lot.number_due_at)
+    assert [(one["late"], one["blocked"]) for one in asked("worker1")] == [(False, [])]
+    done(minutes_actions.enter_number, ended.as_("worker1"), ended.session, "123456")
+    assert (len(asked("worker1")), len(asked("moderator"))) == (0, 1)
+    assert "不用再抽" not in client.get(page).text
+    ended.pass_days(8)
+    assert len(asked("moderator")) == 1
+    assert "不用再抽" in client.get(page).text
+    ended.pass_days(10)
+    assert ended.session.state == "stood"
+    assert asked("moderator") == []
+
+
 def test_signed_by_those_drawn_only_and_after_corrections(ended: Council) -> None:
     ended.draw()
     signers = [s.person_id for s in queries.sign_lines(ended.session.id)]
@@ -736,5 +758,7 @@ def test_a_fifth_requires_a_session_and_overdue_is_disclosed(council: Council, w
 
 def test_a_requirement_lapses(council: Council) -> None:
     requirement = done(requirement_actions.start, council.member(1), council.founded.place(), "电梯停运")
+    (line,) = desk_lines(council.member(2), council.now, "看是否联署")
+    assert line["deadline"] == council.now + timedelta(days=30)
     council.pass_days(31)
     assert requirement.state == "lapsed"

@@ -23,6 +23,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
 JOINT = replace(TEXT, title="座椅和软垫一起做", kind="works", estimate=Money.yuan(50_000))
@@ -132,6 +133,7 @@ def test_a_merge_by_agreement_of_all(story: Story) -> None:
     refused("public_contact", lambda now: text_actions.offer_merge(one, first, [second], numbered, now))
     with act() as now:
         offer = text_actions.offer_merge(one, first, [second], JOINT, now)
+    assert [one["deadline"] for one in desk_lines(other, story.now, "是否同意合并")] == [offer.due_at]
     refused("merge_open", lambda now: text_actions.offer_merge(other, second, [first], JOINT, now))
     assert first.version == 1
     refused("merge_closed", lambda now: text_actions.answer_merge(one, offer, first, True, now))

@@ -27,6 +27,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 from support.founded import PASSWORD
 from support.statements import counted
 
@@ -270,6 +271,21 @@ def test_it_stands_in_calendars_until_it_is_cancelled(hall: Hall, client) -> Non
     done(actions.cancel, hall.as_("moderator"), hall.forum, "会议室停电")
     for address in addresses:
         assert "STATUS:CANCELLED" in client.get(address).text
+
+
+def test_its_lot_leaves_the_desks_when_it_is_cancelled(hall: Hall) -> None:
+    hall.call(days=10, chosen="lot", places=6, dimensions=("age", "sex"))
+    worker, soon = hall.as_("worker1"), hall.clock.now() + timedelta(hours=1)
+    done(draw_actions.prepare, worker, hall.forum, "体彩排列五第26001期", soon)
+    assert desk_lines(worker, soon, "公开抽签")
+    done(actions.cancel, hall.as_("moderator"), hall.forum, "会议室停电")
+    assert not desk_lines(worker, soon, "公开抽签")
+
+
+def test_it_is_not_overdue_when_it_begins(hall: Hall) -> None:
+    hall.call()
+    (line,) = desk_lines(hall.as_("worker1"), hall.forum.starts_at, "签到、记录")
+    assert (line["late"], line["today"]) == (False, True)
 
 
 def test_drawn_by_lot_asked_and_replaced(hall: Hall) -> None:

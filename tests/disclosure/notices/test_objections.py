@@ -23,6 +23,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
 
@@ -544,6 +545,13 @@ def test_overdue_it_goes_to_the_district_then_to_a_panel_each_time_disclosed(d1)
     assert (one.office, one.handler_id) == ("panel", None)
     assert one.panel_lot_id
     assert kinds() == ["objection.received", "objection.overdue", "objection.overdue"]
+
+
+def test_the_lot_for_its_panel_leaves_the_desks_when_it_is_withdrawn(d1):
+    made = overdue(d1, overdue(d1, file(d1)))
+    assert desk_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
+    d1.do(objections.withdraw, "resident01", made)
+    assert not desk_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
 
 
 def panelists(story, objection):

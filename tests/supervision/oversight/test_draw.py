@@ -10,6 +10,7 @@ from makers.oversight import VOLUNTEERS, Watched
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.execution.ending import termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
 from micro_projects.kernel.calls import calls
@@ -19,6 +20,7 @@ from micro_projects.supervision.oversight.models import Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_actions as seats
 from micro_projects.supervision.oversight.supervisors import supervision_actions as actions
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
 
@@ -249,3 +251,17 @@ def test_the_contractor_cannot_be_seated_whatever_writes_it(works: Watched) -> N
         db.session.execute(db.text("UPDATE project SET author_id = :p"), {"p": person})
     with pytest.raises(Exception, match="seat_not_own refused"), act():
         db.session.execute(db.text("UPDATE supervisor SET state = 'serving' WHERE id = :i"), {"i": number})
+
+
+def test_the_lot_leaves_the_desks_when_the_project_is_terminated(works: Watched, client) -> None:
+    lot = works.called().prepared()
+    page = f"/lots/{lot.code}"
+    assert desk_lines(works.as_("worker1"), works.now, "公开抽签")
+    works.terminating()
+    with act() as now:
+        termination_actions.terminate(works.as_("officer"), works.project, now)
+    assert works.project.state == "terminated"
+    assert not desk_lines(works.as_("worker1"), works.now, "公开抽签")
+    assert "不用再抽" in client.get(page).text
+    works.numbered(lot)  # from pages that were open before
+    assert not queries.seats(works.project.id)

@@ -16,6 +16,7 @@ from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -110,6 +111,8 @@ def _disclose_population(
 def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     """The lot was drawn: its rules seat the first, the others stand by. Who has an interest by now is passed over."""
     project = db.session.get_one(Project, lot.subject_id)
+    if project.state in PROJECT.finals:
+        return
     tiers = queries.candidates(lot.id)
     kept_out = interested(project) | queries.busy(project.path, now)
     first = len(queries.seats(project.id)) + 1

@@ -1,0 +1,87 @@
+"""P14: desks and pages tell the days that the procedure keeps."""
+
+from dataclasses import replace
+from datetime import date, timedelta
+
+import pytest
+
+from micro_projects.clockwork import tick
+from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.screening import decision_actions
+from micro_projects.proposals.screening.decision_actions import Ruling
+from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
+from support.desks import desk_lines
+from support.founded import PASSWORD
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+YES = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
+NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制性标准。")
+
+
+def sign_in(client, login):
+    client.post("/sign-out")
+    assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
+
+
+def test_the_time_to_approve_runs_from_the_end_of_the_notice(story, client):
+    proposal = story.selected(over=False)
+    page = f"/proposals/{proposal.code}"
+
+    def line(login):
+        return next(iter(desk_lines(story.as_(login), story.now, "审定：")), None)
+
+    assert (line("officer")["waits"], line("officer")["deadline"]) == (True, None)
+    sign_in(client, "officer")
+    assert "还不能审定" in client.get(f"{page}/decision").text
+    while line("officer")["waits"]:
+        story.pass_days(1)
+    until = line("officer")["deadline"]
+    story.clock.move_to(until - timedelta(seconds=1))
+    assert not line("officer")["late"]
+    assert line("district") is None
+    with pytest.raises(Refused) as early, act() as now:
+        decision_actions.decide(story.as_("district"), proposal, YES, now)
+    assert early.value.refusal.code == "not_yet_overdue"
+    sign_in(client, "officer")
+    assert f"应在{last_minute(until)}前审定" in client.get(f"{page}/decision").text
+    assert f"等待街道审定，{last_minute(until)}前办结" in client.get(page).text
+
+    story.clock.move_to(until)
+    assert line("officer")["late"]
+    assert line("district")["deadline"] == until
+    assert "已经逾期" in client.get(page).text
+    with act() as now:
+        decision_actions.decide(story.as_("district"), proposal, YES, now)
+
+
+def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
+    proposal = story.selected()
+    with act() as now:
+        decision_actions.decide(story.as_("officer"), proposal, NO, now)
+    (line,) = desk_lines(story.as_("moderator"), story.now, "请通知开会")
+    until = last_minute(line["deadline"])
+    assert f"议事会可以在{until}前提请区里复议一次" in client.get(f"/proposals/{proposal.code}").text
+    sign_in(client, "moderator")
+    form = client.get(line["url"]).text
+    assert f"必须列入，要在{until}前表决" in form
+    assert f"要在{until}前表决，请把会议定在那以前" in form
+    for at, state in (
+        (line["deadline"] - timedelta(seconds=1), "refused"),
+        (line["deadline"], "refused_finally"),
+    ):
+        story.clock.move_to(at)
+        tick(story.app)
+        db.session.rollback()
+        assert proposal.state == state
+
+
+def test_a_council_that_voted_not_to_ask_is_not_called_for_it_again(story):
+    proposal = story.selected()
+    with act() as now:
+        decision_actions.decide(story.as_("officer"), proposal, NO, now)
+    with act() as now:
+        calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
+    assert desk_lines(story.as_("moderator"), story.now, "请通知开会") == []

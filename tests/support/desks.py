@@ -1,0 +1,13 @@
+"""Somebody's desk as its page shows it."""
+
+from flask import current_app
+
+from micro_projects.front import desks
+
+
+def desk_lines(actor, now, words):
+    """The lines with these words, own work and what waits for others (`waits`)."""
+    with current_app.test_request_context():
+        shown = desks.desk(actor, now)
+    every = [line | {"waits": part == "others"} for part in ("lines", "others") for line in shown[part]]
+    return [line for line in every if words in line["what"]]
