@@ -19,7 +19,7 @@ from micro_projects.execution.desk import desk
 from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
-from micro_projects.execution.project import actions, asked_queries, queries
+from micro_projects.execution.project import actions, asked_queries, queries, waiting
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project, Termination
 from micro_projects.execution.settlement import actions as settlement_actions
@@ -113,6 +113,7 @@ def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
                 days=v.days,
                 reason=v.reason,
             ),
+            until=waiting.until(p, "vary_council"),
         )
         for p, v in asked_queries.variations_for_council(place_id)
     ]
@@ -149,6 +150,7 @@ def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
             p.code,
             say(N_("终止项目“%(title)s”"), title=p.title),
             say(TERMINATE[t.fault], title=p.title, side=_side(t), reason=t.reason),
+            until=waiting.until(p, "terminate_council"),
         )
         for p, t in asked_queries.terminations_for_council(place_id, now)
     ]

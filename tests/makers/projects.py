@@ -370,14 +370,18 @@ class Works(Story):
             settlement_actions.settle(self.as_("finance"), self.project, "账目核对一致", now)
         return self
 
-    @kept
-    def terminating(self, reason: str = "单位失联", fault: str = "nobody") -> Works:
-        """Proposed, the firm heard, carried by the council."""
+    def put_to_terminate(self, reason: str = "单位失联", fault: str = "nobody") -> None:
+        """Proposed, and the firm heard."""
         with act() as now:
             termination_actions.propose_termination(self.as_("worker1"), self.project, reason, fault, now)
         if queries.contract(self.project.id) is not None:
             with act() as now:
                 termination_actions.say_its_side(self.as_("contractor1"), self.project, "我们有困难", now)
+
+    @kept
+    def terminating(self, reason: str = "单位失联", fault: str = "nobody") -> Works:
+        """The same, carried by the council."""
+        self.put_to_terminate(reason, fault)
         with act() as now:
             calls("motion_decided", "project.terminate", self.project.id, "carry", self.as_("moderator"), now)
         return self

@@ -66,7 +66,7 @@ def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
     assert f"议事会可以在{until}前提请区里复议一次" in client.get(f"/proposals/{proposal.code}").text
     sign_in(client, "moderator")
     form = client.get(line["url"]).text
-    assert f"必须列入，要在{until}前表决" in form
+    assert f"<strong>要在{until}前表决" in form
     assert f"要在{until}前表决，请把会议定在那以前" in form
     for at, state in (
         (line["deadline"] - timedelta(seconds=1), "refused"),

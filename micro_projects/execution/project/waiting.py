@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import date, datetime, timedelta
 
-from sqlalchemy import select, update
+from sqlalchemy import func, select, update
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
@@ -72,6 +72,12 @@ def is_open(project: Project, what: str, ref_id: int = 0) -> bool:
         Wait.project_id == project.id, Wait.what == what, Wait.ref_id == ref_id, Wait.met_at.is_(None)
     )
     return db.session.scalar(query) is not None
+
+
+def until(project: Project, what: str) -> datetime | None:
+    """By when it is to be done."""
+    open_ = Wait.project_id == project.id, Wait.what == what, Wait.met_at.is_(None)
+    return db.session.scalar(select(func.min(Wait.due_at)).where(*open_))
 
 
 def meet(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:

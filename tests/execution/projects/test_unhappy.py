@@ -9,8 +9,10 @@ from typing import Any
 
 import pytest
 import sqlalchemy as sa
+from sqlalchemy import select
 
 from makers.projects import SUPERVISOR, Works, credit
+from micro_projects.clockwork import tick
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution import desk_queries
@@ -25,12 +27,14 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
 from micro_projects.execution.project import asked_queries, queries
+from micro_projects.execution.project.models import Wait
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
 
@@ -364,6 +368,21 @@ def test_a_variation_that_takes_money_away_gives_it_back_to_the_pool(works: Work
     assert (facts["fen"], facts["council"]) == (-150_000, False)
     assert [(p["fen"], p["from"], p["to"]) for p in facts["postings"]] == [(150_000, "contracted", "pool")]
     assert ledger.reconcile() == []
+
+
+@pytest.mark.parametrize("ask", [lambda works: varied(works, 5_000), lambda works: works.put_to_terminate()])
+def test_the_moderator_is_told_the_day_after_which_the_council_is_disclosed_as_late(
+    works: Works, ask
+) -> None:
+    works.to_execution()
+    ask(works)
+    (line,) = desk_lines(works.as_("moderator"), works.now, "请通知开会")
+    late = select(Wait.overdue_at).where(Wait.holder == "council")
+    for at, overdue in ((line["deadline"] - timedelta(seconds=1), False), (line["deadline"], True)):
+        works.clock.move_to(at)
+        tick(works.app)
+        db.session.rollback()
+        assert bool(db.session.scalar(late)) is overdue
 
 
 def test_the_sum_of_variations_goes_to_the_council_and_through_e6(works: Works) -> None:
