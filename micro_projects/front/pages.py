@@ -31,7 +31,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found
 from micro_projects.proposals.proposal import page_queries as proposal_pages
-from micro_projects.proposals.proposal.machine import STATES as PROPOSAL_STATES
+from micro_projects.proposals.proposal.life import state_names
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.library import queries as library
 from micro_projects.voting.rounds import pages as round_pages
@@ -308,7 +308,9 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
         "notices": [notice_line(s, {place.id: place}) for s in line.shown],
         "sessions": [_session_line(s) for s in sessions if s.cycle_id in (None, own.cycle.id)],
         "rounds": [_round_line(r) for r in rounds if r.cycle_id == own.cycle.id],
-        "states": [(_(PROPOSAL_STATES[s]), by_state[s]) for s in PROPOSAL_STATES if by_state.get(s)],
+        "states": [
+            (_(word), by_state[s]) for s, word in state_names(pack.resolve_by).items() if by_state.get(s)
+        ],
         "state": _(CYCLE_STATES[own.cycle.state]),
         "pool": Money(pack.pool),
         "budget": pack.round_budget(),

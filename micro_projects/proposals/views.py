@@ -25,7 +25,7 @@ from micro_projects.proposals.points import showing as point_showing
 from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
-from micro_projects.proposals.proposal.life import FREE, GROUPS, TONES
+from micro_projects.proposals.proposal.life import FREE, GROUPS, TONES, state_names
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
@@ -78,7 +78,7 @@ def listing(place: str, year: int) -> Any:
         kind=kind,
         typed=typed,
         open_now=open_now,
-        **WORDS,
+        **WORDS | {"states": state_names(cycle.pack.resolve_by)},
     )
 
 

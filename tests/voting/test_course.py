@@ -146,6 +146,10 @@ def test_the_council_resolves_where_the_pack_says_so(story: Story) -> None:
     story.freeze()
     story.pass_days(30)
     assert story.round.state == "frozen"
+    for page in ("/c/FT-LH/2026", "/c/FT-LH/2026/proposals"):
+        shown = current_app.test_client().get(page).text
+        assert "居民议事会逐项表决" in shown
+        assert ">居民投票<" not in shown
     due = answers.proposals_due(story.round.place_id, story.clock.now())
     for item in due:
         with act() as now:

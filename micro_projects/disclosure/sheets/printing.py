@@ -151,7 +151,7 @@ def ways(base_url: str, code: str, place: Any, pack: Pack = _USUAL) -> Data:
         "ways": [[str(label), str(text)] for label, text in ways_],
         "answer": str(
             _(
-                "%(take)d个工作日内受理，%(answer)d个工作日内由没有参与此事的人答复，答复前不进入下一步；可以要求不公开身份。",
+                "%(take)d个工作日内受理，受理后%(answer)d个工作日内由没有参与此事的人答复，答复前不进入下一步；可以要求不公开身份。",
                 take=pack.acknowledge_days,
                 answer=pack.decide_days,
             )

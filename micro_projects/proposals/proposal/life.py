@@ -135,6 +135,16 @@ BY_COUNCIL = {
 }
 """Words of the residents' vote → what is said where the council resolves instead."""
 
+
+def state_names(resolve_by: str) -> dict[str, str]:
+    """What people read for each state, in a cycle that is resolved so."""
+    return (
+        {state: BY_COUNCIL.get(text, text) for state, text in STATES.items()}
+        if resolve_by == "council"
+        else STATES
+    )
+
+
 HELD = {
     "screened_in": ("D1", N_("初审通过，但有异议没有办结，暂时不能进入商议：%(who)s")),
     "advanced": ("D2", N_("居民议事会同意交付表决，但有异议没有办结，暂时不能列入投票：%(who)s")),

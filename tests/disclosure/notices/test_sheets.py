@@ -191,7 +191,7 @@ def test_what_stands_on_it(story) -> None:
         "有不同意见怎么提",
         "带身份证",
         f"写明公示编号{code}",
-        "3个工作日内受理",
+        "3个工作日内受理，受理后10个工作日内",
         "手机扫码",
         f"QH第{notice.log_index}条",
         posted.entry.content.hex(),
