@@ -70,6 +70,7 @@ def tell(due: Due, now: datetime) -> None:
     delivery.announce(
         place, cycle.ref, occasion, sentence, f"/c/{place.code}/{cycle.year}/proposals/new", until, now
     )
+    calls.emit("proposing_told", "cycle", cycle, until, now)
 
 
 JOB = Job("cycle.tell", proposing, tell, among=lambda: any_of(_untold(NOW)))

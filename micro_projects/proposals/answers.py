@@ -14,6 +14,7 @@ from micro_projects.proposals import desk_queries, due_queries, postponing
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.proposal import (
     actions,
+    deferring,
     disclosure_actions,
     page_queries,
     queries,
@@ -175,6 +176,7 @@ LISTENS = (
     ("notice_posted", "notice", disclosure_actions.note_texts),
     ("gate_opened", "proposal", gate_opened),
     ("gate_opened", "cycle", postponing.gate_opened),
+    ("proposing_told", "cycle", deferring.remind),
     ("cycle_ending", "cycle", cycle_ending),
     ("cycle_unfinished", "cycle", unfinished),
     ("cycle_waits", "cycle", due_queries.cycle_waits),

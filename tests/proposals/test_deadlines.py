@@ -1,14 +1,22 @@
-"""P14: desks and pages tell the days that the procedure keeps."""
+"""Desks, pages and letters tell the days that the procedure keeps: to approve, to ask the district, to carry on."""
 
 from dataclasses import replace
 from datetime import date, timedelta
 
 import pytest
+from sqlalchemy import select
 
+from makers.cycles import opened
 from micro_projects.clockwork import tick
+from micro_projects.community.letters.models import Letter
+from micro_projects.cycles import queries as cycles
+from micro_projects.deliberation.council.convening import actions as convening
+from micro_projects.deliberation.council.convening import moving
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal import actions, letters
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.acting import act
@@ -24,6 +32,10 @@ NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制
 def sign_in(client, login):
     client.post("/sign-out")
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
+
+
+def told(msgid):
+    return list(db.session.scalars(select(Letter.person_id).where(Letter.msgid == msgid)))
 
 
 def test_the_time_to_approve_runs_from_the_end_of_the_notice(story, client):
@@ -63,6 +75,7 @@ def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     (line,) = desk_lines(story.as_("moderator"), story.now, "请通知开会")
     until = last_minute(line["deadline"])
+    assert story.as_("moderator").id in told(letters.ASK_COMES)
     assert f"议事会可以在{until}前提请区里复议一次" in client.get(f"/proposals/{proposal.code}").text
     sign_in(client, "moderator")
     form = client.get(line["url"]).text
@@ -85,3 +98,52 @@ def test_a_council_that_voted_not_to_ask_is_not_called_for_it_again(story):
     with act() as now:
         calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
     assert desk_lines(story.as_("moderator"), story.now, "请通知开会") == []
+
+
+def test_a_session_called_for_after_that_time_is_to_be_moved(story):
+    proposal, chair = story.selected(), story.as_("moderator")
+    with act() as now:
+        decision_actions.decide(story.as_("officer"), proposal, NO, now)
+    until = decision_actions.ask_until(proposal)
+    with act() as now:
+        session = convening.convene(chair, story.founded.place(), until + timedelta(hours=19), "二楼", now)
+    assert [one["deadline"] for one in desk_lines(chair, story.now, "请改期")] == [until]
+    with act() as now:
+        moving.move(chair, session, until - timedelta(hours=5), "二楼", "", "赶在期限以前", now)
+    assert desk_lines(chair, story.now, "请改期") == []
+
+
+@pytest.mark.parametrize("lapsed", [False, True])
+def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, client, lapsed):
+    proposal, author = story.deliberating(), story.as_("resident01")
+    with act() as now:
+        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        if lapsed:
+            actions.lapse(CLOCK_ACTOR, proposal, now)
+    assert told(letters.LAPSED_DEFERRED) == [author.id] * lapsed
+    assert ("可以带着附议再提" in client.get(f"/proposals/{proposal.code}").text) is lapsed
+    following = opened(story.founded, story.now, year=2027).id
+    story.pass_days(1)
+    assert told(letters.TO_CARRY) == []  # its rule pack is still on notice
+    story.pass_days(13)
+    assert told(letters.TO_CARRY) == [author.id]
+    sign_in(client, "resident01")
+    assert "可以连同附议带到2027年周期" in client.get("/letters").text
+    with act() as now:
+        actions.carry(author, proposal, cycles.by_id(following), now)
+    story.pass_days(30)
+    assert told(letters.TO_CARRY) == [author.id]
+    assert "可以带着附议再提" not in client.get(f"/proposals/{proposal.code}").text
+
+
+def test_reminded_twice_and_promised_nothing_once_that_time_is_over(story, client):
+    proposal = story.deliberating()
+    with act() as now:
+        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+    until = cycles.phases(opened(story.founded, story.now, year=2027).id)["proposing"].ends_at
+    story.pass_days((until - story.now).days + 1)
+    assert told(letters.TO_CARRY) == [proposal.author_id] * 2
+    with act() as now:
+        actions.lapse(CLOCK_ACTOR, proposal, now)
+    assert (told(letters.LAPSED_DEFERRED), told(letters.LAPSED)) == ([], [proposal.author_id])
+    assert "可以带着附议再提" not in client.get(f"/proposals/{proposal.code}").text

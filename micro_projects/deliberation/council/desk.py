@@ -5,16 +5,18 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.deliberation.council import desk_queries
-from micro_projects.deliberation.council.convening.actions import due_motions
+from micro_projects.deliberation.council.convening.actions import undecided
+from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.rules import COLLECTING
 from micro_projects.disclosure.desk import ENTRANTS, NOT_YET
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.show import ZONE
 
 CHECK_IN = N_("会议%(session)s：开始签到、开会")
 TOO_FEW = N_("会议%(session)s：请假的多，预计人数不够，请改期或请成员线上参加")
+TOO_LATE = N_("会议%(session)s定在表决%(code)s的期限以后：请改期")
 GO_ON = N_("会议%(session)s正在进行：主持、宣布结果、闭会")
 SIGNERS = N_("会议%(session)s：约定抽签，定出纪要的签署人")
 NUMBER = N_("会议%(session)s：录入抽签号码")
@@ -49,15 +51,31 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             where, until = {"place": line.place}, line.started_at and line.started_at + COLLECTING
             items.append(DeskItem(SUPPORT, "council.sessions", where, until, {"topic": line.topic}))
     for holding in actor.holdings if "moderator" in roles else ():
-        if holding.role == "moderator" and (waiting := due_motions(holding.place_id, now)):
-            place = holding.path.strip("/").rpartition("/")[2]
-            until = min((one.due.until for one in waiting if one.due.until), default=None)
-            items.append(DeskItem(CONVENE, "council.convene", {"place": place}, until, {"n": len(waiting)}))
+        if holding.role == "moderator":
+            items += _to_convene(holding, now)
     if roles & {"officer", "district"}:
         items += [
             DeskItem(OFFICE, "council.session", {"code": line.code}, line.due_at, {"session": line.code})
             for line in desk_queries.passed_on(actor)
         ]
+    return items
+
+
+def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
+    """What is on no agenda yet; and what is on that of a session after its time, while there is time."""
+    listed, items, waiting = queries.live_items(holding.place_id), [], []
+    for purpose, due in undecided(holding.place_id, now):
+        if (purpose, due.subject.id) not in listed:
+            waiting.append(due)
+            continue
+        code, starts_at = listed[purpose, due.subject.id]
+        if due.until and now < due.until <= starts_at:
+            facts = {"session": code, "code": due.code}
+            items.append(DeskItem(TOO_LATE, "council.session", {"code": code}, due.until, facts))
+    if waiting:
+        place = holding.path.strip("/").rpartition("/")[2]
+        until = min((due.until for due in waiting if due.until), default=None)
+        items.append(DeskItem(CONVENE, "council.convene", {"place": place}, until, {"n": len(waiting)}))
     return items
 
 

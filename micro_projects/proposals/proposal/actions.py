@@ -167,9 +167,11 @@ def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
 def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
     """A draft when its window closed, or a proposal that never reached the ballot when its cycle ends (C3)."""
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
-    was_draft = proposal.state == "draft"
+    told = letters.UNSENT if proposal.state == "draft" else letters.LAPSED
+    if queries.may_yet_be_carried(proposal, now):
+        told = letters.LAPSED_DEFERRED
     take(proposal, "lapse", by=by, at=now)
-    letters.send([proposal.author_id], letters.UNSENT if was_draft else letters.LAPSED, proposal, now)
+    letters.send([proposal.author_id], told, proposal, now)
 
 
 def carry(by: Actor, old: Proposal, cycle: Cycle, now: datetime) -> Proposal:

@@ -12,7 +12,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
@@ -328,6 +328,26 @@ def was_deferred(proposal: Proposal) -> bool:
 def carried_to(proposal_id: int) -> Proposal | None:
     """The proposal of a later cycle that continues this one."""
     return db.session.scalar(select(Proposal).where(Proposal.carried_from_id == proposal_id).limit(1))
+
+
+def waits_to_be_carried(proposal: Proposal) -> bool:
+    """Whether it was deferred, and no later cycle continues it yet."""
+    return was_deferred(proposal) and carried_to(proposal.id) is None
+
+
+def may_yet_be_carried(proposal: Proposal, now: datetime) -> bool:
+    """The same, and the next cycle's time to propose is not over."""
+    over = (
+        select(Cycle.id)
+        .join(SubjectRow, SubjectRow.id == Cycle.id)
+        .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
+        .where(
+            SubjectRow.place_id == proposal.place_id, Cycle.state.in_(("open", "ended")), Phase.ends_at <= now
+        )
+    )
+    if not waits_to_be_carried(proposal):
+        return False
+    return db.session.scalar(over.where(Cycle.year > cycle_of(proposal).year).limit(1)) is None
 
 
 def seconding_entries(proposal_id: int, place_id: int) -> list[int]:

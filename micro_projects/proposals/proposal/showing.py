@@ -30,6 +30,7 @@ from micro_projects.proposals.proposal.life import (
     APPROVAL_LATE,
     BY_COUNCIL,
     HELD,
+    MAY_BE_CARRIED,
     OWED,
     SCREENING_LATE,
     STEPS,
@@ -151,7 +152,7 @@ def _may_carry(sheet: Sheet, now: datetime) -> bool:
     """Whether the next cycle takes it now."""
     p = sheet.proposal
     following = page_queries.next_cycle(p.place_id, sheet.cycle.year) if p.number is not None else None
-    if following is None or not queries.was_deferred(p) or queries.carried_to(p.id) is not None:
+    if following is None or not queries.waits_to_be_carried(p):
         return False
     window = cycles.phases(following.id)["proposing"]
     return window_open(window.starts_at, window.ends_at, now)
@@ -211,6 +212,8 @@ def first_sentence(
         text = SCREENING_LATE
     elif sheet.proposal.state == "selected" and until is not None:
         text = APPROVAL_LATE if until <= now else APPROVAL_DUE
+    elif sheet.proposal.state == "lapsed" and queries.may_yet_be_carried(sheet.proposal, now):
+        text = MAY_BE_CARRIED
     elif sheet.proposal.state == "screened_out" and sheet.appeal:
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}

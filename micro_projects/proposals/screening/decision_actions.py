@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
@@ -62,6 +63,9 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     letters.send([proposal.author_id, *queries.seconders(proposal.id)], told, proposal, now)
     if ruling.approved:
         calls.emit("proposal_approved", "proposal", proposal, by, now)
+    else:
+        conveners = [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
+        letters.send(conveners, letters.ASK_COMES, proposal, now, until=ask_until(proposal))
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED, now)
     return row
 

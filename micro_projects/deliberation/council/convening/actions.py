@@ -52,15 +52,19 @@ class DueMotion(NamedTuple):
         return convening_rules.key_of(self.purpose, self.due.code)
 
 
-def due_motions(place_id: int, now: datetime) -> list[DueMotion]:
+def undecided(place_id: int, now: datetime) -> list[DueMotion]:
     """Everything that waits for the council, of every purpose that any package registered."""
-    listed = queries.on_live_agendas(place_id)
     return [
         DueMotion(purpose, due)
         for purpose in calls.kinds("agenda_due")
         for due in calls("agenda_due", purpose, place_id, now)
-        if (purpose, due.subject.id) not in listed
     ]
+
+
+def due_motions(place_id: int, now: datetime) -> list[DueMotion]:
+    """Of that, what is on no agenda."""
+    listed = queries.on_live_agendas(place_id)
+    return [one for one in undecided(place_id, now) if (one.purpose, one.due.subject.id) not in listed]
 
 
 def convene(

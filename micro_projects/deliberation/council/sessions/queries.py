@@ -113,8 +113,13 @@ def without_quorum(place_id: int) -> list[bool]:
 
 def on_live_agendas(place_id: int) -> set[tuple[str, int | None]]:
     """(purpose, subject) of every item that a session still to be held has on its agenda."""
+    return set(live_items(place_id))
+
+
+def live_items(place_id: int) -> dict[tuple[str, int | None], tuple[str, datetime]]:
+    """The same, each with that session's code and when it begins."""
     query = (
-        select(AgendaItem.purpose, AgendaItem.subject_id)
+        select(AgendaItem.purpose, AgendaItem.subject_id, SubjectRow.code, CouncilSession.starts_at)
         .join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .where(
@@ -124,7 +129,7 @@ def on_live_agendas(place_id: int) -> set[tuple[str, int | None]]:
             AgendaItem.subject_id.is_not(None),
         )
     )
-    return {(row[0], row[1]) for row in db.session.execute(query)}
+    return {(row[0], row[1]): (row[2], row[3]) for row in db.session.execute(query)}
 
 
 def item(session_id: int, number: int) -> AgendaItem:
