@@ -25,7 +25,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals.proposal import actions, queries
+from micro_projects.proposals.proposal import actions, page_queries, queries
 from micro_projects.proposals.proposal.models import Second
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import overdue_actions
@@ -338,6 +338,13 @@ def test_withdrawing_is_public_once_submitted(story: Story) -> None:
     assert proposal.state == "withdrawn"
     assert entries("proposal.withdrawn") == [proposal.code]
     assert journal.history(proposal.ref)[-1].on_behalf_of == proposal.author_id
+
+
+@pytest.mark.each_database
+def test_steps_of_one_instant_are_told_as_they_were_taken(story: Story) -> None:
+    steps = page_queries.past(story.screened().id)
+    assert len({one.at for one in steps}) == 1
+    assert [one.act for one in steps] == ["proposal.submit", "proposal.second", "proposal.screen_in"]
 
 
 def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:

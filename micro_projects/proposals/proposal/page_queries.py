@@ -272,25 +272,29 @@ class Past(NamedTuple):
 
 
 def past(proposal_id: int) -> list[Past]:
-    """The steps and the notices of a proposal, oldest first: one statement."""
+    """The steps and the notices of a proposal, oldest first; of one instant, the steps as taken: one statement."""
     return [Past(row[0], row[1], row[2]) for row in db.session.execute(*_past(proposal_id))]
 
 
 @built_once
 def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     acts = select(
-        JournalEntry.at.label("at"), JournalEntry.act.label("act"), literal(None, Text()).label("notice")
+        JournalEntry.at.label("at"),
+        JournalEntry.act.label("act"),
+        literal(None, Text()).label("notice"),
+        literal(0).label("kind"),
+        JournalEntry.id.label("turn"),
     ).where(
         JournalEntry.subject_id == proposal_id,
         JournalEntry.subject_kind == "proposal",
         JournalEntry.act.in_(STEPS),
     )
     shown = (
-        select(Notice.posted_at, Notice.kind, Notice.code)
+        select(Notice.posted_at, Notice.kind, Notice.code, literal(1), Notice.id)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(NoticeSubject.subject_id == proposal_id)
     )
-    return union_all(acts, shown).order_by("at")
+    return union_all(acts, shown).order_by("at", "kind", "turn")
 
 
 def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, ProposalVersion | None]:
