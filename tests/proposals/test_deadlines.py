@@ -100,6 +100,18 @@ def test_a_council_that_voted_not_to_ask_is_not_called_for_it_again(story):
     assert desk_lines(story.as_("moderator"), story.now, "请通知开会") == []
 
 
+def test_a_supplement_to_an_agenda_tells_that_time_too(story, client):
+    proposal, chair = story.selected(), story.as_("moderator")
+    with act() as now:
+        session = convening.convene(
+            chair, story.founded.place(), now + timedelta(days=9), "二楼", now, topics=["楼道"]
+        )
+        decision_actions.decide(story.as_("officer"), proposal, NO, now)
+    until = last_minute(decision_actions.ask_until(proposal))
+    sign_in(client, "moderator")
+    assert f"（要在{until}前表决）" in client.get(f"/sessions/{session.code}/supplement").text
+
+
 def test_a_session_called_for_after_that_time_is_to_be_moved(story):
     proposal, chair = story.selected(), story.as_("moderator")
     with act() as now:
