@@ -98,6 +98,8 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
 
 def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Variations that wait for the council's motion."""
+    asked = asked_queries.variations_for_council(place_id)
+    until = waiting.until([p for p, _ in asked], "vary_council")
     return [
         AgendaDue(
             p.ref,
@@ -113,9 +115,9 @@ def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
                 days=v.days,
                 reason=v.reason,
             ),
-            until=waiting.until(p, "vary_council"),
+            until=until.get(p.id),
         )
-        for p, v in asked_queries.variations_for_council(place_id)
+        for p, v in asked
     ]
 
 
@@ -144,15 +146,17 @@ def _side(made: Termination) -> Sentence | str:
 
 def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Terminations that wait for the council's motion: once the firm was heard, or had its time."""
+    asked = asked_queries.terminations_for_council(place_id, now)
+    until = waiting.until([p for p, _ in asked], "terminate_council")
     return [
         AgendaDue(
             p.ref,
             p.code,
             say(N_("终止项目“%(title)s”"), title=p.title),
             say(TERMINATE[t.fault], title=p.title, side=_side(t), reason=t.reason),
-            until=waiting.until(p, "terminate_council"),
+            until=until.get(p.id),
         )
-        for p, t in asked_queries.terminations_for_council(place_id, now)
+        for p, t in asked
     ]
 
 

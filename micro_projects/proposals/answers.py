@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
@@ -57,7 +58,9 @@ def site(subject_id: int) -> tuple[int, int] | None:
 def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
     """Appeals against screening wait for the council (P4)."""
     waiting = queries.appeals_waiting(place_id)
-    texts = queries.versions([p.id for p, _ in waiting])
+    if not waiting:
+        return []
+    texts, working_days = queries.versions([p.id for p, _ in waiting]), places.calendar()
     return [
         AgendaDue(
             p.ref,
@@ -65,7 +68,7 @@ def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
             say(READMIT_TITLE, code=p.code, title=p.title),
             say(READMIT_TEXT, code=p.code, title=p.title),
             texts[p.id].text_hash,
-            places.due_after(appeal.at, queries.cycle_of(p).pack.appeal_council_days),
+            add_working_days(appeal.at, queries.cycle_of(p).pack.appeal_council_days, working_days),
         )
         for p, appeal in waiting
     ]

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import date, datetime, timedelta
 
-from sqlalchemy import func, select, update
+from sqlalchemy import select, update
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
@@ -74,10 +75,12 @@ def is_open(project: Project, what: str, ref_id: int = 0) -> bool:
     return db.session.scalar(query) is not None
 
 
-def until(project: Project, what: str) -> datetime | None:
-    """By when it is to be done."""
-    open_ = Wait.project_id == project.id, Wait.what == what, Wait.met_at.is_(None)
-    return db.session.scalar(select(func.min(Wait.due_at)).where(*open_))
+def until(projects: Collection[Project], what: str) -> dict[int, datetime | None]:
+    """By when it is to be done for each, by their ids: one statement."""
+    query = select(Wait.project_id, Wait.due_at).where(
+        Wait.project_id.in_([one.id for one in projects]), Wait.what == what, Wait.met_at.is_(None)
+    )
+    return {row[0]: row[1] for row in db.session.execute(query)} if projects else {}
 
 
 def meet(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:

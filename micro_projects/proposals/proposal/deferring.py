@@ -5,14 +5,11 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import select
-
 from micro_projects.community.journal import queries as journal
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections import holds
-from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal import letters, queries
@@ -50,15 +47,7 @@ def _left_off(proposal: Proposal, then: datetime) -> Sentence:
 
 def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
     """Ideas are asked for: authors hear that what was deferred in the cycle before can be carried into this one."""
-    before = (
-        select(Cycle.id)
-        .join(SubjectRow, SubjectRow.id == Cycle.id)
-        .where(
-            SubjectRow.place_id == cycle.place_id, Cycle.year < cycle.year, Cycle.state.in_(("open", "ended"))
-        )
-        .order_by(Cycle.year.desc())
-    )
-    cycle_id = db.session.scalar(before.limit(1))
-    for proposal in queries.of_cycle(cycle_id, ("deferred", "lapsed")) if cycle_id else ():
+    before = cycles.before(cycle.place_id, cycle.year)
+    for proposal in queries.of_cycle(before.id, ("deferred", "lapsed")) if before else ():
         if proposal.number is not None and queries.waits_to_be_carried(proposal):
             letters.send([proposal.author_id], letters.TO_CARRY, proposal, now, year=cycle.year, until=until)

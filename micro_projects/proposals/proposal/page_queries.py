@@ -30,6 +30,7 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
+from micro_projects.proposals.due_queries import d3_let_go
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.proposals.photos import queries as photos
@@ -204,6 +205,8 @@ class Sheet(NamedTuple):
     reported_as: str | None = None
     """The matter that it was made of."""
     carried_to: str | None = None
+    let_go: datetime | None = None
+    """Of a selected one: when its D3 let it go."""
 
 
 def sheet(code: str, entry_id: int = 0) -> Sheet:
@@ -242,6 +245,7 @@ def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
             photos.first(Proposal.id).is_not(None),
             case((copied.kind == "matter", copied.code)),
             continued.limit(1).correlate(Proposal).scalar_subquery(),
+            case((Proposal.state == "selected", d3_let_go())),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)

@@ -38,7 +38,6 @@ from micro_projects.proposals.proposal.life import (
 )
 from micro_projects.proposals.proposal.machine import MACHINE, STATES
 from micro_projects.proposals.proposal.page_queries import Sheet
-from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.versions import rules as version_rules
 from micro_projects.web.access import may
 from micro_projects.web.language import language
@@ -172,9 +171,11 @@ def deadline(sheet: Sheet) -> datetime | None:
     elif state == "seconded":
         start, days = sheet.proposal.state_since, pack.screening_days
     elif state == "refused":
-        return decision_actions.ask_until(sheet.proposal)
+        start, days = sheet.proposal.state_since, pack.refusal_days
+    elif sheet.let_go is not None:
+        start, days = sheet.let_go, pack.approval_days
     else:
-        return decision_actions.decide_until(sheet.proposal) if state == "selected" else None
+        return None
     return places.due_after(start, days)
 
 

@@ -8,7 +8,6 @@ from datetime import date, datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
@@ -18,7 +17,7 @@ from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
-from micro_projects.proposals.proposal import letters, queries, rules
+from micro_projects.proposals.proposal import letters, page_queries, queries, rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.proposals.proposal.moving import take
@@ -51,10 +50,11 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     """P14: approve, or refuse on a named legal ground; the district only once that is overdue."""
     permit(by, "proposal.decide", proposal.place_id, proposal.path)
     require(proposal.state == "selected", WRONG_STATE)
-    require_gate(proposal.ref, "D3", now)
-    until = decide_until(proposal)
-    assert until is not None
-    require_turn(by, proposal, until, now)
+    notice = require_gate(proposal.ref, "D3", now)
+    cycle = queries.cycle_of(proposal)
+    released = page_queries.released_at(proposal.id, notice.id)
+    assert released is not None
+    require_turn(by, proposal, places.due_after(released, cycle.pack.approval_days), now)
     _require_sound(by, proposal, ruling)
     row = _write(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
@@ -81,14 +81,6 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
     require(now < until, rules.ASK_OVER)
     take(proposal, "ask_district", by=by, at=now)
     letters.send([proposal.author_id], letters.DISTRICT_ASKED, proposal, now)
-
-
-def decide_until(proposal: Proposal) -> datetime | None:
-    """Until when the sub-district decides; None while no D3 has let it go."""
-    row = notices.newest(proposal.id, "D3")
-    if row is None or row[1].released_at is None:
-        return None
-    return places.due_after(row[1].released_at, queries.cycle_of(proposal).pack.approval_days)
 
 
 def ask_until(proposal: Proposal) -> datetime:
