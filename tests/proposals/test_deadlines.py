@@ -10,6 +10,7 @@ from makers.cycles import opened
 from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council.convening import actions as convening
 from micro_projects.deliberation.council.convening import moving
 from micro_projects.extensions import db
@@ -27,6 +28,7 @@ from support.founded import PASSWORD
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 YES = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
 NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制性标准。")
+AHEAD = timedelta(days=Pack().convene_days)
 
 
 def sign_in(client, login):
@@ -74,7 +76,7 @@ def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
     with act() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     (line,) = desk_lines(story.as_("moderator"), story.now, "请通知开会")
-    until = last_minute(line["deadline"])
+    until = last_minute(line["deadline"] + AHEAD)
     assert story.as_("moderator").id in told(letters.ASK_COMES)
     assert f"议事会可以在{until}前提请区里复议一次" in client.get(f"/proposals/{proposal.code}").text
     sign_in(client, "moderator")
@@ -82,8 +84,8 @@ def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
     assert f"<strong>要在{until}前表决" in form
     assert f"要在{until}前表决，请把会议定在那以前" in form
     for at, state in (
-        (line["deadline"] - timedelta(seconds=1), "refused"),
-        (line["deadline"], "refused_finally"),
+        (line["deadline"] + AHEAD - timedelta(seconds=1), "refused"),
+        (line["deadline"] + AHEAD, "refused_finally"),
     ):
         story.clock.move_to(at)
         tick(story.app)
@@ -119,7 +121,8 @@ def test_a_session_called_for_after_that_time_is_to_be_moved(story):
     until = decision_actions.ask_until(proposal)
     with act() as now:
         session = convening.convene(chair, story.founded.place(), until + timedelta(hours=19), "二楼", now)
-    assert [one["deadline"] for one in desk_lines(chair, story.now, "请改期")] == [until]
+    assert [one["deadline"] for one in desk_lines(chair, story.now, "请改期")] == [until - AHEAD]
+    assert desk_lines(chair, until - AHEAD, "请改期") == [], "too late to move it in time"
     with act() as now:
         moving.move(chair, session, until - timedelta(hours=5), "二楼", "", "赶在期限以前", now)
     assert desk_lines(chair, story.now, "请改期") == []

@@ -37,14 +37,14 @@ SPEED = {
 
 
 def binaries() -> Path | None:
-    """The folder that holds `initdb` and `postgres`; None when this machine has none."""
+    """The folder that holds `initdb` and `postgres`: the one on the PATH, else Debian's newest; None without any."""
     found = sorted(
         Path("/usr/lib/postgresql").glob("*/bin/initdb"),
         key=lambda p: [int(n) for n in re.findall(r"\d+", str(p))],
         reverse=True,
     )
     if on_path := shutil.which("initdb"):
-        found.append(Path(on_path).resolve())
+        found.insert(0, Path(on_path).resolve())
     return next((p.parent for p in found if (p.parent / "postgres").exists()), None)
 
 

@@ -112,6 +112,15 @@ def test_where_the_council_resolves_nobody_is_asked_to_vote(by_council: Story, c
     assert "第1轮议事会表决" in client.get("/c/FT-LH").text
 
 
+def test_nor_does_an_author_read_of_a_residents_vote_on_their_desk(
+    by_council: Story, client, sign_in
+) -> None:
+    sign_in("resident01")
+    desk = client.get("/desk").text
+    assert "已交付表决" in desk
+    assert "居民投票" not in desk
+
+
 def test_nor_after_too_few_have_voted_twice(voting: Story, client, sign_in) -> None:
     voting.close()
     assert voting.close().resolve_by == "council"

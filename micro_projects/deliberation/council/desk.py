@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import datetime, timedelta
 
+from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import desk_queries
 from micro_projects.deliberation.council.convening.actions import undecided
 from micro_projects.deliberation.council.sessions import queries
@@ -62,19 +63,25 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
-    """What is on no agenda yet; and what is on that of a session after its time, while there is time."""
+    """What is on no agenda yet; and what is on that of a session after its time, while that can be moved.
+
+    Either is due as many days before the time to vote ends as a session is called ahead.
+    """
     listed, items, waiting = queries.live_items(holding.place_id), [], []
-    for purpose, due in undecided(holding.place_id, now):
+    dues = undecided(holding.place_id, now)
+    timed = any(due.until for _, due in dues)
+    ahead = timedelta(days=cycles.pack_of(holding.place_id).convene_days if timed else 0)
+    for purpose, due in dues:
         if (purpose, due.subject.id) not in listed:
             waiting.append(due)
             continue
         code, starts_at = listed[purpose, due.subject.id]
-        if due.until and now < due.until <= starts_at:
+        if due.until and now + ahead < due.until <= starts_at:
             facts = {"session": code, "code": due.code}
-            items.append(DeskItem(TOO_LATE, "council.session", {"code": code}, due.until, facts))
+            items.append(DeskItem(TOO_LATE, "council.session", {"code": code}, due.until - ahead, facts))
     if waiting:
         place = holding.path.strip("/").rpartition("/")[2]
-        until = min((due.until for due in waiting if due.until), default=None)
+        until = min((due.until - ahead for due in waiting if due.until), default=None)
         items.append(DeskItem(CONVENE, "council.convene", {"place": place}, until, {"n": len(waiting)}))
     return items
 

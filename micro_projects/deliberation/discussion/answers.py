@@ -21,6 +21,13 @@ TEXT = N_("同意提案%(code)s《%(title)s》（第%(version)d版，价格%(pri
 TEXT_WITHOUT_PRICE = N_(
     "同意提案%(code)s《%(title)s》（第%(version)d版，专业意见认为不可行，没有价格）交付居民表决。"
 )
+BY_COUNCIL = {
+    TEXT: N_("同意提案%(code)s《%(title)s》（第%(version)d版，价格%(price)s）交付议事会逐项表决。"),
+    TEXT_WITHOUT_PRICE: N_(
+        "同意提案%(code)s《%(title)s》（第%(version)d版，专业意见认为不可行，没有价格）交付议事会逐项表决。"
+    ),
+}
+"""The same motions in a cycle that the council resolves."""
 
 
 def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
@@ -35,11 +42,9 @@ def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
         if over[due.cycle.id] or rules.blocked(p.version, due.assessed, cap, owed=False):
             continue
         facts = {"code": p.code, "title": p.title, "version": p.version}
-        text = (
-            say(TEXT, **facts, price=due.assessed.price)
-            if due.assessed.price is not None
-            else say(TEXT_WITHOUT_PRICE, **facts)
-        )
+        words = TEXT if due.assessed.price is not None else TEXT_WITHOUT_PRICE
+        priced = {"price": due.assessed.price} if due.assessed.price is not None else {}
+        text = say(BY_COUNCIL[words] if due.cycle.pack.resolve_by == "council" else words, **facts, **priced)
         items.append(AgendaDue(p.ref, p.code, say(TITLE, code=p.code, title=p.title), text, due.text_hash))
     return items
 

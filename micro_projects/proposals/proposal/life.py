@@ -135,6 +135,9 @@ BY_COUNCIL = {
 }
 """Words of the residents' vote → what is said where the council resolves instead."""
 
+OF_ANY_CYCLE = STATES | {"on_ballot": N_("已交付表决")}
+"""What people read for each state in a list of several cycles, whoever resolves in each."""
+
 
 def state_names(resolve_by: str) -> dict[str, str]:
     """What people read for each state, in a cycle that is resolved so."""

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from micro_projects.kernel.actor import Actor
-from micro_projects.proposals.proposal.machine import STATES
+from micro_projects.proposals.proposal.life import OF_ANY_CYCLE
 from micro_projects.proposals.similar.queries import Similar
 
 _TALKED_OF = ("deliberating", "deferred")
@@ -37,7 +37,7 @@ def lines(found: Iterable[Similar], me: Actor) -> list[Line]:
 
 def _line(one: Similar, me: Actor) -> Line:
     url = url_for("proposals.proposal", code=one.code)
-    told = f"{_('%(year)s年', year=one.year)} · {_(STATES[one.state])}"
+    told = f"{_('%(year)s年', year=one.year)} · {_(OF_ANY_CYCLE[one.state])}"
     if one.author_id == me.person_id:
         return Line(one.title, url, told, _("这是您自己提过的。"), _("看这件提案"), second=False)
     if one.cycle_open and one.state == "submitted":

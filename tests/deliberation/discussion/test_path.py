@@ -6,12 +6,25 @@ import pytest
 
 from makers import conditions
 from makers.proposals import Story
+from micro_projects.cycles.pack import Pack
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
+
+
+@pytest.mark.parametrize(
+    ("resolve_by", "ending"), [("residents", "交付居民表决。"), ("council", "交付议事会逐项表决。")]
+)
+def test_the_motion_to_advance_names_who_resolves(inside, clock, founded, resolve_by, ending) -> None:
+    story = Story(inside, clock, founded).begin(Pack(resolve_by=resolve_by))
+    proposal = story.deliberating()
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, Money.yuan(17_500), now)
+    (due,) = calls("agenda_due", "proposal.advance", proposal.place_id, story.now)
+    assert due.text.chinese().endswith(f"价格¥17,500.00）{ending}")
 
 
 def test_from_opinion_to_notice(story: Story) -> None:

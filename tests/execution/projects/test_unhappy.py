@@ -13,6 +13,7 @@ from sqlalchemy import select
 
 from makers.projects import SUPERVISOR, Works, credit
 from micro_projects.clockwork import tick
+from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution import desk_queries
@@ -378,7 +379,8 @@ def test_the_moderator_is_told_the_day_after_which_the_council_is_disclosed_as_l
     ask(works)
     (line,) = desk_lines(works.as_("moderator"), works.now, "请通知开会")
     late = select(Wait.overdue_at).where(Wait.holder == "council")
-    for at, overdue in ((line["deadline"] - timedelta(seconds=1), False), (line["deadline"], True)):
+    until = line["deadline"] + timedelta(days=Pack().convene_days)
+    for at, overdue in ((until - timedelta(seconds=1), False), (until, True)):
         works.clock.move_to(at)
         tick(works.app)
         db.session.rollback()
