@@ -34,6 +34,7 @@ from micro_projects.web import (
     security,
     show,
     templating,
+    unchanged,
 )
 from micro_projects.web.acting import leapt, me_or_none
 from micro_projects.web.routing import Application
@@ -95,6 +96,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     refusals.init(app)
     preview.init(app)
     once.init(app)
+    unchanged.init(app)
     _sign_in(app)
     for module in packages.modules("access"):
         if hasattr(module, "ACTS"):

@@ -278,12 +278,12 @@ def _round_line(round_: Round) -> dict[str, Any]:
 
 def _holders(place: Place, now: datetime) -> list[tuple[str, list[str]]]:
     """Who holds which role here or above, by role in the order of the procedure; supervisors are the projects'."""
-    by_role: dict[str, dict[str, None]] = {}
+    by_role: dict[str, dict[tuple[int, str], str]] = {}
     for holder in people.holders(place.path, now):
         name = holder.name if holder.place == place.name else f"{holder.name}（{holder.place}）"
-        by_role.setdefault(holder.role, {})[name] = None
+        by_role.setdefault(holder.role, {})[holder.person_id, name] = name
     return [
-        (_(ROLES[r]), list(by_role[r]))
+        (_(ROLES[r]), list(by_role[r].values()))
         for r in ROLES
         if r in by_role and r not in ("supervisor", "contractor")
     ]

@@ -6,6 +6,8 @@ Text is normalised once, here, when it comes in. After that it is never changed 
 from __future__ import annotations
 
 import re
+from collections import Counter
+from collections.abc import Sequence
 from itertools import pairwise
 from unicodedata import category, normalize
 
@@ -89,6 +91,14 @@ def public_name(name: str) -> str:
 def is_masked(name: str) -> bool:
     """Whether it is what `public_name` leaves of a name."""
     return name.endswith("**")
+
+
+def told_apart(names: Sequence[str], marks: Sequence[str]) -> list[str]:
+    """Each name as it is; those that several bear with their marks: ``王伟（第3席）``."""
+    borne = Counter(names)
+    return [
+        name if borne[name] == 1 else f"{name}（{mark}）" for name, mark in zip(names, marks, strict=True)
+    ]
 
 
 _WORD = f"(?:(?![{CJK}])[^\\W_])+"

@@ -27,6 +27,7 @@ from micro_projects.web.acting import act, adding, me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged
 
 
 @bp.before_app_request
@@ -257,6 +258,7 @@ def second(code: str) -> Any:
     """Second a proposal (P3)."""
     proposal = queries.by_code(code)
     with act() as at:
+        require_unchanged(proposal.version)
         actions.second(me(), proposal, at)
     return redirect(address(code), 303)
 

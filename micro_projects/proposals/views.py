@@ -33,6 +33,7 @@ from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me_or_none, now
+from micro_projects.web.unchanged import shows
 
 WORDS = {
     "kinds": KINDS,
@@ -133,6 +134,7 @@ def proposal(code: str) -> Any:
     point = point_queries.newest(p.id)
     held = holds.Held((), ()) if p.state in FREE else holds.of_subject(p.id)
     deferred = deferring.why(p)
+    shows(p.version)
     return render_template(
         "proposals/proposal.html",
         sheet=sheet,

@@ -84,6 +84,11 @@ def shown(milestone_id: int) -> Sequence[Shown]:
     return sorted(rows, key=lambda row: row.at)
 
 
+def handed_in(milestone_id: int) -> int:
+    """How often the contractor has handed it in: a look is at the newest."""
+    return db.session.scalar(select(func.count()).where(Evidence.milestone_id == milestone_id)) or 0
+
+
 def fingerprints(milestone_id: int) -> dict[str, list[str]]:
     """The SHA-256 of what was handed in last, photos and documents apart: for the log."""
     last = select(func.max(Evidence.id)).where(Evidence.milestone_id == milestone_id).scalar_subquery()

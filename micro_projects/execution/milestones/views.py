@@ -28,6 +28,7 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, now
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/projects/<code>/plan")
@@ -109,9 +110,11 @@ def verify(code: str, number: int) -> Any:
 def _check(code: str, number: int, name: str) -> Any:
     project, form = queries.project(code), Inspect() if name == "inspect" else Check()
     one = queries.milestone(project.id, number)
+    shows(evidence_queries.handed_in(one.id))
     shown = evidence_queries.shown(one.id)
 
     def do(at: Any) -> None:
+        require_unchanged(evidence_queries.handed_in(one.id))
         said = (form.passed.data == "yes", form.text.data or "", at)
         if name == "verify":
             milestone_actions.verify(me(), project, one, *said, untrue=form.untrue.data)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import date, datetime
 from typing import Any
 
@@ -13,6 +13,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.mediation import actions, forms, queries, rules
@@ -23,6 +24,7 @@ from micro_projects.web.acting import adding, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 def secret_page(template: str, **facts: Any) -> Any:
@@ -120,6 +122,7 @@ def _page(token: str, refused: Refused | None = None, **sent: Any) -> Any:
     row, mine = case.mediation, case.mine
     course = queries.course(case)
     party = mine.part in rules.PARTIES
+    shows(_questions(course))
     return secret_page(
         "mediation.html",
         case=row,
@@ -132,6 +135,11 @@ def _page(token: str, refused: Refused | None = None, **sent: Any) -> Any:
         told=next(iter(sent), ""),
         forms=_forms(row.state, mine.part == "mediator") | sent,
     )
+
+
+def _questions(course: Sequence[queries.Line]) -> int:
+    """How many mediators and agreements were put to the parties: an answer is to the newest."""
+    return sum(line.act in ("propose", "draft") for line in course)
 
 
 def _forms(state: str, mediates: bool) -> dict[str, Any]:
@@ -161,11 +169,19 @@ def _step(token: str, do: Callable[[Case, datetime], None], form: Any = None, na
     )
 
 
+def _answer(token: str, give: Callable[[Actor, Case, bool, datetime], None]) -> Any:
+    def do(case: Case, at: datetime) -> None:
+        require_unchanged(_questions(queries.course(case)))
+        give(me(), case, _yes(), at)
+
+    return _step(token, do)
+
+
 @bp.post("/mediations/<token>/mediator")
 @allow("mediation.speak")
 def answer_mediator(token: str) -> Any:
     """This one, or another."""
-    return _step(token, lambda case, at: actions.answer_mediator(me(), case, _yes(), at))
+    return _answer(token, actions.answer_mediator)
 
 
 @bp.post("/mediations/<token>/recuse")
@@ -215,7 +231,7 @@ def draft_agreement(token: str) -> Any:
 @allow("mediation.speak")
 def answer_agreement(token: str) -> Any:
     """Sign it, or go on talking."""
-    return _step(token, lambda case, at: talking.answer_agreement(me(), case, _yes(), at))
+    return _answer(token, talking.answer_agreement)
 
 
 @bp.post("/mediations/<token>/kept")

@@ -28,6 +28,7 @@ from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 SHOWN = {
     "condition_names": condition_rules.CONDITIONS,
@@ -94,6 +95,7 @@ def _risk_page(code: str, extra: Any = ()) -> str:
     require(p.number is not None, rules.NO_PROPOSAL)
     open_ = p.state in condition_rules.OPEN and may(actor, "proposal.assess_risk", p.place_id, p.path)
     line = next(one for one in condition_queries.of([p])[p.id] if one.kind == "risk")
+    shows(p.version)
     return render_template(
         "proposals/conditions/risk.html",
         sheet=sheet,
@@ -123,9 +125,14 @@ def assessing(code: str) -> Any:
 def assess(code: str) -> Any:
     """Assess the risk of the version in force."""
     form, proposal = RiskForm(), queries.by_code(code)
+
+    def do(at: datetime) -> None:
+        require_unchanged(proposal.version)
+        risk_actions.assess_risk(me(), proposal, form.who.data, form.aspects(), at)
+
     return handle_form(
         form,
-        lambda at: risk_actions.assess_risk(me(), proposal, form.who.data, form.aspects(), at),
+        do,
         lambda refused: _assess_page(code, form, lines(refused)),
         url_for("proposals.risk", code=code),
         within=publish,
@@ -138,9 +145,13 @@ def confirm_risk(code: str) -> Any:
     """The newest assessment is still true."""
     proposal = queries.by_code(code)
 
+    def do(at: datetime) -> None:
+        require_unchanged(proposal.version)
+        risk_actions.confirm_risk(me(), proposal, at)
+
     return handle_form(
         None,
-        lambda at: risk_actions.confirm_risk(me(), proposal, at),
+        do,
         lambda refused: _risk_page(code, lines(refused)),
         url_for("proposals.risk", code=code),
         within=publish,
@@ -252,6 +263,7 @@ def _form_page(act_name: str, template: str, code: str, form: Any, extra: Any, k
     require(may(me(), act_name, p.place_id, p.path), NOT_ALLOWED)
     open_ = p.state in condition_rules.OPEN
     shown = {**WORDS, **SHOWN}
+    shows(p.version)
     return render_template(
         template, sheet=sheet, p=p, form=form, kind=kind, open=open_, extra=list(extra), **shown
     )

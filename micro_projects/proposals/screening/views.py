@@ -23,6 +23,7 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import between
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/proposals/<code>/screening")
@@ -53,6 +54,7 @@ def screen(code: str) -> Any:
     form, proposal = ScreenForm(), queries.by_code(code)
 
     def do(at: datetime) -> None:
+        require_unchanged(proposal.version)
         passed = form.passed.data == "yes"
         screening_actions.screen(me(), proposal, passed, form.ground.data, form.reason.data, at)
 
@@ -69,6 +71,7 @@ def _screening_page(code: str, preparing: Any, deciding: Any, extra: Any = ()) -
     sheet = page_queries.sheet(code)
     p = sheet.proposal
     require(may(me(), "proposal.screening", p.place_id, p.path), NOT_ALLOWED)
+    shows(p.version)
     return render_template(
         "proposals/screening.html",
         sheet=sheet,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
@@ -17,6 +18,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.acting import me
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/proposals/<code>/correct")
@@ -35,9 +37,15 @@ def correct(code: str) -> Any:
     form = WordsForm()
     if not form.validate() or not form.complete():
         return _page(form, code), 422
+
+    def do(at: datetime) -> None:
+        proposal = queries.by_code(code)
+        require_unchanged(proposal.version)
+        actions.correct(me(), proposal, form.words(), at)
+
     return handle_form(
         None,
-        lambda at: actions.correct(me(), queries.by_code(code), form.words(), at),
+        do,
         lambda refused: _page(form, code, refused),
         url_for("proposals.proposal", code=code),
     )
@@ -47,6 +55,7 @@ def _page(form: WordsForm, code: str, refused: Refused | None = None) -> str:
     sheet = page_queries.sheet(code)
     require_author(me(), sheet.proposal)
     require(sheet.proposal.state in rules.STATES, rules.TOO_LATE)
+    shows(sheet.proposal.version)
     return render_template(
         "proposals/correct.html",
         sheet=sheet,

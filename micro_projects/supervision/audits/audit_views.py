@@ -32,6 +32,7 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/audits")
@@ -123,6 +124,8 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
     open_forms = [*names, *(("respond",) if heard else ())]
     found_here = queries.findings(one.id)
     papers = queries.papers(one.id) if audits_it or one.report else []
+    if heard:
+        shows(one.draft or "")
     page = render_template(
         "supervision/audits/audit.html",
         audit=one,
@@ -235,7 +238,12 @@ def resume(code: str) -> Any:
 def respond(code: str) -> Any:
     """Answer to the draft."""
     form = forms.Respond()
-    return _done(code, form, lambda one, at: actions.respond(me(), one, form.text.data, at))
+
+    def do(one: Audit, at: datetime) -> None:
+        require_unchanged(one.draft or "")
+        actions.respond(me(), one, form.text.data, at)
+
+    return _done(code, form, do)
 
 
 @bp.post("/audits/<code>/report")

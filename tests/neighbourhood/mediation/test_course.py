@@ -201,3 +201,25 @@ def test_what_is_counted_in_public_tells_of_nobody(visits: Visits) -> None:
     assert "邻里相处、噪声" in page
     assert "5件以上" in page  # of six
     assert "借款" not in page
+
+
+def test_nobody_accepts_a_mediator_who_was_proposed_since_they_looked(visits: Visits) -> None:
+    at = joined(visits)
+    old = visits.opens("resident01", at)
+    visits.sends("resident05", f"{at}/mediator", answer="no")
+    told = visits.presses("resident01", old, "/mediator", 409, answer="yes")
+    assert "和您看到的不一样了" in told.text
+    assert "您已经回答" in visits.presses("resident01", told, "/mediator", answer="yes").text
+
+
+def test_nobody_signs_an_agreement_that_was_written_since_they_looked(visits: Visits) -> None:
+    at = begun(visits)
+    until = {"as-until": (visits.clock.now() + timedelta(days=21)).date().isoformat()}
+    visits.sends(mediator(visits, at), f"{at}/agreement", **until, **{"as-text": "晚上十点以后不拖椅子"})
+    old = visits.opens("resident01", at)
+    visits.sends("resident05", f"{at}/agreement/answer", answer="no")
+    visits.sends(mediator(visits, at), f"{at}/agreement", **until, **{"as-text": "楼下出钱给楼上铺地毯"})
+    told = visits.presses("resident01", old, "/answer", 409, answer="yes")
+    assert "和您看到的不一样了" in told.text
+    assert "铺地毯" in told.text
+    assert "您已经回答" in visits.presses("resident01", told, "/answer", answer="yes").text

@@ -99,12 +99,17 @@ def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
     text = say(
         SET_TEXT,
         n=len(waiting.members),
-        names="、".join(waiting.members.values()),
+        names="、".join(_names(waiting, now)),
         until={"day": row.until_on.isoformat()},
         may="、".join(MAY[one] for one in waiting.purposes),
         limit=row.amount_limit,
     )
     return [AgendaDue(Subject(row.KIND, row.id), row.code, say(SET_TITLE, code=row.code), text)]
+
+
+def _names(committee: Committee, now: datetime) -> list[str]:
+    members = queries.members(committee.row.place_id, now.astimezone(ZONE).date())
+    return list(committee_queries.as_named(committee, members).members.values())
 
 
 def set_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
@@ -130,7 +135,7 @@ def _disclose(set_: Committee, now: datetime) -> None:
         at=now,
         facts={
             "limit": row.amount_limit.fen,
-            "members": [person(name) for name in set_.members.values()],
+            "members": [person(name) for name in _names(set_, now)],
             "purposes": [{"purpose": one} for one in set_.purposes],
             "until_on": row.until_on.isoformat(),
         },

@@ -18,6 +18,7 @@ from micro_projects.deliberation.council.committee.models import (
 )
 from micro_projects.deliberation.council.committee.rules import NO_COMMITTEE, runs
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import built_once
@@ -49,6 +50,12 @@ def _of(rows: Sequence[StandingCommittee]) -> list[Committee]:
         for one in db.session.scalars(may.order_by(CommitteePurpose.purpose)):
             whole[one.committee_id].purposes.append(one.purpose)
     return list(whole.values())
+
+
+def as_named(committee: Committee, members: Sequence[Member]) -> Committee:
+    """With its members named as the council names them: of two with one name it tells which."""
+    names = {m.person_id: m.name for m in members}
+    return committee._replace(members={p: names.get(p, name) for p, name in committee.members.items()})
 
 
 def all_of(place_id: int) -> list[Committee]:

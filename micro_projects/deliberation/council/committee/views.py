@@ -29,7 +29,8 @@ from micro_projects.web.refusals import lines
 def committee(place: str) -> Any:
     """Who is on it, what it may decide, what it decided and reported."""
     community = places.community(place)
-    every = committee_queries.all_of(community.id)
+    members = queries.members(community.id, today())
+    every = [committee_queries.as_named(one, members) for one in committee_queries.all_of(community.id)]
     current = next((c for c in every if c.row.state == "in_force"), None)
     return render_template(
         "deliberation/council/committee.html",

@@ -132,7 +132,7 @@ def _minutes(code: str) -> Document:
     notes = [
         [_correction(c) for c in corrections if c.row.paragraph == n] for n in range(1, len(paragraphs) + 1)
     ]
-    signers = [line for line in queries.sign_lines(session.id) if line.round == minutes.round]
+    signers = member_queries.signers(session, minutes.round)
     drafted = session.state == "minutes_drafted"
     late = [paper.prose(_("未按期签署"))] if wording.is_late(minutes, drafted) else []
     pieces = [

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
@@ -18,6 +18,7 @@ from micro_projects.deliberation.council.live import now as live
 from micro_projects.deliberation.council.live import watch as live_watch
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
+from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import actions, queries, rules, wording
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions.forms import Move, MoveSession, Reason, Recuse
@@ -111,9 +112,7 @@ def ticked() -> list[int]:
     tokens = [token for token in request.form.getlist("member")[:200] if token]
     known = queries.named(tokens)
     require(known.keys() >= set(tokens), refusals.NO_SUCH_MEMBER)
-    for line in request.form.getlist("seen")[:200]:
-        token, _, name = line.partition(" ")
-        require(token in known and known[token][1] == name, refusals.SEEN_ANOTHER)
+    _require_seen([line.partition(" ")[::2] for line in request.form.getlist("seen")[:200]], known)
     return [known[token][0] for token in tokens]
 
 
@@ -121,10 +120,17 @@ def others() -> list[int]:
     """Everybody whom the form lists but those ticked on it, each as seen: a token and the name beside it."""
     seen = dict(line.partition(" ")[::2] for line in request.form.getlist("listed")[:200])
     known, out = queries.named(list(seen)), set(ticked())
-    require(
-        all(known.get(token, (0, None))[1] == name for token, name in seen.items()), refusals.SEEN_ANOTHER
-    )
+    _require_seen(seen.items(), known)
     return [person for token in seen if (person := known[token][0]) not in out]
+
+
+def _require_seen(seen: Iterable[tuple[str, ...]], known: Mapping[str, tuple[int, str]]) -> None:
+    """Each token is of whom the page named beside it: by their name, or by name and seat where that is needed."""
+    unlike = {(token, name) for token, name in seen if token not in known or known[token][1] != name}
+    if unlike:
+        members = member_queries.members_of(queries.session((request.view_args or {})["code"]))
+        named = {(m.token, m.name) for m in members if m.token in known}
+        require(unlike <= named, refusals.SEEN_ANOTHER)
 
 
 def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:

@@ -16,6 +16,7 @@ from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.minutes import drafting, drafting_record
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
+from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
@@ -170,6 +171,7 @@ def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: 
         paragraph=paragraph,
         text=text,
         by_id=by.id,
+        by_name=member_queries.names_in(session).get(by.id) or queries.name(by.id),
         at=now,
         state="open",
         note="",

@@ -56,9 +56,10 @@ def _head(record: Record, item: AgendaItem) -> list[Sentence]:
     told = set()
     for challenge in (c for c in record.challenges if c.item_id == item.id):
         if challenge.person_id not in told:
-            said.append(say(words.CHALLENGED, name=challenge.name))
+            name = record.hall.names.get(challenge.person_id, challenge.name)
+            said.append(say(words.CHALLENGED, name=name))
             if challenge.state == "moot" and challenge.person_id in record.hall.recused(item):
-                said.append(say(words.MOOT, name=challenge.name))
+                said.append(say(words.MOOT, name=name))
             told.add(challenge.person_id)
     return said
 

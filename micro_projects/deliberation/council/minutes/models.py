@@ -75,6 +75,8 @@ class Suggestion(Base):
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_at: Mapped[datetime | None]
     note: Mapped[str]
+    by_name: Mapped[str] = mapped_column(server_default="")
+    """As it was then: it is part of what is signed. Empty where an older version wrote the row during an upgrade."""
 
 
 for table in ("minutes", "minutes_suggestion"):
@@ -91,5 +93,6 @@ guard(
     "minutes_suggestion_fixed",
     "minutes_suggestion",
     when="UPDATE",
-    sqlite_if="NEW.text <> OLD.text OR NEW.paragraph <> OLD.paragraph OR OLD.state <> 'open'",
+    sqlite_if="NEW.text <> OLD.text OR NEW.paragraph <> OLD.paragraph OR NEW.by_name <> OLD.by_name "
+    "OR OLD.state <> 'open'",
 )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -11,6 +12,7 @@ from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
+from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import queries, wording
 from micro_projects.deliberation.council.sessions.forms import DecideSuggestion, NameLot, Number, Suggest
 from micro_projects.kernel.refusal import require
@@ -20,6 +22,7 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import said_wrong
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/sessions/<code>/minutes")
@@ -33,9 +36,10 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     session, place = queries.session_and_place(code)
     rows = minutes_actions.minutes_of(session)
     who = me_or_none()
-    lines = [s for s in queries.sign_lines(session.id) if s.round == rows.round]
+    lines = member_queries.signers(session, rows.round)
     corrections = queries.suggestions(session.id)
     text_hash = minutes_actions.hash_of(minutes_actions.text_of(rows, corrections))
+    shows(text_hash.hex())
     drafted = session.state == "minutes_drafted"
     drafts, rows_of = minutes_actions.drafts_of(rows), [c.row for c in corrections]
     current = [
@@ -150,8 +154,14 @@ def decide_suggestion(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/sign")
 @allow("minutes.sign")
 def sign(code: str) -> Any:
-    """Sign the minutes as they are corrected now."""
+    """Sign the minutes as the page showed them."""
     session = queries.session(code)
-    with publish() as at:
+
+    def do(at: datetime) -> None:
+        text = minutes_actions.text_of(minutes_actions.minutes_of(session), queries.suggestions(session.id))
+        require_unchanged(minutes_actions.hash_of(text).hex())
         minutes_actions.sign(me(), session, at)
-    return _done(code)
+
+    return handle_form(
+        None, do, lambda refused: _page(code, lines(refused)), lambda _: _done(code), within=publish
+    )

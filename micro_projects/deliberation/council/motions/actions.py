@@ -56,7 +56,7 @@ def put_recusal(
     by: Actor, session: CouncilSession, hall: Hall, item: AgendaItem, challenge: OpenChallenge, now: datetime
 ) -> None:
     """The program puts it to the vote whether a challenged member stands aside, before all else on the item."""
-    text = say(RECUSE, name=challenge.name, item=item.number)
+    text = say(RECUSE, name=hall.names.get(challenge.person_id, challenge.name), item=item.number)
     motion = new_motion(
         session, hall, item, "recuse", text.msgid, facts_of(text), now, target_id=challenge.person_id
     )

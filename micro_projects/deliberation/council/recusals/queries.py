@@ -84,12 +84,13 @@ class Stood(NamedTuple):
     name: str
     source: str
     reason: str
+    person_id: int = 0
 
 
 def aside_in(session_id: int) -> dict[int, list[Stood]]:
     """Who stands aside in a session, by item: one statement."""
     query = (
-        select(Recusal.item_id, Person.public_name, Recusal.source, Recusal.reason)
+        select(Recusal.item_id, Person.public_name, Recusal.source, Recusal.reason, Person.id)
         .join(AgendaItem, AgendaItem.id == Recusal.item_id)
         .join(Person, Person.id == Recusal.person_id)
         .where(AgendaItem.session_id == session_id)

@@ -59,6 +59,7 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
         session=session,
         place=place,
         items=items,
+        names={m.person_id: m.name for m in members},
         stood=recusal_queries.aside_in(session.id),
         form=form,
         extra=extra,

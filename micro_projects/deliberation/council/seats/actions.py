@@ -100,7 +100,7 @@ def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
         seat,
         now,
         due_on=vacancy.due_on.isoformat(),
-        held_by=[person(name) for name in sorted({h.name for h in holders})],
+        held_by=[person(name) for name in sorted({h.person_id: h.name for h in holders}.values())],
         since_on=vacancy.since_on.isoformat(),
     )
     inbox.send((h.person_id for h in holders), said, f"/c/{place.code}/council/seats/{seat.number}", now)

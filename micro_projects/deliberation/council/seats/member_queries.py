@@ -25,6 +25,18 @@ def members_of(session: CouncilSession) -> list[Member]:
     return [m for m in in_office if m.person_id in chosen]
 
 
+def names_in(session: CouncilSession) -> dict[int, str]:
+    """How the session names its members, by person."""
+    return {m.person_id: m.name for m in members_of(session)}
+
+
+def signers(session: CouncilSession, round_: int) -> list[queries.SignLine]:
+    """Who is to sign the minutes in one round, named as the minutes name them."""
+    lines = [one for one in queries.sign_lines(session.id) if one.round == round_]
+    names = names_in(session)
+    return [one._replace(name=names.get(one.person_id, one.name)) for one in lines]
+
+
 class Aside(NamedTuple):
     """One item of a coming session from which a member stands aside."""
 

@@ -10,6 +10,7 @@ from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.live.views import chosen, ticked
 from micro_projects.deliberation.council.motions import vote_refusals
+from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.secret_votes import actions as secret_actions
 from micro_projects.deliberation.council.secret_votes import queries as secret_queries
 from micro_projects.deliberation.council.sessions import queries, rules, wording
@@ -29,8 +30,9 @@ def give_slip(code: str, number: int) -> Any:
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
     with act() as at:
+        names = member_queries.names_in(session)
         slips = [
-            (queries.name(p), secret_actions.give_slip(me(), session, motion, p, at))
+            (names.get(p, ""), secret_actions.give_slip(me(), session, motion, p, at))
             for p in dict.fromkeys(people)
         ]
     here = url_for("council.slips", code=code, number=number)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Any, NamedTuple
@@ -250,14 +251,16 @@ def hall(session: CouncilSession) -> Hall:
     """Read the hall of a session: members, attendance, items, recusals, motions, votes."""
     items = db.session.scalars(*_items(session.id)).all()
     motions = db.session.scalars(*_motions(session.id)).all()
+    members = member_queries.members_of(session)
+    names = {m.person_id: m.name for m in members}
     return Hall(
         session,
-        member_queries.members_of(session),
+        members,
         list(queries.attendance(session.id)),
         list(items),
-        _recusals(session.id),
+        _recusals(session.id, names),
         list(motions),
-        *_votes(session.id),
+        *_votes(session.id, names),
     )
 
 
@@ -271,10 +274,10 @@ def _motions(session_id: int) -> Select[Motion]:
     return select(Motion).where(Motion.session_id == session_id).order_by(Motion.number)
 
 
-def _recusals(session_id: int) -> dict[int, list[Stood]]:
+def _recusals(session_id: int, names: Mapping[int, str]) -> dict[int, list[Stood]]:
     found: dict[int, list[Stood]] = defaultdict(list)
-    for row in db.session.execute(*_stood(session_id)):
-        found[row[0]].append(Stood(*row[1:]))
+    for item_id, person_id, name, source, reason in db.session.execute(*_stood(session_id)):
+        found[item_id].append(Stood(person_id, names.get(person_id, name), source, reason))
     return found
 
 
@@ -290,7 +293,7 @@ def _stood(session_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def _votes(
-    session_id: int,
+    session_id: int, names: Mapping[int, str]
 ) -> tuple[dict[int, list[Vote]], dict[int, set[int]], dict[int, dict[int, int]], set[int], list[Spoke]]:
     """Votes by name, marks of secret votes, names called without an answer, apologies, speeches: one statement."""
     votes: dict[int, list[Vote]] = defaultdict(list)
@@ -301,13 +304,13 @@ def _votes(
     rows = db.session.execute(*_cast_and_said(session_id))
     for what, motion_id, person_id, name, choice, number, _place in rows:
         if what == "vote":
-            votes[motion_id].append(Vote(person_id, name, choice, number))
+            votes[motion_id].append(Vote(person_id, names.get(person_id, name), choice, number))
         elif what == "mark":
             marks[motion_id].add(person_id)
         elif what == "apology":
             excused.add(person_id)
         elif what == "speech":
-            spoke.append(Spoke(motion_id, name, choice))
+            spoke.append(Spoke(motion_id, names.get(person_id, name), choice))
         else:
             passes[motion_id][person_id] = max(number, passes[motion_id].get(person_id, 0))
     return votes, marks, passes, excused, spoke

@@ -31,6 +31,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
+from micro_projects.kernel.text import told_apart
 from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
@@ -43,6 +44,7 @@ class Member(NamedTuple):
     person_id: int
     token: str
     name: str
+    """With the seat, where another member has the same."""
     from_on: date
     until_on: date | None
     seat: str
@@ -62,7 +64,10 @@ def members(place_id: int, on: date) -> list[Member]:
     once: dict[int, Member] = {}
     for row in db.session.execute(*statements.members(place_id, on)):
         once.setdefault(row[0], Member(*row))
-    return list(once.values())
+    sitting = list(once.values())
+    marks = [f"第{m.number}席" if m.number else f"第{n}位" for n, m in enumerate(sitting, 1)]  # zh only
+    names = told_apart([m.name for m in sitting], marks)
+    return [m if m.name == name else m._replace(name=name) for m, name in zip(sitting, names, strict=True)]
 
 
 def day_of(session: CouncilSession) -> date:
@@ -194,7 +199,7 @@ def suggestions(session_id: int) -> list[Correction]:
     """Every correction asked for, in order."""
     query = select(Suggestion, Person.public_name).join(Person, Person.id == Suggestion.by_id)
     rows = db.session.execute(query.where(Suggestion.session_id == session_id).order_by(Suggestion.number))
-    return [Correction(row[0], row[1]) for row in rows]
+    return [Correction(row, row.by_name or name) for row, name in rows]
 
 
 class SignLine(NamedTuple):

@@ -28,6 +28,7 @@ from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/proposals/<code>/opinion")
@@ -98,9 +99,14 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     proposal = proposals.by_code(code)
     form = _form(opinion_kind, proposal)
+
+    def do(at: datetime) -> None:
+        require_unchanged(proposal.version)
+        opinion_actions.give_opinion(me(), proposal, _given(opinion_kind, form, proposal, at), at)
+
     return handle_form(
         form,
-        lambda at: opinion_actions.give_opinion(me(), proposal, _given(opinion_kind, form, proposal, at), at),
+        do,
         lambda refused: _opinion_page(code, opinion_kind, form, lines(refused)),
         url_for("deliberation.opinions", code=code),
         within=publish,
@@ -146,6 +152,7 @@ def quotation_post(code: str) -> Any:
     form, proposal = QuotationForm(), proposals.by_code(code)
 
     def do(at: datetime) -> None:
+        require_unchanged(proposal.version)
         who, items, text = form.who.data, form.items.items, form.text.data or ""
         opinion_actions.commission_quotation(me(), proposal, who, items, text, at)
 
@@ -169,6 +176,7 @@ def _office_page(act_name: str, template: str, code: str, form: Any, extra: Any,
     p = sheet.proposal
     require(may(me(), act_name, p.place_id, p.path), NOT_ALLOWED)
     require(sheet.version is not None, proposal_rules.NO_PROPOSAL)
+    shows(p.version)
     return render_template(
         template,
         sheet=sheet,

@@ -26,6 +26,7 @@ from micro_projects.web.acting import me, me_or_none
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/proposals/<code>/amend")
@@ -46,9 +47,13 @@ def amend_post(code: str) -> Any:
     if not form.validate() or not form.complete():
         return _amend_page(form, code), 422
 
+    def do(at: datetime) -> None:
+        require_unchanged(proposal.version)
+        text_actions.amend(me(), proposal, form.words(), at)
+
     return handle_form(
         None,
-        lambda at: text_actions.amend(me(), proposal, form.words(), at),
+        do,
         lambda refused: _amend_page(form, code, lines(refused)),
         lambda _: url_for("proposals.version", code=code, number=proposal.version),
         within=publish,
@@ -58,6 +63,7 @@ def amend_post(code: str) -> Any:
 def _amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
     sheet = proposal_pages.sheet(code)
     require_author(me(), sheet.proposal)
+    shows(sheet.proposal.version)
     return render_template(
         "deliberation/discussion/texts/amend.html",
         sheet=sheet,

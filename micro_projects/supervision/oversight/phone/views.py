@@ -26,6 +26,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.acting import me, now
 from micro_projects.web.refusals import NOT_FOUND
 from micro_projects.web.show import ZONE
+from micro_projects.web.unchanged import require_unchanged, shows
 
 SCRIPTS = (
     "away",
@@ -118,6 +119,7 @@ def phone_check(code: str, number: int) -> Any:
     about = projects.project(code)
     inspection_actions.require_serving(me(), about)
     one = projects.milestone(about.id, number)
+    shows(evidence_queries.handed_in(one.id))
     return render_template(
         "supervision/oversight/check_form.html",
         project=about,
@@ -137,6 +139,7 @@ def send_check(code: str, number: int) -> Any:
     one = projects.milestone(about.id, number)
 
     def write(at: datetime) -> Ids:
+        require_unchanged(evidence_queries.handed_in(one.id))
         photo = keep(about, form.photo.prepared, form.alt.data or "", at)
         said = (form.passed.data == "yes", form.text.data or "", at, photo)
         milestone_actions.inspect(me(), about, one, *said, untrue=form.untrue.data)

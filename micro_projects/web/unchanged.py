@@ -1,0 +1,48 @@
+"""Who signs, judges or changes something means what their page showed, and not what has taken its place since.
+
+The page says what it `shows`, its forms send that along, and the act asks `require_unchanged` of what is there now.
+"""
+
+from __future__ import annotations
+
+import hashlib
+
+from flask import Flask, g, request
+
+from micro_projects.kernel.refusal import N_, Refusal, require
+
+SHOWN = "page-shown"
+"""The field that tells what the page showed."""
+CHANGED = Refusal(
+    "changed_since_shown",
+    N_("您打开页面以后，内容有了变化，和您看到的不一样了；什么也没有登记。"),
+    N_("请看过现在的内容，再决定。"),
+    409,
+)
+
+
+def shows(what: int | str) -> None:
+    """The page that is going to be drawn shows this."""
+    g.shown = _mark(what)
+
+
+def require_unchanged(what: int | str) -> None:
+    """Within an act: refused when the form's page showed another. Programs, which name none, mean what is there."""
+    same = request.form.get(SHOWN, _mark(what)) == _mark(what)
+    if not same:
+        g.told_of_change = True
+    require(same, CHANGED)
+
+
+def _mark(what: int | str) -> str:
+    return hashlib.sha256(str(what).encode()).hexdigest()[:10]
+
+
+def init(app: Flask) -> None:
+    """Let every form ask what its page shows."""
+
+    @app.template_global("page_shown")
+    def page_shown() -> str:
+        """A form that is given back for another reason is still about what it was."""
+        shown: str = g.get("shown", "")
+        return request.form.get(SHOWN, shown) if shown and "told_of_change" not in g else shown

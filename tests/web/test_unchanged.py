@@ -1,0 +1,185 @@
+"""Who signs, judges or changes something means what their page showed: what has taken its place is shown first."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+from io import BytesIO
+
+import pytest
+
+from makers import conditions
+from makers.council import Council
+from makers.oversight import Watched
+from makers.pictures import picture
+from makers.projects import SUPERVISOR, Works
+from makers.proposals import TEXT, Story
+from makers.visits import Visits
+from micro_projects.deliberation.council.minutes import actions as minutes_actions
+from micro_projects.deliberation.council.sessions import queries as sessions
+from micro_projects.deliberation.discussion.texts import actions as text_actions
+from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.project import queries as projects
+from micro_projects.extensions import db
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.versions import actions as version_actions
+from micro_projects.web.acting import act
+from micro_projects.web.unchanged import CHANGED, SHOWN
+
+pytestmark = pytest.mark.founded
+TOLD = "和您看到的不一样了"
+
+
+@pytest.fixture
+def visits(inside, clock, founded) -> Visits:
+    return Visits(inside, clock)
+
+
+@pytest.fixture
+def story(inside, clock, founded) -> Story:
+    return Story(inside, clock, founded).begin()
+
+
+def told_then_done(visits: Visits, who: str, old, end: str, **typed):
+    """The old page's press is refused in words; the page that says so does it."""
+    told = visits.presses(who, old, end, 409, **typed)
+    assert TOLD in told.text
+    return visits.presses(who, told, end, **typed)
+
+
+@pytest.mark.each_database
+def test_nobody_signs_minutes_that_were_corrected_while_they_read(inside, clock, founded, visits) -> None:
+    council = Council(inside, clock, founded)
+    council.convene("楼道堆物")
+    council.open()
+    council.close()
+    council.draw()
+    old = visits.opens("moderator", f"/sessions/{council.code}/minutes")
+    with act() as now:
+        minutes_actions.suggest(council.member(3), council.session, 1, "会议晚开了五分钟。", now)
+        minutes_actions.decide_suggestion(council.moderator, council.session, 1, True, "", now)
+    told = visits.presses("moderator", old, "/sign", 409)
+    assert TOLD in told.text
+    assert "五分钟" in told.text
+    assert not any(line.at for line in sessions.sign_lines(council.session.id))
+    visits.presses("moderator", told, "/sign")
+    assert [line.part for line in sessions.sign_lines(council.session.id) if line.at] == ["chair"]
+
+
+def amended(story: Story, proposal, title: str = "座椅和凉亭") -> None:
+    with act() as now:
+        text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title=title), now)
+
+
+@pytest.mark.parametrize(
+    ("who", "page", "end", "typed"),
+    [
+        ("officer", "opinion/feasibility", "", {"favourable": "yes", "capacity": "officer"}),
+        ("resident01", "amend", "", {"title": "两张座椅"}),
+        ("worker1", "risk", "/confirm", {}),
+    ],
+)
+def test_a_word_on_one_text_is_not_kept_for_the_next(story, visits, who, page, end, typed) -> None:
+    proposal = story.deliberating()
+    with act() as now:
+        conditions.meet(story.as_("officer"), proposal, now, ["risk"])
+    amended(story, proposal, "座椅")
+    old = visits.opens(who, f"/proposals/{proposal.code}/{page}")
+    amended(story, proposal)
+    told_then_done(visits, who, old, end or page, **typed)
+
+
+def test_a_risk_is_assessed_of_the_text_that_was_read(story, visits) -> None:
+    proposal = story.deliberating()
+    with act() as now:
+        conditions.meet(story.as_("officer"), proposal, now, ["risk"])
+    old = visits.opens("worker1", f"/proposals/{proposal.code}/risk/assess")
+    amended(story, proposal)
+    told_then_done(visits, "worker1", old, "/assess")
+
+
+def test_a_form_given_back_for_a_mistake_is_still_about_what_it_was(story, visits) -> None:
+    proposal = story.deliberating()
+    old = visits.opens("officer", f"/proposals/{proposal.code}/opinion/price")
+    amended(story, proposal)
+    mistaken = visits.presses("officer", old, "/price", 422, capacity="officer")
+    assert mistaken.form("/price").values[SHOWN] == old.form("/price").values[SHOWN]
+
+
+def corrected(story: Story, proposal, **words: str) -> None:
+    with act() as now:
+        version_actions.correct(story.as_("resident01"), proposal, replace(TEXT, **words), now)
+
+
+def test_nobody_seconds_what_was_written_anew_since_they_read_it(story, visits) -> None:
+    proposal = story.submitted()
+    at = f"/proposals/{proposal.code}"
+    old, tab = visits.opens("resident09", at), visits.opens("resident01", f"{at}/correct")
+    corrected(story, proposal, title="把花园改成停车位")
+    assert TOLD in visits.presses("resident09", old, "/second", 409).text
+    assert proposals.by_code(proposal.code).seconds == 0
+    told_then_done(visits, "resident01", tab, "/correct", title="花园里添座椅")
+    visits.presses("resident09", at, "/second")
+    assert proposals.by_code(proposal.code).seconds == 1
+
+
+def test_a_program_that_names_no_page_means_what_is_there(story, visits) -> None:
+    proposal = story.submitted()
+    corrected(story, proposal, title="花园里添座椅")
+    assert visits.sends("resident09", f"/proposals/{proposal.code}/second") == f"/proposals/{proposal.code}"
+    db.session.expire_all()
+    assert proposals.by_code(proposal.code).seconds == 1
+
+
+def handed_in_again(works: Works, by: str) -> None:
+    with act() as now:
+        milestone = projects.milestone(works.project.id, 1)
+        milestone_actions.inspect(works.as_(by), works.project, milestone, False, "少了一张", now)
+    works.delivered(1)
+
+
+def test_a_look_at_one_delivery_does_not_pass_the_next(inside, clock, founded, monkeypatch, visits) -> None:
+    works = Works(inside, clock, founded)
+    works.begin()
+    works.oversee(monkeypatch)
+    works.to_execution().delivered(1)
+    old = visits.opens(SUPERVISOR, f"/projects/{works.code}/milestones/1/inspect")
+    handed_in_again(works, SUPERVISOR)
+    told_then_done(visits, SUPERVISOR, old, "/inspect", passed="yes")
+    assert projects.milestone(works.project.id, 1).state == "inspected"
+
+
+def test_nor_when_a_phone_sends_it_days_later(inside, clock, founded, visits) -> None:
+    works = Watched(inside, clock, founded)
+    works.begin()
+    works.drawn().registered().procuring().quoted().awarded().contracted().executing().delivered(1)
+    one, other = works.seated()[:2]
+    at = f"/supervise/{works.code}/milestones/1"
+
+    def sent(page):
+        entry = {"key": "0123456789abcdef" * 2, "written_at": int(clock.now().timestamp()), "passed": "yes"}
+        photo = {"photo": (BytesIO(picture()), "a.jpg"), "alt": "装好的座椅"}
+        data = {SHOWN: page.form("/inspect").values[SHOWN], **entry, **photo}
+        return visits.browser(one).post(at, data=data, headers={"Accept": "application/problem+json"})
+
+    old = visits.opens(one, at)
+    handed_in_again(works, other)
+    late = sent(old)
+    assert (late.status_code, late.json["title"]) == (409, CHANGED.why)
+    assert projects.milestone(works.project.id, 1).state == "delivered"
+    assert sent(visits.opens(one, at)).json["url"]
+    assert projects.milestone(works.project.id, 1).state == "inspected"
+
+
+def test_an_answer_is_to_the_draft_that_was_read(inside, clock, founded, visits) -> None:
+    today = clock.now().date()
+    days = {"since": -300, "until": 0, "ends": 60}
+    opened = {name: (today + timedelta(days=n)).isoformat() for name, n in days.items()}
+    at = visits.sends(
+        "auditor", "/audits/new", place="FT-LH", title="合同抽查", questions="拆分了吗？", **opened
+    )
+    visits.sends("auditor", f"{at}/hear", draft="没有发现问题")
+    old = visits.opens("officer", at)
+    visits.sends("auditor", f"{at}/resume")
+    visits.sends("auditor", f"{at}/hear", draft="两份合同是拆分的")
+    told_then_done(visits, "officer", old, "/respond", text="没有意见")
