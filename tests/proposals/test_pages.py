@@ -251,3 +251,9 @@ def test_the_seconding_ends(story: Story, client: Client) -> None:
     late = client.post(f"/proposals/{proposal.code}/second")
     assert late.status_code == 409
     assert "24:00" in late.text
+
+
+def test_a_selected_one_tells_its_deadline_within_the_same_statements(story: Story, client: Client) -> None:
+    address = f"/proposals/{story.selected().code}"
+    client.get(address)
+    assert _statements(client, address) <= 8

@@ -17,6 +17,7 @@ from micro_projects.community.people.identity import Newcomer, person_for, recog
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.text import told_apart
 from micro_projects.tables import kinds
 from micro_projects.tables.columns import Written, Wrong
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -135,7 +136,10 @@ def reset_password(place: str) -> Any:
 
 
 def _choices(terms: list[queries.RoleTerm]) -> list[SelectChoice]:
-    return [SelectChoice(h.id, f"{_(rules.ROLES[h.role])} · {h.name} · {day(h.from_on)}") for h in terms]
+    names = told_apart(
+        [f"{_(rules.ROLES[h.role])} · {h.name}" for h in terms], [h.login or "—" for h in terms]
+    )
+    return [SelectChoice(h.id, f"{name} · {day(h.from_on)}") for h, name in zip(terms, names, strict=True)]
 
 
 def _back(place: Place) -> Any:

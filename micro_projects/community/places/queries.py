@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import datetime
 from functools import lru_cache
+from operator import attrgetter
 from zoneinfo import ZoneInfo
 
 from sqlalchemy import Executable, Select, func, select
@@ -16,6 +17,7 @@ from micro_projects.community.places.models import CalendarDay, CalendarVersion,
 from micro_projects.community.places.naming import Key
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.kernel.text import told_apart
 from micro_projects.statements import built_once, in_or_below, starts_with
 from micro_projects.web.show import ZONE
 
@@ -115,6 +117,16 @@ def directory(every: Sequence[Place]) -> list[tuple[Place, list[Place]]]:
 @built_once
 def _with_ids(ids: Sequence[int | None]) -> Select[Place]:
     return select(Place).where(Place.id.in_(ids)).order_by(Place.code)
+
+
+def choices(every: Sequence[Place], name: Callable[[Place], str] = attrgetter("name")) -> dict[str, str]:
+    """Places to choose from, by code; those of one name with the place above them, which takes a statement."""
+    names = [name(one) for one in every]
+    if len(set(names)) < len(names):
+        parents = db.session.scalars(*_with_ids(list({one.parent_id for one in every})))
+        above: dict[int | None, str] = {one.id: name(one) for one in parents}
+        names = told_apart(names, [above.get(one.parent_id, one.code) for one in every])
+    return dict(zip((one.code for one in every), told_apart(names, [one.code for one in every]), strict=True))
 
 
 def ids_below(path: str) -> Select[int]:

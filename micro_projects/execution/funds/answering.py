@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from micro_projects.community.places.models import Place
 from micro_projects.execution.funds.statement.closing_queries import project_ids
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.text import told_apart
 from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.preview import publish
@@ -29,7 +30,8 @@ def titles(cycle_id: int) -> dict[str, str]:
     """A cycle's projects: code → what each is called; two statements."""
     ids = project_ids(cycle_id)
     named = calls("describe", "project", list(ids.values())) if ids else {}
-    return {code: named[one].title for code, one in ids.items() if one in named}
+    called = {code: named[one].title for code, one in ids.items() if one in named}
+    return dict(zip(called, told_apart(list(called.values()), list(called)), strict=True))
 
 
 def answer(

@@ -24,7 +24,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.community.places.models import Place
+from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
@@ -207,6 +207,8 @@ class Sheet(NamedTuple):
     carried_to: str | None = None
     let_go: datetime | None = None
     """Of a selected one: when its D3 let it go."""
+    calendar: int | None = None
+    """The edition in force, by which its deadline is counted."""
 
 
 def sheet(code: str, entry_id: int = 0) -> Sheet:
@@ -246,6 +248,7 @@ def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
             case((copied.kind == "matter", copied.code)),
             continued.limit(1).correlate(Proposal).scalar_subquery(),
             case((Proposal.state == "selected", d3_let_go())),
+            select(func.max(CalendarVersion.id)).scalar_subquery(),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)

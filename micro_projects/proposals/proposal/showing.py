@@ -10,6 +10,7 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.rules import window_open
 from micro_projects.disclosure.log.kinds import KINDS as NOTICES
@@ -176,7 +177,7 @@ def deadline(sheet: Sheet) -> datetime | None:
         start, days = sheet.let_go, pack.approval_days
     else:
         return None
-    return places.due_after(start, days)
+    return add_working_days(start, days, places.edition(str(sheet.calendar or 0)))
 
 
 def held_sentence(sheet: Sheet, held: Held) -> str:

@@ -60,7 +60,7 @@ def new() -> Any:
 
 def _open_form() -> forms.Open:
     below = queries.places_below(desk_reading.audited(me()))
-    return forms.Open(places=[(place.code, place.name) for place in below])
+    return forms.Open(places=list(places.choices(below).items()))
 
 
 def _new(form: forms.Open, refused: Refused | None = None, status: int = 200) -> Any:

@@ -25,6 +25,7 @@ from micro_projects.web.acting import adding, me, me_or_none
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.show import named
 
 
 @bp.get("/library")
@@ -51,7 +52,7 @@ def search(words: str = "") -> Any:
         kind=kind,
         kinds=KINDS,
         place=place,
-        places=list(there.values()),
+        places=places.choices(list(there.values()), named),
         next_url=more,
         quantity=quantity,
         each=rules.each,

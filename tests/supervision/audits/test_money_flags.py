@@ -186,7 +186,7 @@ def test_few_honest_works_are_accused(firms: int, dearest: int) -> None:
             *money_rules.same_ratio(bids),
             *money_rules.in_turn(bids),
             *rules.same_firm(projects),
-            *rules.split(projects, money_rules.compared(bids)),
+            *rules.split(projects, {one[0].code for one in money_rules.invitations(bids) if len(one) > 1}),
         ]
         alone = [*rules.varied(projects), *rules.dear(projects), *rules.apart(projects)]
         accused += len(by_code(found) | {row.url.rpartition("/")[2] for row in alone})

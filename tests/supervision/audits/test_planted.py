@@ -8,11 +8,15 @@ from typing import TYPE_CHECKING
 import pytest
 
 from makers.bank import Bank, Entry, csv_of
+from micro_projects.community.places import actions as place_actions
+from micro_projects.community.places import queries as places
 from micro_projects.execution.payments import actions as payments
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries as projects
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
-from micro_projects.supervision.audits.flags import shown
+from micro_projects.supervision.audits.flags import money_queries, shown
+from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.web.acting import act
 
 if TYPE_CHECKING:
@@ -79,3 +83,29 @@ def test_an_honest_payment_is_not_accused(bank: Bank) -> None:
     slowly_paid(bank)
     found = {flag.check.code: flag.rows for flag in shown.found([bank.place.path], bank.now)}
     assert found["hasty"] == []
+
+
+@pytest.mark.each_database
+def test_each_project_says_itself_whether_it_was_compared(bank: Bank) -> None:
+    """However many newer quotations there are than the desk reads."""
+    several, alone = quoted(bank, contractor2=9_000, contractor3=9_900), quoted(bank, contractor2=9_000)
+    open_ = bank.born().procuring().quoted(contractor2=9_000, contractor3=9_900).code
+    compared = {one.code: one.compared for one in flag_queries.projects([bank.place.path], {})}
+    assert [compared[code] for code in (several, alone, open_)] == [True, False, False]
+
+
+@pytest.mark.each_database
+def test_two_communities_of_one_name_are_two(bank: Bank) -> None:
+    def named() -> set[str]:
+        paths = [bank.place.path]
+        rows = [*flag_queries.projects(paths, {}), *money_queries.money(paths, bank.now).bids]
+        return {row.place for row in rows}
+
+    name = bank.place.name
+    assert named() == {name}
+    with act() as now:
+        other = place_actions.add_place(
+            CLOCK_ACTOR, places.district(), "subdistrict", "DH", "东湖街道", "", now
+        )
+        place_actions.add_place(CLOCK_ACTOR, other, "community", "DH-LH", name, "", now)
+    assert named() == {f"{name}（FT-LH）"}

@@ -104,7 +104,7 @@ def register_address() -> Any:
     every = places.communities()
     form.place.choices = [
         *([SelectChoice("", _("请选择"))] if len(every) > 1 else []),
-        *(SelectChoice(place.code, place.name) for place in every),
+        *(SelectChoice(code, name) for code, name in places.choices(every).items()),
     ]
 
     def ask(at: datetime) -> tuple[str, str]:

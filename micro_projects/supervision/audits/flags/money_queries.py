@@ -30,7 +30,7 @@ from micro_projects.execution.project.models import Contractor, PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.statements import another, built_once
 from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, Line, Paid
-from micro_projects.supervision.audits.flags.scope import within
+from micro_projects.supervision.audits.flags.scope import place_name, within
 
 LOOKED_AT = 1_500
 """Newest rows of each kind."""
@@ -77,7 +77,14 @@ _NEVER = cast(null(), PaymentRequest.requested_at.type)
 def _bids(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     """Quotations opened, and who won."""
     won = exists().where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None))
-    columns = (SubjectRow.code, Place.name, Procurement.id, Contractor.id, Contractor.name, Quotation.amount)
+    columns = (
+        SubjectRow.code,
+        place_name(),
+        Procurement.id,
+        Contractor.id,
+        Contractor.name,
+        Quotation.amount,
+    )
     return (
         _row("bid", *columns, case((won, 1), else_=0), _NEVER, _NEVER, _NEVER)
         .select_from(Procurement)

@@ -123,11 +123,6 @@ def invitations(bids: Iterable[Bid]) -> list[list[Bid]]:
     ]
 
 
-def compared(bids: Iterable[Bid]) -> frozenset[str]:
-    """Projects whose winner was compared with somebody."""
-    return frozenset(one[0].code for one in invitations(bids) if len(one) > 1)
-
-
 def same_ratio(bids: Iterable[Bid]) -> list[Ratio]:
     """`SAME_RATIO` invitations in a row, or more, in which a losing price has the same ratio to the winner's.
 

@@ -8,8 +8,8 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
-    ColumnElement,
     Executable,
+    Exists,
     Select,
     String,
     and_,
@@ -31,6 +31,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
+from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.models import (
     Acceptance,
     Contract,
@@ -42,12 +43,12 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags.cap_queries import NearCap as NearCap
 from micro_projects.supervision.audits.flags.cap_queries import near_cap as near_cap
 from micro_projects.supervision.audits.flags.money_rules import Hung, hung_last
-from micro_projects.supervision.audits.flags.scope import within
+from micro_projects.supervision.audits.flags.scope import place_name, within
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.voting.rounds.models import RollMark, Round
 
@@ -70,14 +71,14 @@ class Window(NamedTuple):
 def cycles(paths: Sequence[str]) -> tuple[dict[int, Pack], list[Window]]:
     """The rule packs of the newest cycles there, and their proposing windows: one statement."""
     rows = db.session.execute(*_cycles(paths)).all()
-    windows = [Window(cycle.id, code, ends_at) for cycle, code, ends_at in rows if ends_at is not None]
-    return {row[0].id: row[0].pack for row in rows}, windows[: flag_rules.MOST]
+    windows = [Window(cycle, code, ends_at) for cycle, _, code, ends_at in rows if ends_at is not None]
+    return {cycle: Pack.thawed(pack.encode()) for cycle, pack, _, _ in rows}, windows[: flag_rules.MOST]
 
 
 @built_once
-def _cycles(below: Sequence[str]) -> Select[Cycle, str, datetime | None]:
+def _cycles(below: Sequence[str]) -> Select[int, str, str, datetime | None]:
     return (
-        select(Cycle, SubjectRow.code, Phase.ends_at)
+        select(Cycle.id, Cycle.pack_json, SubjectRow.code, Phase.ends_at)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .outerjoin(Phase, and_(Phase.cycle_id == Cycle.id, Phase.name == "proposing"))
         .where(within(SubjectRow.path, below))
@@ -98,22 +99,28 @@ def projects(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[flag_rules
 
 @built_once
 def _projects(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
-    varied = _sums(
-        Variation.project_id, func.sum(func.abs(Variation.amount)), Variation.effective_at.is_not(None)
+    varied = select(Variation.amount).where(
+        Variation.project_id == Project.id, Variation.effective_at.is_not(None)
     )
-    failed = _sums(Acceptance.project_id, None, Acceptance.failed_at.is_not(None))
-    passed = _sums(Acceptance.project_id, None, Acceptance.confirmed_at.is_not(None))
+    checked = select(func.count()).where(Acceptance.project_id == Project.id)
     return (
-        select(
-            Project, Place.name, Contract, Contractor.name, varied, failed, passed, Evaluation, PastProject
+        select(SubjectRow.code, SubjectRow.cycle_id, Project.title, Project.kind, Project.approved)
+        .add_columns(
+            place_name().label("place"), Contractor.name.label("firm"), _compared().label("compared")
         )
+        .add_columns(Contract.contractor_id, Contract.amount, Contract.signed_on)
+        .add_columns(Evaluation.answers, Evaluation.yes, PastProject.unit, PastProject.quantity)
+        .add_columns(
+            varied.with_only_columns(func.sum(func.abs(Variation.amount))).label("varied"),
+            varied.with_only_columns(func.count()).label("variations"),
+            checked.where(Acceptance.failed_at.is_not(None)).label("failed"),
+            checked.where(Acceptance.confirmed_at.is_not(None)).label("passed"),
+        )
+        .select_from(Project)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Place, Place.id == SubjectRow.place_id)
         .outerjoin(Contract, and_(Contract.project_id == Project.id, Contract.ended_at.is_(None)))
         .outerjoin(Contractor, Contractor.id == Contract.contractor_id)
-        .outerjoin(varied, varied.c.project_id == Project.id)
-        .outerjoin(failed, failed.c.project_id == Project.id)
-        .outerjoin(passed, passed.c.project_id == Project.id)
         .outerjoin(Evaluation, and_(Evaluation.project_id == Project.id, Evaluation.number == 1))
         .outerjoin(PastProject, PastProject.project_id == Project.id)
         .where(within(SubjectRow.path, below))
@@ -122,39 +129,43 @@ def _projects(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
     )
 
 
-def _sums(key: Any, total: Any, which: ColumnElement[bool]) -> Any:
-    columns = [key.label("project_id"), func.count().label("number")]
-    if total is not None:
-        columns.append(total.label("total"))
-    return select(*columns).where(which).group_by(key).subquery()
+def _compared() -> Exists:
+    """Whether a project's winner was compared with somebody."""
+    loser = another(Quotation, "loser")
+    return (
+        select(Procurement.id)
+        .join(Quotation, Quotation.procurement_id == Procurement.id)
+        .join(Award, and_(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None)))
+        .join(loser, and_(loser.procurement_id == Procurement.id, loser.id != Quotation.id))
+        .where(Procurement.project_id == Project.id, Procurement.void_at.is_(None), loser.amount.is_not(None))
+        .exists()
+    )
 
 
 def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
-    project, place, contract, firm, _id, variations, varied, _id2, failed, _id3, passed, evaluation, past = (
-        row
-    )
-    pack = by_cycle.get(project.cycle_id or 0) or Pack()
+    pack = by_cycle.get(row.cycle_id or 0) or Pack()
     return flag_rules.Project(
-        code=project.code,
-        title=project.title,
-        kind=project.kind,
-        place=place,
-        approved=project.approved,
-        firm_id=contract.contractor_id if contract else None,
-        firm=firm,
-        contract=contract.amount if contract else None,
-        signed_on=contract.signed_on if contract else None,
-        varied=Money(int(varied or 0)),
-        variations=variations or 0,
-        failed=failed or 0,
-        accepted=bool(passed),
-        answers=evaluation.answers if evaluation else None,
-        yes=evaluation.yes if evaluation else None,
+        code=row.code,
+        title=row.title,
+        kind=row.kind,
+        place=row.place,
+        approved=row.approved,
+        firm_id=row.contractor_id,
+        firm=row.firm,
+        contract=row.amount,
+        signed_on=row.signed_on,
+        varied=Money(int(row.varied or 0)),
+        variations=row.variations,
+        failed=row.failed,
+        accepted=bool(row.passed),
+        answers=row.answers,
+        yes=row.yes,
         compared_from=Money(pack.quotations_from),
         council_from=pack.variation,
         solved_from=pack.solved,
-        unit=past.unit if past else "",
-        quantity=past.quantity if past else None,
+        unit=row.unit or "",
+        quantity=row.quantity,
+        compared=bool(row.compared),
     )
 
 
@@ -163,11 +174,13 @@ def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     closed = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).correlate(None)
     closed = closed.where(within(SubjectRow.path, paths), Round.mark_root.is_not(None))
     closed = closed.order_by(Round.id.desc()).limit(ROUNDS)
+    marks = select(RollMark.round_id, RollMark.channel, func.count().label("number"))
+    counted = (
+        marks.where(RollMark.round_id.in_(closed)).group_by(RollMark.round_id, RollMark.channel).subquery()
+    )
     return (
-        select(SubjectRow.code.label("code"), RollMark.channel.label("channel"), func.count().label("number"))
-        .join(SubjectRow, SubjectRow.id == RollMark.round_id)
-        .where(RollMark.round_id.in_(closed))
-        .group_by(SubjectRow.code, RollMark.channel)
+        select(SubjectRow.code.label("code"), counted.c.channel, counted.c.number)
+        .join(counted, SubjectRow.id == counted.c.round_id)
         .order_by(SubjectRow.code.desc())
     )
 
@@ -246,16 +259,12 @@ def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosti
 
 @built_once
 def _postings(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
-    first = (
-        select(PostingReport.notice_id, func.min(PostingReport.at, type_=PostingReport.at.type).label("at"))
-        .group_by(PostingReport.notice_id)
-        .subquery()
-    )
+    hung = func.min(PostingReport.at, type_=PostingReport.at.type)
+    first = select(hung).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     step = func.min(NoticeSubject.released_at, type_=NoticeSubject.released_at.type)
     released = select(step).where(NoticeSubject.notice_id == Notice.id).scalar_subquery()
     return (
-        select(Notice.code, Notice.owner_code, Notice.posted_at, first.c.at, released)
-        .outerjoin(first, first.c.notice_id == Notice.id)
+        select(Notice.code, Notice.owner_code, Notice.posted_at, first, released)
         .where(within(Notice.path, below), Notice.ends_at.is_not(None))
         .order_by(Notice.id.desc())
         .limit(LOOKED_AT)
@@ -319,7 +328,7 @@ def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
 @built_once
 def _by_the_roll(below: Sequence[str], since: datetime) -> Select[str, str, datetime]:
     return (
-        select(JournalEntry.facts, Place.name, JournalEntry.at)
+        select(JournalEntry.facts, place_name(), JournalEntry.at)
         .join(RollEntry, RollEntry.person_id == JournalEntry.on_behalf_of)
         .join(Place, Place.id == RollEntry.place_id)
         .where(within(Place.path, below), RollEntry.removed_at.is_(None))

@@ -38,6 +38,8 @@ class Project(NamedTuple):
     """What its work is counted in, when it is."""
     quantity: int | None = None
     """In thousandths."""
+    compared: bool = False
+    """Whether its winner's price was compared with somebody's."""
 
     @property
     def url(self) -> str:

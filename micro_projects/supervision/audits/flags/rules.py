@@ -173,32 +173,34 @@ def dear(projects: Sequence[Project]) -> list[Dear]:
     words = _words(projects)
 
     @cache
-    def alike(kind: str, title: frozenset[str]) -> list[Project]:
-        return [q for q in projects if q.kind == kind and _alike(title, words[q.code])]
+    def alike(kind: str, title: frozenset[str]) -> list[_Price]:
+        like = (q for q in projects if q.kind == kind and _alike(title, words[q.code]))
+        return [(q.code, q.contract.fen, q.unit, q.quantity) for q in like if q.contract]
 
     found = []
     for p in projects:
         if p.contract is None:
             continue
-        like = [q for q in alike(p.kind, words[p.code]) if q.code != p.code]
-        for prices, much in ((_for_as_many(p, like), DEARER), (_whole(like), DEARER_WHOLE)):
-            if len(prices) >= SIMILAR:
-                middle = Money(int(median(prices)))
-                if p.contract.fen * 100 >= middle.fen * much:
-                    row = Dear(p.title, p.url, p.contract, middle, percent(p.contract, middle), len(prices))
-                    found.append(row)
-                break
+        prices, much = _prices(p, alike(p.kind, words[p.code]))
+        if len(prices) >= SIMILAR and p.contract.fen * 100 >= (middle := int(median(prices))) * much:
+            usual = Money(middle)
+            found.append(Dear(p.title, p.url, p.contract, usual, percent(p.contract, usual), len(prices)))
     return sorted(found, key=lambda d: (-d.contract.fen, d.url))
 
 
-def _for_as_many(p: Project, others: Iterable[Project]) -> list[int]:
-    """In fen, what as many of the thing would cost at the others' prices."""
-    counted = [q for q in others if q.quantity and q.unit == p.unit] if p.quantity else []
-    return [q.contract.fen * (p.quantity or 0) // q.quantity for q in counted if q.contract and q.quantity]
+_Price = tuple[str, int, str, int | None]
+"""A project's code, its contract in fen, what its work is counted in, and how many."""
 
 
-def _whole(others: Iterable[Project]) -> list[int]:
-    return [q.contract.fen for q in others if q.contract]
+def _prices(p: Project, like: Sequence[_Price]) -> tuple[list[int], int]:
+    """What as many would cost at the others' prices, else what they cost whole; and from which percent it is dear."""
+    own, unit, many = p.code, p.unit, p.quantity
+    counted = (
+        [fen * many // n for code, fen, of, n in like if n and of == unit and code != own] if many else []
+    )
+    if len(counted) >= SIMILAR:
+        return counted, DEARER
+    return [fen for code, fen, _, _ in like if code != own], DEARER_WHOLE
 
 
 def _words(projects: Iterable[Project]) -> dict[str, frozenset[str]]:
@@ -233,10 +235,10 @@ def paper(rounds: Mapping[str, Mapping[str, int]]) -> list[Paper]:
     counted = {
         code: (sum(by.values()), sum(n for c, n in by.items() if c != "web")) for code, by in rounds.items()
     }
+    all_votes, all_paper = sum(v for v, _ in counted.values()), sum(p for _, p in counted.values())
     found = []
     for code, (votes, on_paper) in sorted(counted.items()):
-        other_votes = sum(v for c, (v, _p) in counted.items() if c != code)
-        other_paper = sum(p for c, (_v, p) in counted.items() if c != code)
+        other_votes, other_paper = all_votes - votes, all_paper - on_paper
         odd = on_paper * other_votes >= PAPER_TIMES * other_paper * votes
         if not other_votes:
             odd = on_paper * 100 >= votes * PAPER

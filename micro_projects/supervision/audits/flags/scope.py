@@ -1,14 +1,24 @@
-"""Which rows belong to the places audited."""
+"""Which rows belong to the places audited, and what a flag calls their place."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import ColumnElement
+from sqlalchemy import ColumnElement, case, func, select
 
-from micro_projects.statements import in_or_below
+from micro_projects.community.places.models import Place
+from micro_projects.statements import another, in_or_below
 
 
 def within(column: ColumnElement[str] | object, paths: Sequence[str]) -> ColumnElement[bool]:
     """Rows of the places audited."""
     return in_or_below(column, paths)
+
+
+def place_name() -> ColumnElement[str]:
+    """A community's name, with its code where another has the same: the flags tell places apart by it."""
+    other = another(Place, "namesake")
+    shared = (
+        select(other.name).where(other.level == "community").group_by(other.name).having(func.count() > 1)
+    )
+    return case((Place.name.in_(shared), Place.name + "（" + Place.code + "）"), else_=Place.name)

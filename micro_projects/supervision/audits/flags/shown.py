@@ -188,7 +188,7 @@ def looked(paths: Sequence[str], now: datetime) -> Looked:
         "hung": hung,
         "near_cap": flag_queries.near_cap(paths, packs),
         "same_firm": flag_rules.same_firm(projects),
-        "split": flag_rules.split(projects, money_rules.compared(money.bids)),
+        "split": flag_rules.split(projects, {one.code for one in projects if one.compared}),
         "varied": flag_rules.varied(projects),
         "dear": flag_rules.dear(projects),
         "paper": flag_rules.paper(channels),
