@@ -2,6 +2,8 @@
 
 .venv/bin/python scripts/translations.py check      what is missing or wrong, one line each; exit 1 when anything is
 .venv/bin/python scripts/translations.py missing    the missing entries, ready to paste, each with its file
+
+Words that follow a number have both forms in the English: ``%(n)d {person has|people have} voted``.
 """
 
 from __future__ import annotations
@@ -34,6 +36,10 @@ LITERAL = re.compile(r"\{#.*?#\}|\{%-?\s*trans\b.*?endtrans\s*-?%\}|\{%.*?%\}|\{
 EXPRESSION = re.compile(r"\{#.*?#\}|\{%.*?%\}|\{\{.*?\}\}", re.S)
 STRING = re.compile(r"""'([^'\n]*)'|"([^"\n]*)\"""")
 SENTENCE = re.compile(r"[\u3400-\u9fff]{4}")
+FORMS = re.compile(r"\{[^{|}]*\|[^{|}]*\}")
+NEXT_SENTENCE = re.compile(
+    r"""\{\{ _\(["']([^"']+)["'][^{}]*\}\}(?:\{% (?:if [^%]*|endif )%\})*(?=\{\{ _\(["']([^"']+))"""
+)
 UNTRANSLATED = "# zh only"
 OTHER_LANGUAGE = re.compile(r"""<(\w+)[^>]*\slang=["']zh[^>]*>[^<]*</\1>""")
 
@@ -110,6 +116,7 @@ def faults(root: Path = ROOT) -> list[str]:
         f"{one.places[0]}: no English: {_short(one.id)}" for one in code.values() if one.key not in english
     ]
     ids = {one.id for one in code.values()} | {one.plural for one in code.values()}
+    wrong += _run_together(root, {key[1]: str(entries[0][1].string) for key, entries in english.items()})
     return sorted(wrong) + sorted(_bare_in_templates(root, ids)) + sorted(_bare_in_code(root, ids))
 
 
@@ -128,6 +135,17 @@ def _faults_of(entry: Message, used: Found) -> Iterator[str]:
             yield f"its places are {sorted(PLACE.findall(text))}, not {sorted(wanted)}"
         if CHINESE.search(re.sub(r"\([^()]*\)", "", text)):  # a term may stand in brackets after its English
             yield "Chinese in the English"
+        if "|" in FORMS.sub("", text) or FORMS.search(PLACE.split(text)[0]):
+            yield "{one|many} stands whole, after a number"
+
+
+def _run_together(root: Path, english: dict[str, str]) -> Iterator[str]:
+    """Chinese needs no space between two sentences; their English does."""
+    for path in sorted((root / "templates").rglob("*.html")):
+        for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
+            for first, second in NEXT_SENTENCE.findall(line):
+                if english.get(first, "").endswith((".", "?", "!")) and english.get(second, " ")[:1] != " ":
+                    yield f"{path.relative_to(root)}:{number}: no space before: {_short(second)}"
 
 
 def _bare_in_templates(root: Path, ids: set[str | None]) -> Iterator[str]:

@@ -53,10 +53,10 @@ def made(plan: Plan) -> list[tuple[str, str]]:
         (_("网格"), plan.of_level("grid")),
     ]
     said = [(_("区"), _named(plan.of_level("district")))]
-    said += [(name, f"{len(places)}：{_named(places)}") for name, places in rows[:2] if places]
+    said += [(name, f"{len(places)}{_('：')}{_named(places)}") for name, places in rows[:2] if places]
     said += [(name, str(len(places))) for name, places in rows[2:] if places]
     if plan.offices:
-        said.append((_("任职"), f"{len(plan.offices)}：{_offices(plan)}"))
+        said.append((_("任职"), f"{len(plan.offices)}{_('：')}{_offices(plan)}"))
     if plan.members:
         said.append((_("议事会席位"), str(len(plan.members))))
     if people := len(plan.humans()):

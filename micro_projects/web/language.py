@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+import re
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import cache
 from io import BytesIO
@@ -22,9 +23,58 @@ COOKIE = "lang"
 _FOLDER = Path(__file__).parent.parent / "translations"
 
 
+_COUNTED = re.compile(r"%\((\w+)\)[ds]|\{([^{|}]*)\|([^{|}]*)\}")
+
+
+class Counted(str):
+    """English whose words follow the number before them: ``%(n)d {person has|people have}``. Unfilled, the plural."""
+
+    __slots__ = ("written",)
+    written: str
+
+    def agreeing(self, values: Mapping[str, object]) -> str:
+        """Its words for these numbers; its places still to be filled."""
+        return _agreeing(self.written, values)
+
+    def __mod__(self, values: Any) -> str:
+        filled: str = self.agreeing(values) % values
+        return filled
+
+
+def _agreeing(written: str, values: Mapping[str, object]) -> str:
+    one = False
+
+    def chosen(part: re.Match[str]) -> str:
+        nonlocal one
+        if part[1]:
+            one = str(values.get(part[1])) == "1"
+            return part[0]
+        return part[2] if one else part[3]
+
+    return _COUNTED.sub(chosen, written)
+
+
+@cache
+def _counted(written: str) -> Counted:
+    made = Counted(_agreeing(written, {}))
+    made.written = written
+    return made
+
+
+class _English(Translations):
+    """Chinese has no plural, and a message may count several things: gettext's own plural forms do for few."""
+
+    def gettext(self, message: str) -> str:
+        """A message's English."""
+        found = super().gettext(message)
+        return _counted(found) if "|" in found and found is not message else found
+
+    ugettext = gettext
+
+
 @cache
 def _english() -> Translations:
-    catalogue = Translations()
+    catalogue = _English()
     for path in sorted((_FOLDER / "en").rglob("*.po")):
         compiled = BytesIO()
         with path.open("rb") as po:

@@ -15,7 +15,7 @@ from jinja2.nodes import EvalContext, Template
 from jinja2.runtime import Context, Macro
 from markupsafe import Markup, escape
 
-from micro_projects.web.language import catalogue, language
+from micro_projects.web.language import Counted, catalogue, language
 
 
 class MacroContext(Context):
@@ -43,6 +43,8 @@ def _ngettext(evaluated: EvalContext, one: str, many: str, num: int, /, **values
 
 
 def _filled(evaluated: EvalContext, found: str, values: dict[str, Any]) -> str:
+    if type(found) is Counted:
+        found = found.agreeing(values)
     text = _safe(found) if evaluated.autoescape else found
     if "%" not in found:
         return text

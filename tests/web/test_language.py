@@ -1,6 +1,10 @@
 """Pages come in the language a person chose, else in their browser's, else in the usual one."""
 
 import pytest
+from flask import render_template_string
+from flask_babel import gettext
+
+from micro_projects.web.sentence import fill
 
 pytestmark = pytest.mark.founded
 
@@ -22,3 +26,29 @@ def test_which_language(client, asked, cookie, lang):
         client.post("/preferences", data={"lang": cookie})
     page = client.get("/help", headers={"Accept-Language": asked} if asked else {})
     assert f'<html lang="{lang}' in page.text
+
+
+WAITING = "有%(pay)d笔款等着交给银行，%(lines)d笔流水等着核对。"
+
+
+@pytest.mark.parametrize(
+    ("pay", "lines", "english"),
+    [
+        (1, 2, "1 payment waits for the bank, 2 lines wait for a decision."),
+        (0, 1, "0 payments wait for the bank, 1 line waits for a decision."),
+        (11, 21, "11 payments wait for the bank, 21 lines wait for a decision."),
+    ],
+)
+def test_english_words_follow_their_number(app, pay: int, lines: int, english: str) -> None:
+    counted = {"pay": pay, "lines": lines}
+    with app.test_request_context(headers={"Accept-Language": "en"}):
+        assert gettext(WAITING, **counted) == english
+        assert fill(gettext(WAITING), counted, "en") == english
+        assert render_template_string("{{ _(said, **counted) }}", said=WAITING, counted=counted) == english
+
+
+def test_what_somebody_wrote_has_no_forms(app) -> None:
+    with app.test_request_context(headers={"Accept-Language": "en"}):
+        assert render_template_string("{{ _(own) }}", own="{this|that}") == "{this|that}"
+        assert gettext("%(n)d天", n=1) == "1 day"
+        assert gettext("第%(n)d席：%(name)s", n=1, name="{a|b}").endswith("{a|b}")

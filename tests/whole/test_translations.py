@@ -77,6 +77,13 @@ def project(tmp_path: Path, code: str = CODE, template: str = "", **po: str) -> 
         ({"part": GOOD.replace("Public notice", "公示 notice")}, ["Chinese in the English"]),
         ({"other": '\nmsgid "公示"\nmsgstr "Notice"\n'}, ["two different English texts: 公示"]),
         ({"template": "<p>{{ _('公示') }}</p>{# 注 #}<b lang='zh-CN'>中文</b>"}, []),
+        ({"part": GOOD.replace("%(n)s people", "%(n)s {person|people}")}, []),
+        ({"part": GOOD.replace("%(n)s people", "%(n)s person|people}")}, ["stands whole, after a number"]),
+        ({"part": GOOD.replace("Public notice", "{notice|notices}")}, ["stands whole, after a number"]),
+        (
+            {"template": "{{ _('需要%(n)s人附议。', n=2) }}{% if so %}{{ _('公示') }}{% endif %}"},
+            ["templates/page.html:1: no space before: 公示"],
+        ),
         ({"template": "<p>公示</p>"}, ["templates/page.html:1: Chinese outside _(): <p>公示</p>"]),
         ({"template": "{{ row('合计') }}"}, ["templates/page.html: Chinese outside _(): 合计"]),
         (

@@ -17,6 +17,7 @@ from babel.messages.pofile import read_po
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from micro_projects.kernel.money import Money
+from micro_projects.web.language import in_english
 from tests.browser.gallery.samples import samples
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -43,7 +44,7 @@ def english() -> dict[str, str]:
                 one, many = message.id
                 words[one], words[many + "\0many"] = message.string[0], message.string[1]
             elif message.id:
-                words[message.id] = str(message.string)
+                words[message.id] = str(in_english(message.id))
     return words
 
 
@@ -82,6 +83,7 @@ def environment(lang: str = "zh") -> Environment:
         "csp_nonce": lambda: "n",
         "csrf_token": lambda: "token",
         "page_number": lambda: "number",
+        "page_shown": lambda: "",
         "static_url": lambda path: "static/" + path,
     }
     return jinja

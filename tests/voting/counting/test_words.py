@@ -26,6 +26,7 @@ from micro_projects.voting.counting import (
 from micro_projects.voting.counting.purse import Outcome
 from micro_projects.voting.counting.why.explained import Course
 from micro_projects.voting.counting.words.texts import TIE_RULE, Voice, how, sentences, tie_sentence, told
+from micro_projects.web.language import in_english
 
 ROOT = Path(__file__).resolve().parents[3]
 PACKAGE = ROOT / "micro_projects" / "voting" / "counting"
@@ -36,7 +37,7 @@ CHINESE = re.compile("[\u4e00-\u9fff]")
 def english() -> Callable[[str], str]:
     """The English catalogue; KeyError on a message it lacks."""
     with PO.open("rb") as file:
-        catalogue = {str(m.id): str(m.string) for m in read_po(file, locale="en") if m.id}
+        catalogue = {str(m.id): in_english(str(m.id)) for m in read_po(file, locale="en") if m.id}
     return catalogue.__getitem__
 
 
