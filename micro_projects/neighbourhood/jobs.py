@@ -14,7 +14,7 @@ from micro_projects.neighbourhood.mediation import jobs as mediation
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.troubles import proposing_actions
 
-TOGETHER = 30
+TOGETHER = 15
 """Matters that are passed on in one act at most: each has its turn, its entry in the log and its letters."""
 
 

@@ -25,7 +25,7 @@ PAUSES = tuple(timedelta(minutes=m) for m in (1, 5, 30, 120, 480, 1440))
 """After each try that failed for a reason that may pass; then it is given up."""
 SENT_ON = 50
 """To about so many people one act sends their letters on."""
-AT_ONCE = 200
+AT_ONCE = 150
 """Roll entries told in one act."""
 
 SLIPS = 200

@@ -7,6 +7,7 @@ from datetime import datetime
 
 from sqlalchemy import func, select, update
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log.disclosing import disclose_about
@@ -45,7 +46,7 @@ def issue(
     cancelled = _cancel(round_.id, list(codes), now)
     require(again or not cancelled, code_rules.LETTER_AGAIN)
     code_keys.make()
-    macs = {entry: _mac(code) for entry, code in codes.items()}
+    macs = code_keys.letters(codes)
     run = CodeRun(
         round_id=round_.id,
         number=code_queries.next_number(CodeRun, round_.id),
@@ -57,10 +58,8 @@ def issue(
     )
     db.session.add(run)
     db.session.flush()
-    db.session.add_all(
-        VotingCode(round_id=round_.id, entry_id=entry, run_id=run.id, mac=mac, cancelled_at=None, used=False)
-        for entry, mac in sorted(macs.items())
-    )
+    rows = [(round_.id, entry, run.id, mac, False) for entry, mac in sorted(macs.items())]
+    bulk.put(VotingCode, "round_id entry_id run_id mac used", rows)
     figures = {"run": run.number, "letters": run.letters, "cancelled": cancelled}
     journal.write(by, "code.issue", round_.ref, now, **figures)
     if len(codes) == 1:  # asked for at the counter, in somebody's name
@@ -95,12 +94,6 @@ def _cancel(round_id: int, entries: list[int], now: datetime) -> int:
         .returning(VotingCode.id)
     )
     return len(db.session.execute(ended).all())
-
-
-def _mac(code: str) -> bytes:
-    mac = code_keys.letter(code)
-    assert mac is not None, "the key was made just before"
-    return mac
 
 
 def root_of(macs: list[bytes]) -> bytes:

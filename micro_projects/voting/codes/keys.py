@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import hmac
 import os
+from collections.abc import Mapping
 from pathlib import Path
 
 from flask import current_app
 
 from micro_projects.kernel import kept_file
 
+_LETTER = b"letter\x00"
 _BYTES = 32
 
 
@@ -32,7 +34,13 @@ def make() -> None:
 
 def letter(code: str) -> bytes | None:
     """The HMAC of a letter's plain code; None when no letter was ever made here."""
-    return _mac(b"letter\x00" + code.encode())
+    return _mac(_LETTER + code.encode())
+
+
+def letters(codes: Mapping[int, str]) -> dict[int, bytes]:
+    """The same of each of a run's, the key read once; after `make`."""
+    key = _path().read_bytes()
+    return {entry: hmac.digest(key, _LETTER + code.encode(), "sha256") for entry, code in codes.items()}
 
 
 def booth(shift: str, code: str) -> bytes | None:

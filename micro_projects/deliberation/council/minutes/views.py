@@ -39,7 +39,7 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     lines = member_queries.signers(session, rows.round)
     corrections = queries.suggestions(session.id)
     text_hash = minutes_actions.hash_of(minutes_actions.text_of(rows, corrections))
-    shows(text_hash.hex())
+    shows(_accepted(corrections))
     drafted = session.state == "minutes_drafted"
     drafts, rows_of = minutes_actions.drafts_of(rows), [c.row for c in corrections]
     current = [
@@ -80,6 +80,11 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
         extra=extra,
         **context,
     )
+
+
+def _accepted(corrections: list[queries.Correction]) -> int:
+    """How many: nothing else changes the text that is signed."""
+    return sum(one.row.state == "accepted" for one in corrections)
 
 
 def _editing(paragraphs: int, form: Suggest) -> int:
@@ -158,8 +163,7 @@ def sign(code: str) -> Any:
     session = queries.session(code)
 
     def do(at: datetime) -> None:
-        text = minutes_actions.text_of(minutes_actions.minutes_of(session), queries.suggestions(session.id))
-        require_unchanged(minutes_actions.hash_of(text).hex())
+        require_unchanged(_accepted(queries.suggestions(session.id)))
         minutes_actions.sign(me(), session, at)
 
     return handle_form(
