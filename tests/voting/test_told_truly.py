@@ -71,6 +71,12 @@ def by_council(story: Story) -> Story:
     return story
 
 
+def test_the_councils_budget_is_not_called_that_of_a_residents_vote(by_council: Story, client) -> None:
+    page = client.get("/log/QH/entries").text
+    assert "议事会逐项表决的预算¥450,000.00" in page
+    assert "居民投票的预算" not in page
+
+
 def test_only_a_ballot_that_was_cast_is_called_received(voting: Story, client, sign_in) -> None:
     with act() as now:
         late = voting.actor("worker1").id

@@ -31,6 +31,7 @@ OPENED = N_(
     "%(year)d年资金池到账%(pool)s：变更预备金%(variation)s，应急预备金%(urgent)s，其余%(rest)s由居民决定用途。"
 )
 RESERVED = N_("居民投票的预算%(amount)s已从资金池冻结。")
+RESERVED_FOR_COUNCIL = N_("议事会逐项表决的预算%(amount)s已从资金池冻结。")
 VOIDED = N_("投票作废，预算%(amount)s退回资金池。")
 REST = N_("投票预算没有用完的%(amount)s已退回资金池。")
 
@@ -160,9 +161,12 @@ def open_pool(cycle: Cycle, by: Actor, now: datetime) -> None:
     post(by, "open", cycle.subject, moves, words, now)
 
 
-def reserve(by: Actor, subject: SubjectRow, budget: Money, now: datetime) -> None:
+def reserve(
+    by: Actor, subject: SubjectRow, budget: Money, now: datetime, *, by_council: bool = False
+) -> None:
     """X1: freezing a round moves its whole budget from pool to reserved. `subject` is the round."""
-    post(by, "reserve", subject, [("pool", "reserved", budget)], say(RESERVED, amount=budget), now)
+    words = say(RESERVED_FOR_COUNCIL if by_council else RESERVED, amount=budget)
+    post(by, "reserve", subject, [("pool", "reserved", budget)], words, now)
 
 
 def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:

@@ -24,7 +24,7 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
     """X1: the round's whole budget is reserved."""
-    actions.reserve(by, round_.subject, round_.budget, now)
+    actions.reserve(by, round_.subject, round_.budget, now, by_council=round_.resolve_by == "council")
 
 
 def round_voided(round_: Any, by: Actor, now: datetime) -> None:

@@ -35,7 +35,8 @@ def frozen(works: Works) -> SimpleNamespace:
     with act() as now:
         community = works.founded.place()
         subject = journal.new_subject("round", "R1", community.id, community.path, works.cycle_id)
-        round_ = SimpleNamespace(subject=subject, budget=works.cycle.pack.round_budget(), keepers=False)
+        budget = works.cycle.pack.round_budget()
+        round_ = SimpleNamespace(subject=subject, budget=budget, keepers=False, resolve_by="residents")
         calls.emit("round_frozen", "round", round_, works.as_("moderator"), now)
     return round_
 
