@@ -20,6 +20,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +53,7 @@ def sheet(place: str, code: str) -> Any:
 def _page(
     place: str, proposal: Proposal, typed: str, read: Sequence[Line] = (), refused: Refused | None = None
 ) -> Any:
+    shows(proposal.version)
     page = render_template(
         "counter/sheet.html",
         place=kept_by_me(place),
@@ -81,6 +83,7 @@ def sheet_post(place: str, code: str) -> Any:
         require(ticked, rules.NOBODY_TICKED)
         entries = [hit.entry for hit in search.of_codes(community.id, ticked)]
         with act() as at:
+            require_unchanged(proposal.version)
             sheet_actions.second_sheet(me(), proposal, entries, at)
     except Refused as refused:
         return _page(place, proposal, typed, read, refused)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import current_app, redirect, render_template, request, url_for
@@ -26,6 +27,7 @@ from micro_projects.web.acting import me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 from micro_projects.web.security import same_site
+from micro_projects.web.unchanged import require_unchanged
 
 _SERVE = frozenset({"worker", "admin"})
 
@@ -136,9 +138,14 @@ def second(place: str, code: str) -> Any:
     community = kept_by_me(place)
     who = search.listed(community.id, code)
     proposal = proposal_queries.by_code(request.form.get("proposal", ""))
+
+    def do(at: datetime) -> None:
+        require_unchanged(proposal.version)
+        proposal_actions.second(me(), proposal, at, entry=who.entry)
+
     return handle_form(
         None,
-        lambda at: proposal_actions.second(me(), proposal, at, entry=who.entry),
+        do,
         lambda refused: _person(place, code, refused),
         url_for("counter.person", place=place, code=code, seconded=proposal.code),
     )

@@ -20,6 +20,7 @@ from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.voting.rounds.models import Round
+from micro_projects.web.unchanged import SHOWN, mark
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,7 +109,7 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
             Way(
                 _("附议：%(title)s", title=one.proposal.title),
                 url_for("counter.second", place=place.code, code=who.entry.code),
-                fields={"proposal": one.proposal.code},
+                fields={"proposal": one.proposal.code, SHOWN: mark(one.proposal.version)},
             )
             for one in there
             if one.proposal.state == "submitted" and not one.seconded

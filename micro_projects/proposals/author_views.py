@@ -27,7 +27,7 @@ from micro_projects.web.acting import act, adding, me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
-from micro_projects.web.unchanged import require_unchanged
+from micro_projects.web.unchanged import mark, require_unchanged, shows
 
 
 @bp.before_app_request
@@ -216,25 +216,26 @@ def submit(code: str) -> Any:
         require(proposal.state == "draft" and me().person_id is not None, rules.NO_PROPOSAL)
         return _submit_page(_own_draft(code), lines(refused))
 
-    return handle_form(
-        None,
-        lambda at: actions.submit(me(), proposal, at),
-        page,
-        lambda _: url_for("proposals.receipt", code=proposal.code),
-        within=act,
-    )
+    def do(at: datetime) -> None:
+        if proposal.state == "draft":
+            require_unchanged(queries.draft(proposal.id).words.hash().hex())
+        actions.submit(me(), proposal, at)
+
+    return handle_form(None, do, page, lambda _: url_for("proposals.receipt", code=proposal.code), within=act)
 
 
 def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
     sheet = page_queries.sheet(proposal.code)
     draft = found(sheet.draft, rules.NO_PROPOSAL)
     near = similar_queries.similar(sheet.place.id, draft.title, draft.problem, but=proposal.id)
+    shows(draft.words.hash().hex())
     return render_template(
         "proposals/submit.html",
         sheet=sheet,
         p=proposal,
         text=draft,
         similar=similar_showing.lines(near, me()),
+        marks={address(code): mark(version) for code, version in similar_queries.versions(near).items()},
         form=PlainForm(),
         extra=list(extra),
         **WORDS,
@@ -278,6 +279,7 @@ def second_for_post(code: str) -> Any:
 
     def do(at: datetime) -> None:
         entry = queries.entry_typed(form.resident.data, proposal.place_id)
+        require_unchanged(proposal.version)
         actions.second(me(), proposal, at, entry=entry)
 
     return handle_form(
@@ -288,6 +290,7 @@ def second_for_post(code: str) -> Any:
 def _second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
     sheet = page_queries.sheet(code)
     require(is_worker(me(), sheet.proposal.path), rules.NOT_AUTHOR)
+    shows(sheet.proposal.version)
     return render_template(
         "proposals/second_for.html", form=form, sheet=sheet, p=sheet.proposal, extra=list(extra)
     )

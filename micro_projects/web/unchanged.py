@@ -23,18 +23,19 @@ CHANGED = Refusal(
 
 def shows(what: int | str) -> None:
     """The page that is going to be drawn shows this."""
-    g.shown = _mark(what)
+    g.shown = mark(what)
 
 
 def require_unchanged(what: int | str) -> None:
     """Within an act: refused when the form's page showed another. Programs, which name none, mean what is there."""
-    same = request.form.get(SHOWN, _mark(what)) == _mark(what)
+    same = request.form.get(SHOWN, mark(what)) == mark(what)
     if not same:
         g.told_of_change = True
     require(same, CHANGED)
 
 
-def _mark(what: int | str) -> str:
+def mark(what: int | str) -> str:
+    """What a form sends as `SHOWN`. In a list each button has its own."""
     return hashlib.sha256(str(what).encode()).hexdigest()[:10]
 
 

@@ -124,6 +124,45 @@ def test_nobody_seconds_what_was_written_anew_since_they_read_it(story, visits) 
     assert proposals.by_code(proposal.code).seconds == 1
 
 
+def test_nor_does_a_worker_enter_a_second_for_it(story, visits) -> None:
+    proposal = story.submitted()
+    people = (story.as_(f"resident{n}").person_id for n in (11, 12, 13))
+    one, other, third = (proposals.entry_of(person, proposal.place_id).code for person in people)
+    asked = visits.opens("worker1", f"/proposals/{proposal.code}/second-for")
+    served = visits.opens("worker1", f"/c/FT-LH/counter/{other}")
+    name = (
+        visits.opens("worker1", f"/c/FT-LH/counter/{third}").heading.removeprefix("替").removesuffix("办理")
+    )
+    sheet = visits.presses("worker1", f"/c/FT-LH/counter/seconds/{proposal.code}", proposal.code, names=name)
+    corrected(story, proposal, title="把花园改成停车位")
+    told_then_done(visits, "worker1", asked, "/second-for", resident=one)
+    told_then_done(visits, "worker1", served, "/second")
+    told_then_done(visits, "worker1", sheet, proposal.code, enter="1", entry=third)
+    db.session.expire_all()
+    assert proposals.by_code(proposal.code).seconds == 3
+
+
+def test_a_screening_is_prepared_of_the_text_that_was_read(story, visits) -> None:
+    proposal = story.seconded()
+    old = visits.opens("worker1", f"/proposals/{proposal.code}/screening")
+    corrected(story, proposal, title="把花园改成停车位")
+    told_then_done(visits, "worker1", old, "/prepare", note="看过现场，没有不合条款的地方。")
+
+
+def test_what_is_submitted_is_what_was_shown_and_so_is_what_is_seconded_there(story, visits) -> None:
+    other = story.submitted()
+    at = f"/proposals/{story.draft(who='resident09').code}"
+    old = visits.presses("resident09", f"{at}/edit", "/edit", go_on="1")
+    corrected(story, other, wish="改成停车位，装两张座椅。")
+    assert TOLD in visits.presses("resident09", old, "/second", 409).text
+    visits.presses("resident09", f"{at}/submit", "/second")
+    visits.presses("resident09", f"{at}/edit", "/edit", title="另一个标签页里写的", go_on="1")
+    told = visits.presses("resident09", old, "/submit", 409)
+    assert TOLD in told.text
+    assert "另一个标签页里写的" in told.text
+    assert visits.presses("resident09", told, "/submit").path.endswith("/receipt")
+
+
 def test_a_program_that_names_no_page_means_what_is_there(story, visits) -> None:
     proposal = story.submitted()
     corrected(story, proposal, title="花园里添座椅")

@@ -38,9 +38,14 @@ def screening(code: str) -> Any:
 def prepare(code: str) -> Any:
     """The worker's preparation."""
     form, proposal = PrepareForm(), queries.by_code(code)
+
+    def do(at: datetime) -> None:
+        require_unchanged(proposal.version)
+        screening_actions.prepare_screening(me(), proposal, form.ground.data, form.note.data, at)
+
     return handle_form(
         form,
-        lambda at: screening_actions.prepare_screening(me(), proposal, form.ground.data, form.note.data, at),
+        do,
         lambda refused: _screening_page(code, form, ScreenForm(formdata=None), lines(refused)),
         address(code),
         within=act,

@@ -102,6 +102,13 @@ def _rows(ids: Collection[int]) -> list[tuple[Similar, str]]:
     return [(Similar(*cast(tuple[Any, ...], row)[1:]), row[0]) for row in rows]
 
 
+def versions(found: Collection[Similar]) -> dict[str, int]:
+    """At which version each stands, by its code."""
+    codes = {one.id: one.code for one in found}
+    asked = select(Proposal.id, Proposal.version).where(Proposal.id.in_(codes))
+    return {codes[key]: version for key, version in db.session.execute(asked)} if codes else {}
+
+
 def own_drafts(
     place_id: int, person_id: int, mine: Mapping[str, float], but: int = 0
 ) -> list[tuple[str, str]]:
