@@ -15,6 +15,7 @@ from makers.pictures import picture
 from makers.projects import SUPERVISOR, Works
 from makers.proposals import TEXT, Story
 from makers.visits import Visits
+from micro_projects.community.people import queries as persons
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.sessions import queries as sessions
 from micro_projects.deliberation.discussion.texts import actions as text_actions
@@ -130,9 +131,7 @@ def test_nor_does_a_worker_enter_a_second_for_it(story, visits) -> None:
     one, other, third = (proposals.entry_of(person, proposal.place_id).code for person in people)
     asked = visits.opens("worker1", f"/proposals/{proposal.code}/second-for")
     served = visits.opens("worker1", f"/c/FT-LH/counter/{other}")
-    name = (
-        visits.opens("worker1", f"/c/FT-LH/counter/{third}").heading.removeprefix("替").removesuffix("办理")
-    )
+    name = persons.secret(story.as_("resident13").person_id, "name")
     sheet = visits.presses("worker1", f"/c/FT-LH/counter/seconds/{proposal.code}", proposal.code, names=name)
     corrected(story, proposal, title="把花园改成停车位")
     told_then_done(visits, "worker1", asked, "/second-for", resident=one)
