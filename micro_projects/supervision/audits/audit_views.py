@@ -121,7 +121,8 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
     audits_it = may(who, "audit.sample", one.place_id, one.path)
     heard = one.state == "hearing" and may(who, "audit.respond", one.place_id, one.path)
     names = OWN_FORMS[one.state] if audits_it else ()
-    open_forms = [*names, *(("respond",) if heard else ())]
+    in_time = heard and not rules.heard(0, one.hear_until, now())
+    open_forms = [*names, *(("respond",) if in_time else ())]
     found_here = queries.findings(one.id)
     papers = queries.papers(one.id) if audits_it or one.report else []
     if heard:

@@ -13,12 +13,14 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.statements import built_once, in_or_below
-from micro_projects.supervision.audits.models import Audit, FollowUp
+from micro_projects.supervision.audits import rules
+from micro_projects.supervision.audits.models import Audit, AuditResponse, FollowUp
 from micro_projects.web.show import ZONE
 
 LOOK = N_("审计工作台：先看疑点")
 RUNS = N_("审计%(code)s“%(title)s”正在进行")
 WAITS = N_("审计%(code)s“%(title)s”：报告草稿征求意见中")
+REPORT = N_("审计%(code)s“%(title)s”：可以公开报告了")
 AGAIN = N_("审计%(code)s：%(n)d条发现事项该做后续检查了")
 HEARD = N_("对审计%(code)s的报告草稿提书面意见")
 HEARD_ARE = ("officer", "worker", "district")
@@ -30,13 +32,13 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     audits_in = actor.paths("auditor")
     if not actor.paths("auditor", *HEARD_ARE):
         return items
-    for audit in db.session.scalars(*_running(actor)):
+    for audit, answers in db.session.execute(*_running(actor, now)):
         facts, where = {"code": audit.code, "title": audit.title}, {"code": audit.code}
         if any(audit.path.startswith(path) for path in audits_in):
-            running = audit.state == "open"
-            until = audit.ends_at if running else audit.hear_until
-            what = RUNS if running else WAITS
-            items.append(DeskItem(what, "audits.audit", where, until, facts, waits=not running))
+            waits = audit.state == "hearing" and not rules.heard(answers, audit.hear_until, now)
+            until = audit.hear_until if waits else audit.ends_at
+            what = WAITS if waits else RUNS if audit.state == "open" else REPORT
+            items.append(DeskItem(what, "audits.audit", where, until, facts, waits=waits))
         else:
             items.append(DeskItem(HEARD, "audits.audit", where, audit.hear_until, facts))
     if audits_in:
@@ -58,13 +60,18 @@ def _to_look_again(below: Sequence[str], today: date) -> Select[str, int]:
 
 
 @built_once
-def _running(actor: Actor) -> Select[Audit]:
+def _running(actor: Actor, now: datetime) -> Select[Audit, int]:
+    """With how many answered the draft. Who is heard has it until they answer, or the time is over."""
+    answers = select(func.count()).where(
+        AuditResponse.audit_id == Audit.id, AuditResponse.at >= Audit.state_since
+    )
+    own = answers.where(AuditResponse.by_id == actor.person_id).scalar_subquery()
     audits = Audit.state.in_(("open", "hearing")) & in_or_below(SubjectRow.path, actor.paths("auditor"))
-    heard = (Audit.state == "hearing") & in_or_below(SubjectRow.path, actor.paths(*HEARD_ARE))
+    asked = (Audit.state == "hearing") & (Audit.hear_until > now) & (own == 0)
     return (
-        select(Audit)
+        select(Audit, answers.scalar_subquery())
         .join(SubjectRow, SubjectRow.id == Audit.id)
-        .where(audits | heard)
+        .where(audits | (asked & in_or_below(SubjectRow.path, actor.paths(*HEARD_ARE))))
         .order_by(Audit.id.desc())
         .limit(MOST)
     )

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
@@ -89,7 +90,9 @@ POPULATIONS: Mapping[str, Population] = {
     ),
     "contracts": Population(
         N_("合同"),
-        select(SubjectRow.code, Contract).join(SubjectRow, SubjectRow.id == Contract.project_id),
+        select(SubjectRow.code, Contract)
+        .join(SubjectRow, SubjectRow.id == Contract.project_id)
+        .order_by(Contract.id),
         Contract.at,
         SubjectRow.path,
         lambda row: Thing(f"{row[0]}:{row[1].number}", row[1].number, f"/projects/{row[0]}"),
@@ -127,4 +130,9 @@ def things(what: str, path: str, since: datetime, until: datetime) -> list[Thing
     """All of one kind in a place and a period, by code: one statement."""
     of = POPULATIONS[what]
     rows = db.session.execute(_within(of, path, since, until))
-    return sorted((of.thing(row) for row in rows), key=lambda thing: thing.code)
+    found, seen = [], Counter[str]()
+    for thing in map(of.thing, rows):
+        seen[thing.code] += 1  # two contracts of a project may have been given one number
+        again = seen[thing.code]
+        found.append(thing if again == 1 else replace(thing, code=f"{thing.code}#{again}"))
+    return sorted(found, key=lambda thing: thing.code)

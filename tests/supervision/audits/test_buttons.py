@@ -9,6 +9,7 @@ from supervision.audits.test_audit import opened, part
 
 from makers.oversight import Watched
 from makers.visits import Visits
+from micro_projects.execution.procurement import actions as procurement
 from micro_projects.supervision.audits import queries
 from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.web.acting import act
@@ -37,6 +38,35 @@ def test_a_draft_that_was_taken_back_is_heard_anew(works: Watched) -> None:
     assert "还没有书面意见" in visits.presses("auditor", at, "/report", 409, report="合同拆分了").text
     visits.presses("officer", at, "/respond", text="不同意二稿")
     assert "报告已公开" in visits.presses("auditor", at, "/report", report="合同拆分了").text
+
+
+def test_a_hearing_is_on_a_desk_for_as_long_as_one_can_answer(works: Watched) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+    visits.presses("auditor", at, "/hear", draft="初稿：没有问题")
+    assert "征求意见中" in visits.sees("auditor", "/desk")
+    visits.presses("officer", at, "/respond", text="同意初稿")
+    assert "提书面意见" not in visits.sees("officer", "/desk")
+    assert "提书面意见" in visits.sees("worker1", "/desk")
+    assert "可以公开报告了" in visits.sees("auditor", "/desk")
+    works.pass_days(30)
+    later = Visits(works.app, works.clock)
+    assert "提书面意见" not in later.sees("worker1", "/desk")
+    page = later.opens("worker1", at)
+    assert "初稿：没有问题" in page.text
+    assert "/respond" not in page.html
+
+
+def test_two_contracts_of_one_number_are_both_among_what_is_drawn_from(works: Watched) -> None:
+    works.drawn().registered().procuring().quoted().awarded().contracted().executing().replaced()
+    with act() as now:
+        procurement.reinvite(works.as_("officer"), works.project, "再邀请", now + timedelta(days=7), now)
+    works.quoted(contractor2=16_000).awarded("contractor2").contracted()
+    audit = opened(works)
+    Visits(works.app, works.clock).sends(
+        "auditor", f"/audits/{audit.code}/samples", what="contracts", size="2"
+    )
+    first, second = sorted(item.code for item in queries.items(audit.id))
+    assert second == f"{first}#2"
 
 
 def test_an_audit_is_made_longer_and_given_up_in_public(works: Watched) -> None:
