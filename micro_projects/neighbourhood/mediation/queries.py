@@ -45,9 +45,30 @@ def case(by: Actor, token: str) -> Case:
     mediation = found(db.session.scalar(select(Mediation).where(Mediation.token == token)), rules.NO_CASE)
     there, own = parts(mediation.id), sealing.who(by.id)
     mine = found(next((part for part in there if part.who == own), None), rules.NO_CASE)
-    accepted = mine.part == "mediator" and mediation.state != "choosing"
-    require((mine.part in rules.PARTIES or accepted) and mediation.key is not None, rules.NO_CASE)
+    require(mediation.key is not None and _readable([(mediation, mine)]), rules.NO_CASE)
     return Case(mediation, there, mine)
+
+
+def _readable(own: Sequence[tuple[Mediation, MediationPart]]) -> list[tuple[Mediation, MediationPart]]:
+    """Of these, the cases of a party, and those of a mediator whom both accepted.
+
+    Of what was broken off the state does not tell that, the course does: one statement where there is such a case.
+    """
+    keys = {row.id: row.key for row, part in own if part.part == "mediator" and row.state in rules.BROKEN_OFF}
+    acts: dict[int, list[str]] = {key: [] for key in keys}
+    if keys:
+        query = select(MediationLine).where(MediationLine.mediation_id.in_(keys)).order_by(MediationLine.id)
+        for line in db.session.scalars(query):
+            acts[line.mediation_id].append(sealing.opened(keys[line.mediation_id], line.sealed)["act"])
+
+    def accepted(row: Mediation) -> bool:
+        return rules.accepted(acts[row.id]) if row.id in acts else row.state != "choosing"
+
+    return [
+        (row, part)
+        for row, part in own
+        if part.part in rules.PARTIES or (part.part == "mediator" and accepted(row))
+    ]
 
 
 def parts(mediation_id: int) -> Sequence[MediationPart]:
@@ -94,7 +115,7 @@ def promised(case_: Case) -> str:
 
 
 def mine(person_id: int) -> list[tuple[Mediation, MediationPart]]:
-    """Somebody's cases that are not forgotten, newest first: one statement."""
+    """Somebody's cases that are not forgotten, newest first: two statements at most."""
     query = (
         select(Mediation, MediationPart)
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)
@@ -109,7 +130,7 @@ def mine(person_id: int) -> list[tuple[Mediation, MediationPart]]:
         .order_by(Mediation.id.desc())
         .limit(100)
     )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
+    return _readable([(row[0], row[1]) for row in db.session.execute(query)])
 
 
 def candidates(place: Place, now: datetime) -> dict[int, int]:

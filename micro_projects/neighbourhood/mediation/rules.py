@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 
 from micro_projects.kernel.machine import CLOCK, Machine, step
@@ -67,6 +67,8 @@ OUTCOMES = {
 """How a mediation ended, as it is counted."""
 PARTIES = ("party", "other")
 READERS = (*PARTIES, "mediator")
+BROKEN_OFF = ("withdrawn", "lapsed")
+"""Ends that may come before both accepted a mediator, or after."""
 
 LINES = {
     "request": N_("申请调解"),
@@ -137,6 +139,12 @@ def chosen(candidates: Mapping[int, int], near: set[int]) -> int | None:
     """The mediator who is proposed: of those with nothing to do with either party, the one with least to do now."""
     free = sorted((busy, person) for person, busy in candidates.items() if person not in near)
     return free[0][1] if free else None
+
+
+def accepted(acts: Sequence[str]) -> bool:
+    """Whether by these lines of a course both parties accepted the mediator who was proposed last."""
+    answers = [act for act in acts if act in ("propose", "accept")]
+    return answers[-2:] == ["accept", "accept"]
 
 
 def counted_until(now: datetime) -> datetime:

@@ -81,9 +81,10 @@ def leave(by: Actor, case: Case, now: datetime) -> None:
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part in rules.PARTIES, rules.NOT_NOW)
     note(case.mediation, "leave", by.id, now)
+    told = _readers(case) - {by.id}
     case.mediation.code = None
     step(case.mediation, "withdraw", now)
-    _tell_others(by, case, now)
+    letters.tell(told, now)
 
 
 def fail(by: Actor, case: Case, text: str, now: datetime) -> None:
@@ -105,13 +106,13 @@ def keep_time(by: Actor, mediation: Mediation, now: datetime) -> None:
         journal.write(UNNAMED, "mediation.forget", Subject("mediation", mediation.id), now)
         return
     case = Case(mediation, there := queries.parts(mediation.id), there[0])
-    told = case.people(*rules.READERS) if mediation.state != "choosing" else case.people(*rules.PARTIES)
+    told = _readers(case)
     if mediation.state == "signing":
         step(mediation, "reopen", now, now + rules.TO_TALK)
     elif mediation.state == "agreed":
         _ask_anew(case)
         step(mediation, "ask", now, now + rules.TO_SAY)
-        told = case.people(*rules.PARTIES)
+        told = set(case.people(*rules.PARTIES))
     elif mediation.state == "asked":
         step(mediation, "rest", now)
     else:
@@ -134,6 +135,11 @@ def _ask_anew(case: Case) -> None:
 def _all_said(case: Case) -> bool:
     db.session.flush()
     return all(part.said for part in case.parts if part.part in rules.PARTIES)
+
+
+def _readers(case: Case) -> set[int]:
+    """Who reads an open case: not a mediator who is only proposed."""
+    return set(case.people(*(rules.PARTIES if case.mediation.state == "choosing" else rules.READERS)))
 
 
 def _tell_others(by: Actor, case: Case, now: datetime) -> None:

@@ -223,3 +223,36 @@ def test_nobody_signs_an_agreement_that_was_written_since_they_looked(visits: Vi
     assert "和您看到的不一样了" in told.text
     assert "铺地毯" in told.text
     assert "您已经回答" in visits.presses("resident01", told, "/answer", answer="yes").text
+
+
+def broken_off(visits: Visits, at: str, how: str) -> None:
+    """A party leaves, or nobody says anything."""
+    if how == "left":
+        visits.presses("resident01", at, "/leave")
+    else:
+        visits.days(61)
+
+
+@pytest.mark.parametrize("how", ["left", "lapsed"])
+def test_a_mediator_whom_not_both_accepted_learns_nothing_of_what_was_broken_off(
+    visits: Visits, how: str
+) -> None:
+    at = joined(visits)
+    visits.presses("resident01", at, "/mediator", answer="yes")
+    visits.presses("resident05", at, "/mediator", answer="no")
+    visits.presses("resident05", at, "/mediator", answer="yes")  # two acceptances, of two people
+    broken_off(visits, at, how)
+    for who in ("moderator2", "worker3"):
+        visits.sees(who, at, 404)
+        assert at not in visits.opens(who, "/private").html
+        assert "只给您本人看" not in visits.sees(who, "/letters")
+    assert WORDS in visits.sees("resident05", at)
+
+
+@pytest.mark.parametrize("how", ["left", "lapsed"])
+def test_a_mediator_whom_both_accepted_still_reads_what_was_broken_off(visits: Visits, how: str) -> None:
+    at = begun(visits)
+    who = mediator(visits, at)
+    broken_off(visits, at, how)
+    assert WORDS in visits.sees(who, at)
+    assert at in visits.opens(who, "/private").html
