@@ -250,7 +250,7 @@ ACTS: dict[str, dict[str, str]] = {
         "withdraw": "mediation.speak",
         "begin": "mediation.speak",
         "lapse": "mediation.speak mediation.keep_time",
-        "change": "mediation.speak",
+        "change": "mediation.speak mediation.keep_time",
         "draft": "mediation.speak",
         "fail": "mediation.speak",
         "agree": "mediation.speak",

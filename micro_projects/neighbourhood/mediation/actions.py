@@ -92,6 +92,8 @@ def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
     permit(by, "mediation.speak", 0, "")
     mediation, mine = case.mediation, case.mine
     require(mediation.state == "choosing" and mine.part in rules.PARTIES and mine.said is None, rules.NOT_NOW)
+    if _replace(mediation, now):  # the clock has not seen it yet
+        return
     note(mediation, "accept" if agreed else "reject", by.id, now)
     if not agreed:
         _set_aside(case)
@@ -112,6 +114,29 @@ def recuse(by: Actor, case: Case, now: datetime) -> None:
     step(case.mediation, "change", now, now + rules.TO_CHOOSE)
     _set_aside(case)
     _propose(case.mediation, now)
+
+
+def replace_mediator(by: Actor, mediation: Mediation, now: datetime) -> None:
+    """The term of who was proposed or mediates has ended: somebody else is proposed. The clock."""
+    permit(by, "mediation.keep_time", 0, "")
+    require(_replace(mediation, now), rules.NOT_DUE)
+
+
+def _replace(mediation: Mediation, now: datetime) -> bool:
+    """Whether there was a mediator out of office."""
+    gone = next(iter(queries.out_of_office(now, mediation.id)), None)
+    if gone is None:
+        return False
+    note(mediation, "gone", _person(mediation, gone), now)
+    if mediation.state == "talking":
+        step(mediation, "change", now, now + rules.TO_CHOOSE)
+    else:
+        mediation.due_at = now + rules.TO_CHOOSE
+        journal.write(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
+    gone.part = "aside"
+    db.session.flush()
+    _propose(mediation, now)
+    return True
 
 
 def _set_aside(case: Case) -> None:

@@ -2,11 +2,38 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from datetime import datetime
+
+from sqlalchemy import exists
+
+from micro_projects.community.journal.waiting import TODAY
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.due import Due, Job
 from micro_projects.neighbourhood.limits import at_limit
-from micro_projects.neighbourhood.mediation import legal_actions, talking_actions
+from micro_projects.neighbourhood.mediation import actions, legal_actions, queries, rules, talking_actions
 from micro_projects.neighbourhood.mediation.models import LegalQuestion, Mediation
+
+_A_TERM_ENDED = exists().where(RoleHolding.role.in_(rules.OFFICES), RoleHolding.until_on <= TODAY)
+
+
+def out_of_office(now: datetime) -> Iterator[Due]:
+    """Cases whose mediator's term has ended."""
+    for part in queries.out_of_office(now):
+        yield Due(f"{part.mediation_id}:{part.id}", now)
+
+
+def replace(due: Due, now: datetime) -> None:
+    """Propose somebody else for one."""
+    actions.replace_mediator(CLOCK_ACTOR, db.session.get_one(Mediation, int(due.key.partition(":")[0])), now)
+
 
 JOBS = (
     at_limit("mediation.keep_time", Mediation, talking_actions.keep_time),
     at_limit("legal.keep_time", LegalQuestion, legal_actions.keep_time),
+    Job(
+        "mediation.replace", out_of_office, replace, among=Mediation.state.in_(rules.MEDIATED) & _A_TERM_ENDED
+    ),
 )

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import func, or_, select
 
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -20,6 +21,7 @@ from micro_projects.neighbourhood.mediation.models import (
     MediationLine,
     MediationPart,
 )
+from micro_projects.web.show import ZONE
 
 COUNSEL = frozenset({"counsel"})
 
@@ -135,7 +137,7 @@ def mine(person_id: int) -> list[tuple[Mediation, MediationPart]]:
 
 def candidates(place: Place, now: datetime) -> dict[int, int]:
     """Mediators in office for a community, with how many cases each has now: two statements."""
-    there = {one.person_id for one in people.holders(place.path, now, ("mediator", "counsel"))}
+    there = {one.person_id for one in people.holders(place.path, now, rules.OFFICES)}
     keys = {sealing.who(person): person for person in there}
     query = (
         select(MediationPart.who, func.count())
@@ -149,6 +151,30 @@ def candidates(place: Place, now: datetime) -> dict[int, int]:
     )
     busy = {keys[row[0]]: row[1] for row in db.session.execute(query)}
     return {person: busy.get(person, 0) for person in there}
+
+
+def out_of_office(now: datetime, mediation_id: int | None = None) -> list[MediationPart]:
+    """Mediators, of all cases that need one or of one case, whose term has ended: two statements."""
+    query = (
+        select(MediationPart, Mediation.key, Place.path)
+        .join(Mediation, Mediation.id == MediationPart.mediation_id)
+        .join(Place, Place.id == Mediation.place_id)
+        .where(MediationPart.part == "mediator", Mediation.state.in_(rules.MEDIATED))
+        .order_by(MediationPart.id)
+    )
+    rows = db.session.execute(query.where(Mediation.id == mediation_id) if mediation_id else query).all()
+    terms = (
+        select(RoleHolding.person_id, Place.path)
+        .join(Place, Place.id == RoleHolding.place_id)
+        .where(RoleHolding.role.in_(rules.OFFICES), people.in_force(now.astimezone(ZONE).date()))
+    )
+    held = {(person, path) for person, path in db.session.execute(terms)} if rows else set()
+
+    def in_office(part: MediationPart, key: bytes | None, path: str) -> bool:
+        person = sealing.opened(key, part.person)["person"]
+        return any((person, above) in held for above in people.above(path))
+
+    return [part for part, key, path in rows if not in_office(part, key, path)]
 
 
 # -- legal questions -------------------------------------------------------------------------------------

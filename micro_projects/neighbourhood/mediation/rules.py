@@ -26,7 +26,7 @@ MACHINE = Machine(
         step("choosing", "begin", "talking", _PARTY, "mediation"),
         step("choosing", "withdraw", "withdrawn", _PARTY, "mediation"),
         step("choosing", "lapse", "lapsed", f"{_PARTY} {CLOCK}", "mediation"),
-        step("talking", "change", "choosing", _MEDIATOR, "mediation"),
+        step("talking", "change", "choosing", f"{_MEDIATOR} {CLOCK}", "mediation"),
         step("talking", "draft", "signing", _MEDIATOR, "mediation"),
         step("talking", "fail", "failed", _MEDIATOR, "mediation"),
         step("talking", "withdraw", "withdrawn", _PARTY, "mediation"),
@@ -67,6 +67,10 @@ OUTCOMES = {
 """How a mediation ended, as it is counted."""
 PARTIES = ("party", "other")
 READERS = (*PARTIES, "mediator")
+OFFICES = ("mediator", "counsel")
+"""Who holds one of these may mediate."""
+MEDIATED = ("choosing", "talking")
+"""States that need a mediator in office; what is written can be signed without one."""
 BROKEN_OFF = ("withdrawn", "lapsed")
 """Ends that may come before both accepted a mediator, or after."""
 
@@ -78,6 +82,7 @@ LINES = {
     "accept": N_("同意这位调解员"),
     "reject": N_("请换一位调解员"),
     "recuse": N_("调解员回避"),
+    "gone": N_("调解员的任期结束了，换一位"),
     "say": N_("说明"),
     "sitting": N_("约定见面"),
     "draft": N_("协议"),

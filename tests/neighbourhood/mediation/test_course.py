@@ -9,7 +9,13 @@ import pytest
 
 from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.places import queries as places
+from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
+from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
 
 WORDS = "楼上半夜拖椅子，我睡不着"
@@ -256,3 +262,56 @@ def test_a_mediator_whom_both_accepted_still_reads_what_was_broken_off(visits: V
     broken_off(visits, at, how)
     assert WORDS in visits.sees(who, at)
     assert at in visits.opens(who, "/private").html
+
+
+def term_ends(founded: Founded, login: str) -> None:
+    """Somebody mediates no more, from today."""
+    db.session.rollback()
+    with act() as now:
+        account = people.account(login)
+        assert account is not None
+        theirs = db.select(RoleHolding).filter_by(person_id=account.person_id)
+        term = db.session.scalars(theirs.where(RoleHolding.role.in_(("mediator", "counsel")))).one()
+        place, today = places.by_id(term.place_id), now.astimezone(ZONE).date()
+        people_actions.end_role(founded.actor("admin", now), place, term, today, now)
+
+
+@pytest.mark.parametrize("seen_by_the_clock", [True, False])
+def test_a_proposed_mediator_whose_term_ended_gets_no_case(
+    visits: Visits, founded: Founded, seen_by_the_clock: bool
+) -> None:
+    at = joined(visits)
+    first, second = sorted(
+        ("moderator2", "worker3"),
+        key=lambda who: founded.actor(who, visits.clock.now()).name not in visits.sees("resident01", at),
+    )
+    visits.presses("resident01", at, "/mediator", answer="yes")
+    term_ends(founded, first)
+    if seen_by_the_clock:
+        visits.days(1)
+    else:
+        visits.presses("resident05", at, "/mediator", answer="yes")
+    assert "任期结束了" in visits.sees("resident05", at)
+    for who in ("resident01", "resident05"):
+        visits.sees(second, at, 404)  # what was said of the first does not count for the second
+        visits.presses(who, at, "/mediator", answer="yes")
+    assert mediator(visits, at) == second
+    assert "由您调解" in visits.sees(second, "/desk")
+
+
+@pytest.mark.each_database
+def test_talks_go_on_with_somebody_else_when_a_term_ends(visits: Visits, founded: Founded) -> None:
+    at = begun(visits)
+    first = mediator(visits, at)
+    term_ends(founded, first)
+    visits.days(1)
+    visits.sees(first, at, 404)
+    for who in ("resident01", "resident05"):
+        assert "等您回答" in visits.sees(who, "/desk")
+        visits.presses(who, at, "/mediator", answer="yes")
+    visits.days(1)
+    second = mediator(visits, at)
+    assert "由您调解" in visits.sees(second, "/desk")
+    term_ends(founded, second)
+    visits.days(1)
+    assert "可以向街道司法所申请调解" in visits.sees("resident01", at)
