@@ -25,6 +25,7 @@ from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.desk import desk
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
+from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
@@ -37,7 +38,7 @@ SHORT = 40
 HOLDS = {
     "raised": N_("居民监督员凭发现事项%(finding)s“%(text)s”暂缓付款，等待书面答复，%(due)s前。"),
     "answered": N_(
-        "居民监督员凭发现事项%(finding)s“%(text)s”暂缓付款，已经书面答复，等提出人复查，%(due)s前。"
+        "居民监督员凭发现事项%(finding)s“%(text)s”暂缓付款，已经书面答复，等%(holder)s复查，%(due)s前。"
     ),
 }
 """What holds a payment, by the finding's state: which one it is, what it says, whose turn it is."""
@@ -62,6 +63,7 @@ def payment_holds(project_id: int) -> list[str]:
             finding=f.code,
             text=f.text if len(f.text) <= SHORT else f"{f.text[:SHORT]}…",
             due=last_minute(f.due_at),
+            holder=_(rules.REVIEWERS[review_queries.turn(f, now())]) if f.state == "answered" else "",
         )
         for f in finding_queries.holds(project_id)
     ]

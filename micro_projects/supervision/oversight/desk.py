@@ -14,6 +14,7 @@ SERVE = N_("您监督项目“%(title)s”：到现场看看并记录")
 CALL = N_("项目“%(title)s”征集居民监督员，可以报名")
 ANSWER = N_("书面答复发现事项%(code)s")
 REVIEW = N_("复查您提出的发现事项%(code)s")
+TAKEN_OVER = N_("复查发现事项%(code)s：提出人已经卸任")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
@@ -29,13 +30,13 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     if actor.roles:
         items += [
             DeskItem(
-                ANSWER if f.state == "raised" else REVIEW,
+                ANSWER if f.state == "raised" else REVIEW if f.raised_by == actor.id else TAKEN_OVER,
                 "oversight.finding",
                 {"code": f.code},
                 f.due_at,
                 {"code": f.code},
             )
-            for f in desk_queries.findings(actor)
+            for f in desk_queries.findings(actor, now)
         ]
     return items
 

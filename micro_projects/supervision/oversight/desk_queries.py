@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, and_, or_, select
+from sqlalchemy import Executable, and_, false, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.machine import MACHINE as PROJECT
@@ -15,7 +15,10 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
 from micro_projects.statements import built_once, in_or_below
+from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
+from micro_projects.supervision.oversight.rules import RAISED_AS
+from micro_projects.web import acting
 
 
 class OfProject(NamedTuple):
@@ -82,13 +85,13 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
     )
 
 
-def findings(actor: Actor) -> Sequence[Finding]:
+def findings(actor: Actor, now: datetime | None = None) -> Sequence[Finding]:
     """Findings that wait for one's answer, or for one's look at the answer."""
-    return db.session.scalars(*_findings(actor)).all()
+    return db.session.scalars(*_findings(actor, review_queries.day(now or acting.now()))).all()
 
 
 @built_once
-def _findings(actor: Actor) -> Executable:
+def _findings(actor: Actor, today: date) -> Executable:
     mine = (
         select(Contract.project_id)
         .join(Contractor, Contractor.id == Contract.contractor_id)
@@ -103,6 +106,6 @@ def _findings(actor: Actor) -> Executable:
             Finding.about_id.in_(mine),
         ),
     )
-    to_review = and_(Finding.state == "answered", Finding.raised_by == actor.id)
+    to_review = review_queries.waits_for(actor.id, today) if actor.roles & RAISED_AS.keys() else false()
     query = select(Finding).join(SubjectRow, SubjectRow.id == Finding.id).where(or_(to_answer, to_review))
     return query.order_by(Finding.due_at).limit(MOST)

@@ -64,9 +64,13 @@ CHECKS = {
 FOUND = {"yes": N_("符合"), "no": N_("不符合"), "unseen": N_("没看到")}
 HOLDERS = {
     "raised": N_("社区工作者、承接单位或街道专员"),
-    "answered": N_("提出人"),
+    "answered": N_("提出人或接替的人"),
 }
 """Whom a finding waits for."""
+REVIEWERS = {"raiser": N_("提出人"), **RAISED_AS, "supervisor": N_("在任的居民监督员")}
+"""Who looks at an answer."""
+TAKE_OVER = ("affairs", "auditor")
+"""The first of these in office does, when nobody is left in the seat or office that a finding was raised in."""
 LEFT = {
     "resigned": N_("本人辞任"),
     "silent": N_("逾期没有会签，由下一位接替"),
@@ -161,8 +165,8 @@ NOT_YOUR_PROJECT = Refusal(
 )
 NOT_RAISER = Refusal(
     "not_raiser",
-    N_("只有提出人能复查；提出人卸任后，由同一项目的在任监督员复查。"),
-    N_("请等提出人复查；逾期没有复查的会公开。"),
+    N_("撤回和复查由提出人办理；提出人卸任后不再撤回，由接替的人复查。"),
+    N_("发现事项的页面写明了现在由谁办理；逾期没有复查的会公开。"),
     403,
 )
 SAYS_NOTHING = Refusal("says_nothing", N_("还没有写内容。"), N_("请用几句话写清楚。"), 422)
@@ -176,7 +180,7 @@ NOT_OPEN = Refusal(
 REVIEW_FIRST = Refusal(
     "review_first",
     N_("答复逾期没有复查，现在不能用来暂缓付款。"),
-    N_("请提出人先复查；复查没有通过的，可以再暂缓。"),
+    N_("请先复查；复查没有通过的，可以再暂缓。"),
 )
 HELD_ENOUGH = Refusal(
     "held_enough",

@@ -19,8 +19,9 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.supervision.oversight import letters, queries, rules
+from micro_projects.supervision.oversight import letters, rules
 from micro_projects.supervision.oversight.findings import queries as finding_queries
+from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import (
     Finding,
@@ -39,6 +40,7 @@ RAISED = {
     "affairs": N_("居务监督委员会对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
 }
 ANSWERED = N_("发现事项%(finding)s已作书面答复，提出人在%(due)s前复查。")
+TAKEN_OVER = N_("发现事项%(finding)s已作书面答复，提出人已经卸任，由%(holder)s在%(due)s前复查。")
 SENT_BACK = N_("发现事项%(finding)s复查没有通过，须在%(due)s前再次书面答复。")
 CLOSED = N_("发现事项%(finding)s已经了结。")
 DROPPED = N_("发现事项%(finding)s由提出人撤回。")
@@ -50,6 +52,7 @@ LATE = {
     ),
     "answered": N_("发现事项%(finding)s的答复逾期没有复查：应由提出人办理，%(due)s到期。"),
 }
+LATE_TAKEN_OVER = N_("发现事项%(finding)s的答复逾期没有复查：应由%(holder)s办理，%(due)s到期。")
 
 
 def raise_finding(
@@ -147,11 +150,19 @@ def answer(
     )
     move(finding, FINDING, "answer", by=by, at=now, number=number)
     finding.answers, finding.due_at, finding.overdue_at = number, due, None
-    words = say(ANSWERED, finding=finding.code, due=due)
+    other = _taken_over(finding, now)
+    words = say(TAKEN_OVER if other else ANSWERED, finding=finding.code, due=due, **other)
     _disclose(finding, "finding.answered", words, now, text)
-    send([finding.raised_by], say(letters.ANSWERED, finding=finding.code, due=due), _url(finding), now)
+    told = say(letters.TAKEN_OVER if other else letters.ANSWERED, finding=finding.code, due=due)
+    send(review_queries.reviewers(finding, now), told, _url(finding), now)
     if rules.hold_ends(number):
         _lift(by, finding, now)
+
+
+def _taken_over(finding: Finding, now: datetime) -> dict[str, Sentence]:
+    """Who looks at its answer, for a sentence; nothing while that is who raised it."""
+    whose = review_queries.turn(finding, now)
+    return {} if whose == "raiser" else {"holder": say(rules.REVIEWERS[whose])}
 
 
 def _handles(by: Actor, finding: Finding) -> bool:
@@ -162,7 +173,7 @@ def _handles(by: Actor, finding: Finding) -> bool:
 
 
 def close(by: Actor, finding: Finding, text: str, now: datetime) -> None:
-    """Whoever raised it is content with the answer."""
+    """Whoever raised it, or took over, is content with the answer."""
     _review(by, finding, "close", text, now)
     _disclose(finding, "finding.closed", say(CLOSED, finding=finding.code), now, text)
 
@@ -187,7 +198,7 @@ def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
 
 def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
     permit(by, "finding.review", finding.place_id, finding.path)
-    require(_may_review(by, finding, now), rules.NOT_RAISER)
+    require(may_review(by, finding, now) and (act != "drop" or by.id == finding.raised_by), rules.NOT_RAISER)
     settled = act != "send_back"
     move(finding, FINDING, act, by=by, at=now, number=finding.answers)
     number = finding.answers if act != "drop" else 0
@@ -202,23 +213,11 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
         _lift(by, finding, now)
 
 
-def _may_review(by: Actor, finding: Finding, now: datetime) -> bool:
-    """The raiser; when they left their seat or office, another in the same one."""
-    if finding.raised_as == "supervisor":
-        serving = queries.serving(finding.about_id)
-        if by.id not in serving:
-            return False
-        return by.id == finding.raised_by or finding.raised_by not in serving
-    office = frozenset({finding.raised_as})
-    if not by.holds(office, finding.path):
-        return False
-    in_office = {h.person_id for h in holders(finding.path, now, (finding.raised_as,))}
-    return by.id == finding.raised_by or finding.raised_by not in in_office
-
-
 def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
     """Whether somebody may look at the answer: for showing the form."""
-    return by is not None and by.person_id is not None and _may_review(by, finding, now)
+    if by is None or not by.roles & rules.RAISED_AS.keys():
+        return False
+    return by.id in review_queries.reviewers(finding, now)
 
 
 def may_answer(by: Actor | None, finding: Finding) -> bool:
@@ -262,7 +261,10 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
     permit(by, "finding.disclose_overdue", finding.place_id, finding.path)
     finding.overdue_at = now
     journal.write(by, "finding.overdue", finding.ref, now, state=finding.state)
-    words = say(LATE[finding.state], finding=finding.code, due=finding.due_at)
+    other = _taken_over(finding, now) if finding.state == "answered" else {}
+    words = say(
+        LATE_TAKEN_OVER if other else LATE[finding.state], finding=finding.code, due=finding.due_at, **other
+    )
     _disclose(finding, "finding.overdue", words, now)
     if finding.state == "answered":
         _lift(by, finding, now)

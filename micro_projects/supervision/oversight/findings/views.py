@@ -17,7 +17,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Described
 from micro_projects.supervision.oversight import forms, queries, rules
 from micro_projects.supervision.oversight.blueprint import bp
-from micro_projects.supervision.oversight.findings import actions
+from micro_projects.supervision.oversight.findings import actions, review_queries
 from micro_projects.supervision.oversight.findings import queries as findings
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
@@ -102,7 +102,8 @@ def finding(code: str) -> Any:
 def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
     who = me_or_none()
     said = findings.words(one.id)
-    review = actions.may_review(who, one, now())
+    review = one.state != "closed" and actions.may_review(who, one, now())
+    own = who is not None and who.id == one.raised_by
     serves = who is not None and one.about_kind == "project" and who.id in queries.serving(one.about_id)
     return render_template(
         "supervision/oversight/finding.html",
@@ -114,8 +115,11 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
         hold=findings.hold_of(one.id),
         answer_form=_own(form, forms.Answer) if actions.may_answer(who, one) else None,
         review_form=_own(form, forms.Review) if review and one.state == "answered" else None,
-        drop_form=_own(form, forms.Drop) if review and one.state == "raised" and not one.answers else None,
+        drop_form=_own(form, forms.Drop)
+        if review and own and one.state == "raised" and not one.answers
+        else None,
         may_hold=serves and one.state != "closed" and not (one.unreviewed or rules.hold_ends(one.answers)),
+        reviewer=review_queries.turn(one, now()) if one.state == "answered" else "",
         extra=lines(refused),
         now=now(),
         rules=rules,

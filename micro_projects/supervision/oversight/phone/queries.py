@@ -6,13 +6,15 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import and_, func, or_, select
+from sqlalchemy import Select, and_, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.models import Milestone, MilestoneCheck, Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.statements import built_once
 from micro_projects.supervision.oversight import rules
+from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.models import (
     Finding,
     Inspection,
@@ -20,6 +22,7 @@ from micro_projects.supervision.oversight.models import (
     Supervisor,
     SupervisorReport,
 )
+from micro_projects.web import acting
 
 
 def address_of(key: str, person_id: int) -> str:
@@ -117,6 +120,11 @@ def turns(project_ids: Sequence[int]) -> Sequence[Turn]:
 
 
 def answered(person_id: int) -> Sequence[Finding]:
-    """Findings of theirs whose answer waits for a second look."""
-    query = select(Finding).where(Finding.raised_by == person_id, Finding.state == "answered")
-    return db.session.scalars(query.order_by(Finding.due_at).limit(50)).all()
+    """Findings whose answer waits for their second look."""
+    return db.session.scalars(*_answered(person_id, review_queries.day(acting.now()))).all()
+
+
+@built_once
+def _answered(person_id: int, today: date) -> Select[Finding]:
+    query = select(Finding).join(SubjectRow, SubjectRow.id == Finding.id)
+    return query.where(review_queries.waits_for(person_id, today)).order_by(Finding.due_at).limit(50)

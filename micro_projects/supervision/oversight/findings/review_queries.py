@@ -1,0 +1,85 @@
+"""Who looks at the answer to a finding now: one rule for the act, the desk, the phone, letters and the log."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from functools import partial
+from typing import Any
+
+from sqlalchemy import ColumnElement, Select, and_, case, exists, or_, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.people.queries import in_force
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.statements import built_once, starts_with
+from micro_projects.supervision.oversight.models import Finding, FindingAnswer, Supervisor
+from micro_projects.supervision.oversight.rules import RAISED_AS, TAKE_OVER
+from micro_projects.web.show import ZONE
+
+
+def turn(finding: Finding, now: datetime) -> str:
+    """Whose turn it is to look at an answer: a key of `rules.REVIEWERS`. One statement."""
+    return str(db.session.scalars(*_turn_of(finding.id, day(now))).one())
+
+
+@built_once
+def _turn_of(finding_id: int, today: date) -> Select[str]:
+    query = select(_turn(today)).select_from(Finding).join(SubjectRow, SubjectRow.id == Finding.id)
+    return query.where(Finding.id == finding_id)
+
+
+def reviewers(finding: Finding, now: datetime) -> set[int]:
+    """Who that is: two statements at most."""
+    whose = turn(finding, now)
+    if whose == "raiser":
+        return {finding.raised_by}
+    query = _in(whose, day(now)).where(Finding.id == finding.id, SubjectRow.id == Finding.id)
+    return set(db.session.scalars(query))
+
+
+def waits_for(person_id: int, today: date) -> ColumnElement[bool]:
+    """That an answer waits for somebody's look, in a statement about findings with their subjects."""
+    theirs = {office: _is_in(office, today, person_id) for office in RAISED_AS}
+    whose = case({"raiser": Finding.raised_by == person_id, **theirs}, value=_turn(today))
+    return and_(Finding.state == "answered", whose)
+
+
+def day(now: datetime) -> date:
+    """By which terms run."""
+    return now.astimezone(ZONE).date()
+
+
+def _turn(today: date) -> ColumnElement[str]:
+    """The raiser while in their seat or office; then the others in it; where none is left, those who take over."""
+    there = partial(_in, today=today)
+    stays = [and_(Finding.raised_as == one, _is_in(one, today, Finding.raised_by)) for one in RAISED_AS]
+    same = [(and_(Finding.raised_as == one, there(one).exists()), one) for one in RAISED_AS]
+    others = [(there(one).exists(), one) for one in TAKE_OVER]
+    return case((or_(*stays), "raiser"), *same, *others, else_=TAKE_OVER[0])
+
+
+def _is_in(office: str, today: date, person_id: Any) -> ColumnElement[bool]:
+    there = _in(office, today)
+    return there.where(there.selected_columns[0] == person_id).exists()
+
+
+def _in(office: str, today: date) -> Select[int]:
+    """Who serves on a finding's project, or holds an office over its place; never who wrote its newest answer."""
+    if office == "supervisor":
+        query = select(Supervisor.person_id).where(
+            Supervisor.project_id == Finding.about_id, Supervisor.state == "serving"
+        )
+    else:
+        query = (
+            select(RoleHolding.person_id)
+            .join(Place, Place.id == RoleHolding.place_id)
+            .where(RoleHolding.role == office, in_force(today), starts_with(SubjectRow.path, Place.path))
+        )
+    wrote = exists().where(
+        FindingAnswer.finding_id == Finding.id,
+        FindingAnswer.number == Finding.answers,
+        FindingAnswer.by_id == query.selected_columns[0],
+    )
+    return query.where(~wrote.correlate_except(FindingAnswer)).correlate(Finding, SubjectRow)
