@@ -30,6 +30,7 @@ ACTS = (
         "matter.settle_proposal": THE_CLOCK,
         "matter.note_overdue": THE_CLOCK,
         "matter.ask_again": THE_CLOCK,
+        "matter.gather": THE_CLOCK,
         "matter.rest": THE_CLOCK,
         "list.read": ANYONE,
         "list.rate": ON_ROLL,

@@ -55,7 +55,7 @@ def _to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
     return (
         select(literal("confirm"), SubjectRow.code, Matter.about_title, Matter.due_at)
         .join(SubjectRow, SubjectRow.id == Matter.id)
-        .where(Matter.reporter_id == actor.id, Matter.state == "answered")
+        .where(Matter.id.in_(queries.reported_by(actor.id)), Matter.state == "answered")
     )
 
 

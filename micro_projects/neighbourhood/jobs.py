@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
+from micro_projects.community.journal.waiting import any_of
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
 from micro_projects.neighbourhood import clock_actions, queries
@@ -12,7 +14,7 @@ from micro_projects.neighbourhood.exchange import jobs as exchange
 from micro_projects.neighbourhood.indicators import jobs as indicators
 from micro_projects.neighbourhood.mediation import jobs as mediation
 from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.troubles import proposing_actions
+from micro_projects.neighbourhood.troubles import proposing_actions, signals
 
 TOGETHER = 15
 """Matters that are passed on in one act at most: each has its turn, its entry in the log and its letters."""
@@ -59,6 +61,17 @@ def expire(due: Due, now: datetime) -> None:
     proposing_actions.expire(CLOCK_ACTOR, _matter(due), now)
 
 
+def left_behind(now: datetime) -> Iterator[Due]:
+    """Matters in a signal whose neighbours are not in it."""
+    for matter_id, since in db.session.execute(signals.select_left_behind()).all():
+        yield Due(str(matter_id), since)
+
+
+def gather(due: Due, now: datetime) -> None:
+    """Bring those of one."""
+    signals.gather(CLOCK_ACTOR, _matter(due), now)
+
+
 def _due(matters: Sequence[Matter]) -> Iterator[Due]:
     for matter in matters:
         assert matter.due_at is not None
@@ -71,6 +84,7 @@ def _matter(due: Due) -> Matter:
 
 JOBS = (
     indicators.JOB,
+    Job("matter.gather", left_behind, gather, among=any_of(signals.select_left_behind())),
     Job("matter.overdue", late, note_late, among=Matter.state == "dispatched"),
     Job("matter.expire", to_expire, expire, among=Matter.state == "costly"),
     Job("matter.ask_again", to_ask, ask, among=Matter.state.in_(("answered", "solved"))),

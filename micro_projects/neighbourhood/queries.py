@@ -22,7 +22,7 @@ from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import found
 from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.neighbourhood.rules import HOLDING, MACHINE, NO_MATTER, OFFICES
-from micro_projects.statements import built_once, starts_with
+from micro_projects.statements import another, built_once, starts_with
 
 OPEN = Matter.state.not_in(MACHINE.finals)
 
@@ -83,6 +83,12 @@ def reporters_of(matters: Sequence[Matter]) -> dict[int, set[int]]:
             if one in found:
                 found[one].add(person)
     return found
+
+
+def reported_by(person_id: int) -> Select[int]:
+    """Ids of the matters that somebody is a reporter of: their own, or what those were joined to."""
+    own = another(Matter, "own")
+    return select(func.coalesce(own.joined_id, own.id)).where(own.reporter_id == person_id)
 
 
 def joined(matter_id: int) -> int:
@@ -281,7 +287,7 @@ def _to_answer(actor: Actor, limit: int) -> Select[Matter]:
     if "contractor" in actor.roles:
         theirs.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor.id))))
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
-    query = query.where(Matter.state == "dispatched", Matter.reporter_id != actor.id, or_(*theirs))
+    query = query.where(Matter.state == "dispatched", Matter.id.not_in(reported_by(actor.id)), or_(*theirs))
     return query.order_by(Matter.due_at, Matter.id).limit(limit)
 
 
@@ -310,7 +316,7 @@ def _firms(person_id: int) -> Select[int]:
 
 def to_confirm(person_id: int, limit: int) -> Sequence[Matter]:
     """Answered matters whose reporter has not said yet whether they are solved."""
-    query = select(Matter).where(Matter.reporter_id == person_id, Matter.state == "answered")
+    query = select(Matter).where(Matter.id.in_(reported_by(person_id)), Matter.state == "answered")
     return db.session.scalars(query.order_by(Matter.due_at, Matter.id).limit(limit)).all()
 
 

@@ -96,7 +96,7 @@ def _located(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | 
 def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | None = None) -> Matter:
     """A neighbour has the same trouble: one matter, and they too are told and asked."""
     permit(by, "matter.report", other.place_id, other.path)
-    require(other.kind == "trouble" and other.state in (*HOLDING, "costly"), rules.NOT_OPEN)
+    require(other.about_id is None and other.state in (*HOLDING, "costly"), rules.NOT_OPEN)
     require(by.person_id not in queries.reporters(other), rules.YOURS_ALREADY)
     place = places.by_id(other.place_id)
     who = speaking(by, place.id, other.path, cycles.pack_of(place.id), now, stranger)
@@ -106,7 +106,7 @@ def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | Non
         about_kind="place",
         about_code=place.code,
         about_title=other.about_title,
-        kind=other.kind,
+        kind="trouble",
         topic=other.topic,
         reporter_id=who.reporter.id,
         line_id=other.line_id,

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import select
+from sqlalchemy import Select, select, update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.neighbourhood import disclosing, letters, queries
 from micro_projects.neighbourhood.actions import dispatch, register
 from micro_projects.neighbourhood.dispatching import invite, note
@@ -20,6 +20,8 @@ from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.neighbourhood.rules import ABOVE, MACHINE
 from micro_projects.neighbourhood.troubles import rules
+from micro_projects.statements import another
+from micro_projects.web.access import permit
 
 
 def watch(matter: Matter, now: datetime) -> Matter | None:
@@ -65,13 +67,34 @@ def _alike(matter: Matter, now: datetime) -> Sequence[Matter]:
 
 
 def _bring(matter: Matter, signal: Matter, now: datetime) -> None:
+    told = queries.reporters(matter)
     note(matter, "join", CLOCK_ACTOR, now, signal.code)
     matter.joined_id = matter.signal_id = signal.id
     move(matter, MACHINE, "join", by=CLOCK_ACTOR, at=now, other=signal.code)
     matter.due_at = None
     db.session.flush()
-    letters.to([matter.reporter_id], letters.JOINED, matter, now)
+    _move_along(matter)
+    letters.to(told, letters.JOINED, matter, now)
     disclosing.closed(matter, now, signal.code)
+
+
+def _move_along(matter: Matter) -> None:
+    """Who joined it goes where it went, so that nobody has to follow a chain."""
+    db.session.execute(update(Matter).where(Matter.joined_id == matter.id).values(joined_id=matter.joined_id))
+
+
+def select_left_behind() -> Select[int, datetime]:
+    """Matters that went into a signal without the neighbours who had joined them, and when."""
+    neighbour = another(Matter, "neighbour")
+    behind = select(neighbour.id).where(neighbour.joined_id == Matter.id).exists()
+    return select(Matter.id, Matter.state_since).where(Matter.signal_id > 0, behind)
+
+
+def gather(by: Actor, matter: Matter, now: datetime) -> None:
+    """Those neighbours are the signal's reporters too. The clock."""
+    permit(by, "matter.gather", matter.place_id, matter.path)
+    _move_along(matter)
+    journal.write(by, "matter.gather", matter.ref, now)
 
 
 def course(signal: Matter) -> Sequence[MatterTurn]:

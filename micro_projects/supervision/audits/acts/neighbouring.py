@@ -18,6 +18,7 @@ WORDS = {
     "matter.do_part": N_("协办居民反映"),
     "matter.expire": N_("反映的事没有人提成提案"),
     "matter.fail": N_("反映人说没有解决，办理结束"),
+    "matter.gather": N_("把也遇到的邻居一起并入"),
     "matter.join": N_("和另一件反映并在一起办"),
     "matter.lapse": N_("反映人没有回复，办理结束"),
     "matter.overdue": N_("答复居民反映逾期"),
