@@ -111,7 +111,7 @@ def may_show(by: Actor | None, matter: Matter) -> bool:
 
 
 def _show(matter: Matter, now: datetime) -> int:
-    unseen = [turn for turn in queries.turns(matter.id) if turn.shown_at is None]
+    unseen = [turn for turn in queries.course(matter) if turn.shown_at is None]
     hidden = conduct.hidden("matter", [turn.id for turn in unseen]) if unseen else {}
     pictures = files.by_ids(turn.file_id for turn in unseen if turn.id not in hidden)
     for turn in unseen:

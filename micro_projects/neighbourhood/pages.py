@@ -55,8 +55,8 @@ class Looks(NamedTuple):
 
     @property
     def reads_all(self) -> bool:
-        """Whether they read what is not shown to everybody yet."""
-        return self.reporter is not None or self.handles or self.shows
+        """Whether they read what is not shown to everybody yet; a reporter reads only their own."""
+        return self.handles or self.shows
 
 
 def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
@@ -82,7 +82,7 @@ def looks(matter: Matter, unseen: bool) -> Looks:
 
 def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     """The whole page; `sent` holds a form that was refused, by name, and `extra` lines."""
-    rows = signals.course(matter) if matter.kind == "signal" else queries.turns(matter.id)
+    rows = queries.course(matter)
     unseen = any(turn.shown_at is None for turn in rows)
     look = looks(matter, unseen)
     course = _course(matter, rows, look)
@@ -179,7 +179,8 @@ def _course(matter: Matter, rows: Any, look: Looks) -> list[Turn]:
     found = []
     for turn in rows:
         how = standing.get(("matter", turn.id))
-        readable = (turn.shown_at is not None or look.reads_all) and not (how and how.hidden)
+        own = look.reporter is not None and look.reporter.person_id == turn.by_id
+        readable = (turn.shown_at is not None or look.reads_all or own) and not (how and how.hidden)
         found.append(
             Turn(
                 turn,

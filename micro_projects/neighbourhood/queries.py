@@ -65,6 +65,16 @@ def turns(matter_id: int) -> Sequence[MatterTurn]:
     return db.session.scalars(query.order_by(MatterTurn.id)).all()
 
 
+def course(matter: Matter) -> Sequence[MatterTurn]:
+    """What its page shows, oldest first: of a signal also the reports that raised it."""
+    if matter.kind != "signal":
+        return turns(matter.id)
+    raised = select(Matter.id).where(Matter.signal_id == matter.id)
+    reports = MatterTurn.matter_id.in_(raised) & (MatterTurn.act == "report")
+    query = select(MatterTurn).where((MatterTurn.matter_id == matter.id) | reports)
+    return db.session.scalars(query.order_by(MatterTurn.id)).all()
+
+
 def reporters(matter: Matter) -> set[int]:
     """Who reported it, and who reported what was joined to it or raised it as a signal."""
     joined = select(Matter.reporter_id).where(

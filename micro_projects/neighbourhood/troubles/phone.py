@@ -43,7 +43,7 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
 def page(matter: Matter, who: Actor) -> str:
     """The form that the phone keeps; what was reported only for whoever answers it, and nothing that is hidden."""
     theirs = matter.state == "dispatched" and handles(who, matter)
-    turns = [one for one in queries.turns(matter.id) if theirs and one.act in ("report", "deny") and one.text]
+    turns = [one for one in queries.course(matter) if theirs and one.act in ("report", "deny") and one.text]
     hidden = conduct.hidden("matter", [one.id for one in turns]) if turns else {}
     return render_template(
         "neighbourhood/troubles/phone.html",

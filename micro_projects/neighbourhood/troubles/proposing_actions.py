@@ -25,7 +25,7 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
-from micro_projects.proposals.proposal.text_fields import LONGEST_TITLE, Text
+from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT, LONGEST_TITLE, Text
 from micro_projects.web.access import permit
 
 
@@ -68,15 +68,16 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
 
 def words(matter: Matter) -> Text:
     """What a proposal begins with: what was reported, and why it was not simply done."""
-    turns = [
-        turn for turn in queries.turns(matter.id) if turn.act in ("report", "deny", "price") and turn.text
-    ]
+    turns = [turn for turn in queries.course(matter) if turn.act in ("report", "deny", "price") and turn.text]
     hidden = conduct.hidden("matter", [turn.id for turn in turns if turn.act != "price"])
     told = [turn.text for turn in turns if turn.id not in hidden and turn.shown_at is not None]
+    *first, last = [*dict.fromkeys(told), f"（居民反映 {matter.code}）"]  # zh only
+    while len("\n".join([*first, last])) > LONGEST_TEXT:  # the reason stays; the page has all
+        del first[-2]
     where = places.at(matter.path)
     return Text(
         title=matter.about_title[:LONGEST_TITLE],
-        problem="\n".join([*told, f"（居民反映 {matter.code}）"]),  # zh only
+        problem="\n".join([*first, last]),
         wish="",
         location=where.name if matter.about_id is None else matter.about_title,
         beneficiaries="",

@@ -99,10 +99,7 @@ def gather(by: Actor, matter: Matter, now: datetime) -> None:
 
 def course(signal: Matter) -> Sequence[MatterTurn]:
     """One time line: what was reported by each, then what is done about all of it."""
-    raised = select(Matter.id).where(Matter.signal_id == signal.id)
-    reports = MatterTurn.matter_id.in_(raised) & (MatterTurn.act == "report")
-    query = select(MatterTurn).where((MatterTurn.matter_id == signal.id) | reports)
-    return db.session.scalars(query.order_by(MatterTurn.id)).all()
+    return queries.course(signal)
 
 
 def in_charge(signal: Matter, now: datetime) -> list[str]:

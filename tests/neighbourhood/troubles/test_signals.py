@@ -6,9 +6,15 @@ import pytest
 
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
+from micro_projects.deliberation.conduct import review_actions
+from micro_projects.deliberation.conduct.models import Contribution, WordsReview
+from micro_projects.deliberation.conduct.rules import GROUNDS
+from micro_projects.extensions import db
 from micro_projects.neighbourhood import queries
+from micro_projects.neighbourhood.actions import Stranger
 from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.troubles import signals
+from micro_projects.neighbourhood.troubles import proposing_actions, signals
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 
@@ -68,3 +74,59 @@ def test_a_worker_who_joined_a_matter_is_not_told_to_answer_it(here: Neighbourho
     at = f"/matters/{here.trouble('井盖缺失').code}"
     visits.sends("worker2", f"{at}/also")
     assert [who for who in ("worker1", "worker2") if at in visits.opens(who, "/desk").html] == ["worker1"]
+
+
+def with_unseen_words(here: Neighbourhood) -> Matter:
+    """A signal whose first report came without an account."""
+    here.trouble("井盖缺失，就在三栋门口", "", stranger=Stranger())
+    return raised(here)
+
+
+def test_a_look_at_a_signal_shows_the_words_it_gathered_and_joining_it_does_not(
+    here: Neighbourhood, visits: Visits
+) -> None:
+    at = f"/matters/{with_unseen_words(here).code}"
+    assert "三栋门口" not in visits.presses("", at, "/also").text + visits.sees("resident07", at)
+    assert "三栋门口" in visits.sees("worker1", at)
+    assert "还没有公开" not in visits.presses("worker1", at, "/show").text
+    assert "三栋门口" in visits.sees("resident20", at)
+
+
+def test_an_answer_shows_the_words_that_its_page_and_the_phone_showed(
+    here: Neighbourhood, visits: Visits
+) -> None:
+    signal = with_unseen_words(here)
+    assert "三栋门口" in visits.sees("worker1", f"/supervise/matters/{signal.code}")
+    here.answer(signal, "worker1")
+    assert "三栋门口" in visits.sees("resident20", f"/matters/{signal.code}")
+
+
+def priced(here: Neighbourhood, signal: Matter) -> str:
+    """What a proposal or an urgent order of it begins with."""
+    with act() as now:
+        proposing_actions.price(here.as_("worker1"), signal, "要换二十个", now)
+    return proposing_actions.words(here.read(signal)).problem
+
+
+def test_a_proposal_takes_each_public_report_once_and_none_unseen_or_hidden(here: Neighbourhood) -> None:
+    rude = queries.turns(here.trouble("井盖缺失，都怪老王", "resident07").id)[0].id
+    ground = next(iter(GROUNDS))
+    with act() as now:
+        words = db.session.scalars(db.select(Contribution).filter_by(kind="matter", said_id=rude)).one()
+        review_actions.report(here.as_("resident30"), words, ground, "骂人", now)
+    with act() as now:
+        review = db.session.scalars(db.select(WordsReview)).one()
+        review_actions.decide(here.as_("moderator"), review, True, ground, "点名指责邻居", now)
+    signal = with_unseen_words(here)
+    assert priced(here, signal) == f"井盖缺失\n要换二十个\n（居民反映 {signal.code}）"
+
+
+def test_long_reports_leave_room_for_the_reason(here: Neighbourhood) -> None:
+    for number in range(5, 10):
+        last = here.read(here.trouble(f"井盖缺失{number}" + "很危险" * 300, f"resident{number:02d}"))
+    assert last.signal_id is not None
+    signal = queries.by_id(last.signal_id)
+    problem = priced(here, signal)
+    assert problem.startswith("井盖缺失5")
+    assert problem.endswith(f"要换二十个\n（居民反映 {signal.code}）")
+    assert len(problem) <= proposing_actions.LONGEST_TEXT
