@@ -16,10 +16,13 @@ from micro_projects.community.places.models import Place
 from micro_projects.counter import queries
 from micro_projects.disclosure.notices import showing
 from micro_projects.neighbourhood import page_queries as matters
+from micro_projects.neighbourhood.rules import STATES
 from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.voting.rounds.models import Round
+from micro_projects.web.access import may
+from micro_projects.web.acting import me
 from micro_projects.web.unchanged import SHOWN, mark
 
 
@@ -47,7 +50,12 @@ class Group:
 
 def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
     """Everything open in the community, for this resident."""
-    found = [_voting(place, who, now), *_proposing(place, who, now), _needing(place, who)]
+    found = [
+        _voting(place, who, now),
+        *_reported(place, who),
+        *_proposing(place, who, now),
+        _needing(place, who),
+    ]
     running = queries.notices(people.above(place.path), now)
     found.append(
         Group(
@@ -80,6 +88,22 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
         )
     )
     return [*found, _account(place, who)]
+
+
+def _reported(place: Place, who: Hit) -> Iterator[Group]:
+    """What they reported here and is still open: to see where it stands, and to say whether it is solved."""
+    if not may(me(), "matter.help", place.id, place.path):
+        return
+    ways = [
+        Way(
+            one.about_title,
+            url_for("neighbourhood.matter", code=one.code, resident=who.entry.code),
+            f"{one.code} · {_(STATES[one.state])}",
+        )
+        for one in matters.at_counter(who.entry.person_id, place.id, me().id)[: queries.MOST]
+    ]
+    if ways:
+        yield Group(_("反映过的事：看进展，说解决了没有"), ways)
 
 
 def _needing(place: Place, who: Hit) -> Group:

@@ -5,15 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, and_, case, func, select
+from sqlalchemy import ColumnElement, and_, case, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.models import Matter, MatterTurn
-from micro_projects.neighbourhood.queries import unseen
+from micro_projects.neighbourhood.queries import OPEN, unseen
 from micro_projects.neighbourhood.rules import HOLDING
+from micro_projects.statements import another
 
 SHOWN = {
     "open": Matter.state.in_((*HOLDING, "costly", "proposed")),
@@ -108,6 +109,23 @@ def of_subject(about_id: int, part: str, before: int, limit: int) -> Sequence[Li
 def of_reporter(person_id: int, before: int, limit: int) -> Sequence[Line]:
     """What somebody reported, newest first; their own words are always there."""
     return _lines(Matter.reporter_id == person_id, "", before, limit, own=True)
+
+
+def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Matter]:
+    """Open matters that a worker may know to be a resident's, answered ones first: one statement.
+
+    Those entered for them at the counter, and their project's when it was judged not solved. What they sent
+    themselves no worker is told of; money and honesty only who wrote it down.
+    """
+    own = another(Matter, "own")
+    theirs = select(func.coalesce(own.joined_id, own.id)).where(
+        own.reporter_id == person_id,
+        or_(own.helper_id.is_not(None), own.kind == "unsolved"),
+        or_(own.topic != "honesty", own.helper_id == worker_id),
+    )
+    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
+    query = query.where(Matter.id.in_(theirs), SubjectRow.place_id == place_id, OPEN)
+    return db.session.scalars(query.order_by(Matter.state != "answered", Matter.id.desc())).all()
 
 
 def _lines(

@@ -5,13 +5,14 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from flask import url_for
+from flask import request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.files import queries as files
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import READERS
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.roll.helped import helped
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.queries import Standing
@@ -19,12 +20,13 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described
-from micro_projects.neighbourhood import forms, queries, rules, visiting
+from micro_projects.neighbourhood import forms, page_queries, queries, rules, visiting
 from micro_projects.neighbourhood.dispatching import handles
 from micro_projects.neighbourhood.handling_actions import may_show
 from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.neighbourhood.troubles import handling, life, signals
 from micro_projects.neighbourhood.troubles import rules as trouble_rules
+from micro_projects.web.access import may
 from micro_projects.web.acting import me_or_none
 from micro_projects.web.show import last_minute, named
 
@@ -47,7 +49,7 @@ class Looks(NamedTuple):
     """What whoever looks is to a matter."""
 
     reporter: Actor | None
-    """For whom they speak: themselves, or whose code they typed."""
+    """For whom they speak: themselves, whose code they typed, or who came to their counter."""
     helper: Actor | None
     """Who is signed in and speaks for somebody else."""
     handles: bool
@@ -64,10 +66,20 @@ def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
     me, followed = me_or_none(), visiting.followed()
     if me is None and followed is None:
         return None, None
+    if me is not None and (resident := request.values.get("resident")):
+        return _at_counter(matter, me, resident)
     reporters = queries.reporters(matter)
     if me is not None and me.person_id in reporters:
         return me, None
     return (followed, me) if followed is not None and followed.person_id in reporters else (None, None)
+
+
+def _at_counter(matter: Matter, me: Actor, resident: str) -> tuple[Actor | None, Actor | None]:
+    """The same when a worker brings along somebody of the roll, by the code of their entry."""
+    who = helped(resident) if may(me, "matter.help", matter.place_id, matter.home) else None
+    if who is None or matter not in page_queries.at_counter(who.entry.person_id, matter.place_id, me.id):
+        return None, None
+    return (me, None) if who.entry.person_id == me.id else (Actor(who.entry.person_id, ""), me)
 
 
 def looks(matter: Matter, unseen: bool) -> Looks:
@@ -94,7 +106,9 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
             offers["send_back"] = forms.Reason(formdata=None, prefix="back-")
         if matter.firm_id is not None and matter.office != "contractor":
             offers["pass_on"] = forms.Reason(formdata=None, prefix="on-")
-    if look.reporter is not None and rules.MACHINE.can(matter.state, "reopen"):
+    asked = look.reporter is not None and rules.MACHINE.can(matter.state, "reopen")
+    own_answer = asked and look.helper is not None and look.helper.id in queries.answerers(rows)
+    if asked and not own_answer:
         offers["reply"] = reply_form(matter, formdata=None)
     told = next((name for name in sent if name in offers), "")
     gone = not told and bool(sent.keys() - {"extra", "contact"})  # the frame says why, with what was typed
@@ -109,6 +123,8 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         "sentence": sentence(matter, mine=look.reporter is not None),
         "course": course,
         "look": look,
+        "own_answer": own_answer,
+        "resident": helped(request.values.get("resident")) if look.helper else None,
         "joined": queries.by_id(matter.joined_id).code if matter.joined_id else "",
         "others": others,
         "unseen": unseen,

@@ -106,6 +106,11 @@ def joined(matter_id: int) -> int:
     return db.session.scalar(select(func.count()).where(Matter.joined_id == matter_id)) or 0
 
 
+def answerers(turns_: Sequence[MatterTurn]) -> set[int | None]:
+    """Who answered in a course: none of them enters a reporter's reply."""
+    return {turn.by_id for turn in turns_ if turn.act == "answer"}
+
+
 def has_account(person_id: int) -> bool:
     """Whether somebody can sign in: their real name was checked."""
     return db.session.get(Account, person_id) is not None

@@ -24,9 +24,9 @@ def confirm(by: Actor, matter: Matter, now: datetime, *, helper: Actor | None = 
     require(matter.state == "answered" or (matter.state == "solved" and matter.asked > 1), WRONG_STATE)
     note(matter, "confirm", by, now, helper=helper)
     if matter.state == "answered":
-        move(matter, MACHINE, "confirm", by=by, at=now)
+        _move(by, helper, matter, "confirm", now)
     if matter.asked > 1:
-        _end(by, matter, "close", now)
+        _end(by, helper, matter, "close", now)
 
 
 def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor | None = None) -> None:
@@ -38,9 +38,9 @@ def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor |
     turn = note(matter, "deny", by, now, text, helper=helper, shown=shown)
     conduct_actions.note_said("matter", turn.id, by.id, matter.place_id, now)
     if matter.reopened == rules.MOST_REOPENED:
-        _end(by, matter, "fail", now)
+        _end(by, helper, matter, "fail", now)
         return
-    move(matter, MACHINE, "reopen", by=by, at=now)
+    _move(by, helper, matter, "reopen", now)
     matter.reopened, matter.asked = matter.reopened + 1, 0
     assign(matter, rules.after_no(matter.office, matter.reopened), now)
     disclosing.reopened(matter, now)
@@ -50,12 +50,15 @@ def _require_reporter(by: Actor, matter: Matter, helper: Actor | None) -> None:
     permit(by, "matter.reply", matter.place_id, matter.path)
     require(by.person_id in queries.reporters(matter), rules.NOT_REPORTER)
     if helper is not None:
-        answered = {turn.by_id for turn in queries.turns(matter.id) if turn.act == "answer"}
-        require(helper.id not in answered, rules.OWN_ANSWER)
+        require(helper.id not in queries.answerers(queries.turns(matter.id)), rules.OWN_ANSWER)
 
 
-def _end(by: Actor, matter: Matter, act: str, now: datetime) -> None:
-    move(matter, MACHINE, act, by=by, at=now)
+def _move(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:
+    move(matter, MACHINE, act, by=helper or by, at=now, on_behalf_of=by.id if helper else None)
+
+
+def _end(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:
+    _move(by, helper, matter, act, now)
     matter.due_at = None
     db.session.flush()
     disclosing.closed(matter, now)

@@ -69,7 +69,7 @@ def reply(code: str) -> Any:
         form,
         do,
         lambda refused: _page(code, reply=form, extra=lines(refused)),
-        url_for("neighbourhood.matter", code=code),
+        url_for("neighbourhood.matter", code=code, resident=request.form.get("resident") or None),
         within=act,
     )
 

@@ -166,7 +166,9 @@ NOT_YOURS = Refusal(
 NOT_REPORTER = Refusal(
     "matter_not_reporter",
     N_("解决没有解决，由反映的人说。"),
-    N_("没有账号的，请输入反映时拿到的查询码；查询码丢了，请到社区服务窗口。"),
+    N_(
+        "请登录，或者输入反映时拿到的查询码；在窗口按名册登记的，请到窗口说。查询码丢了补不回来，没有解决的请重新反映。"
+    ),
     403,
 )
 OWN_ANSWER = Refusal(
@@ -201,7 +203,7 @@ SEEN = Refusal("matter_seen", N_("内容已经公开。"), N_("请刷新页面�
 UNKNOWN_CODE = Refusal(
     "matter_code_unknown",
     N_("没有这个查询码。"),
-    N_("请逐个字核对；丢了的，请到社区服务窗口，说出事情和大概时间。"),
+    N_("请逐个字核对。查询码丢了补不回来：进展在社区的“居民反映”里照样能看，没有解决的请重新反映。"),
     422,
 )
 MISTYPED = Refusal(

@@ -220,3 +220,22 @@ def test_what_can_be_joined_tells_no_words_that_the_pages_keep_back(in_use: Repo
     assert "回扣" not in page.html
     assert "三楼那家" not in page.html
     assert "/join" not in visits.opens("affairs", f"/matters/{honesty.code}").html
+
+
+def test_the_counter_takes_her_reply_about_a_project_and_keeps_honesty_to_who_wrote_it_down(
+    in_use: Reported,
+) -> None:
+    from makers.visits import Visits
+    from micro_projects.community.people import queries as people
+
+    entry = people.roll(in_use.founded.community)[45]
+    visits, counter = Visits(in_use.app, in_use.clock), f"/c/FT-LH/counter/{entry.code}"
+    money = in_use.report("honesty", "账目不对", who="worker1", resident=entry).code
+    matter = in_use.answer(in_use.report("other", "灯不亮", who="worker1", resident=entry), "worker1")
+    assert [who for who in ("worker1", "worker2", "admin") if money in visits.sees(who, counter)] == [
+        "worker1"
+    ]
+    visits.presses(
+        "worker2", visits.opens("worker2", counter).link(f"/matters/{matter.code}"), "/reply", solved="yes"
+    )
+    assert in_use.read(matter).state == "solved"

@@ -1,0 +1,85 @@
+"""Who reported something at the counter says there whether it is solved."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.troubles import Neighbourhood
+from makers.visits import Visits
+from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import actions as roll
+from micro_projects.community.people.roll.resident_actions import Details, add_resident
+from micro_projects.community.places import queries as places
+from micro_projects.extensions import db
+from micro_projects.neighbourhood import queries
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def here(inside, clock, founded) -> Neighbourhood:
+    return Neighbourhood(inside, clock, founded).listed()
+
+
+@pytest.fixture
+def visits(here: Neighbourhood) -> Visits:
+    return Visits(here.app, here.clock)
+
+
+@pytest.fixture
+def entry(here: Neighbourhood) -> RollEntry:
+    """On the roll, without an account."""
+    with act() as now:
+        return add_resident(
+            here.as_("worker1"), places.place("FT-LH"), Details("张阿婆", "E12345678", "", "9-101"), now
+        )
+
+
+@pytest.mark.each_database
+def test_a_worker_who_did_not_answer_enters_her_reply(
+    here: Neighbourhood, visits: Visits, entry: RollEntry
+) -> None:
+    counter, person = f"/c/FT-LH/counter/{entry.code}", entry.person_id
+    form = visits.opens("worker1", counter).link("/c/FT-LH/matters/new")
+    at = visits.presses("worker1", form, "/matters/new", text="井盖缺失").path
+    db.session.rollback()
+    matter = here.answer(queries.matter(at.rpartition("/")[2]), "worker1")
+    hers = visits.opens("worker2", counter).link(at)
+    own = visits.opens("worker1", hers)
+    assert "请换一位没有经办的工作人员" in own.text
+    assert not any(one.action.endswith("/reply") for one in own.forms)
+    visits.sends("worker1", f"{at}/reply", 403, solved="yes", resident=entry.code)
+    for who in ("", "resident05", "admin", "officer"):
+        visits.sends(who, f"{at}/reply", 403, solved="yes", resident=entry.code)
+    page = visits.presses("worker2", hers, "/reply", 422, solved="no", text="")
+    visits.presses("worker2", page, "/reply", solved="no", text="还是没有盖")
+    assert "还是没有盖" in visits.sees("", at)
+    here.answer(here.read(matter), "worker1")
+    visits.presses("worker2", hers, "/reply", solved="yes")
+    assert here.read(matter).state == "solved"
+    line = db.session.scalars(db.select(JournalEntry).filter_by(act="matter.confirm")).one()
+    assert (line.person_id, line.on_behalf_of) == (here.as_("worker2").id, person)
+
+
+def test_nothing_is_entered_for_who_left_the_roll(
+    here: Neighbourhood, visits: Visits, entry: RollEntry
+) -> None:
+    matter = here.answer(here.trouble("井盖缺失", "worker1", resident=entry), "worker1")
+    page = visits.opens("worker2", f"/matters/{matter.code}?resident={entry.code}")
+    with act() as now:
+        roll.remove_from_roll(here.as_("worker1"), places.place("FT-LH"), entry, "迁出本社区", now)
+    visits.presses("worker2", page, "/reply", 403, solved="yes")
+
+
+def test_the_counter_does_not_tell_what_somebody_sent_themselves(here: Neighbourhood, visits: Visits) -> None:
+    matter = here.answer(here.trouble("井盖缺失"), "worker1")
+    entry = people.entry_of(matter.reporter_id)
+    assert entry is not None
+    assert matter.code not in visits.opens("worker2", f"/c/FT-LH/counter/{entry.code}").html
+    assert visits.sees("worker2", f"/matters/{matter.code}?resident={entry.code}") == visits.sees(
+        "worker2", f"/matters/{matter.code}"
+    )
+    visits.sends("worker2", f"/matters/{matter.code}/reply", 403, solved="yes", resident=entry.code)
