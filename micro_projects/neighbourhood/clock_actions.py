@@ -43,7 +43,7 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
     with many(), together():
         for one in matters:
             journal.write(by, "matter.overdue", one.ref, now, was=office, office=one.office)
-            letters.to(reporters[one.id], letters.ON, one, now)
+            letters.to(reporters[one.id], letters.ON if one.office != office else letters.STILL, one, now)
             disclosing.overdue(one, office, until, now)
     if office == "contractor":  # a defect left lying is a ground for not contracting the firm for a while
         for one in matters:

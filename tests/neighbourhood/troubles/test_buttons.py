@@ -95,3 +95,15 @@ def test_a_worker_publishes_the_services_anew(visits: Visits) -> None:
     assert "第 2 版" in page.text
     assert "磨剪刀" in page.text
     assert "长者食堂" not in page.text
+
+
+def test_what_is_late_at_the_district_is_not_said_to_have_gone_up(
+    here: Neighbourhood, visits: Visits
+) -> None:
+    matter = here.trouble()
+    for _ in range(3):
+        visits.days(10)
+    assert here.read(matter).office == "district"
+    letters = visits.sees("resident05", "/letters")
+    assert (letters.count("已经转给上一级"), letters.count("仍由区专员办理")) == (1, 2)
+    assert "由上一级接着办" not in visits.sees("district", f"/matters/{matter.code}")
