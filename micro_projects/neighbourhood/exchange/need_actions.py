@@ -22,6 +22,7 @@ from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.neighbourhood.exchange.rules import NEED
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.queries import entry_of
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web.access import NOT_ON_ROLL, permit
 from micro_projects.web.show import ZONE
@@ -165,8 +166,8 @@ def propose(by: Actor, need: Need, now: datetime) -> Proposal:
     NEED.target(need.state, "propose")
     cycle = found(cycles.current(need.place_id), rules.NO_CYCLE)
     proposal_actions.require_time_left(cycle, now)
-    entry = people.entry_of(need.person_id) if behalf else None
-    made = proposal_actions.draft(by, cycle, _text(need), now, entry=entry)
+    entry = found(entry_of(need.person_id, need.place_id), rules.LEFT_THE_ROLL)
+    made = proposal_actions.draft(by, cycle, _text(need), now, entry=entry if behalf else None)
     need.proposal_id = made.id
     _step(by, need, "propose", now, None, behalf=behalf)
     return made

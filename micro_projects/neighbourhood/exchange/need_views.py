@@ -18,6 +18,7 @@ from micro_projects.neighbourhood.exchange import forms, need_actions, queries, 
 from micro_projects.neighbourhood.exchange.models import Need, Partner
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.queries import entry_of
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import adding, me, me_or_none
 from micro_projects.web.answering import handle_form
@@ -91,7 +92,9 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
         and who is not None
         and not own
         and queries.partner_of(who.id, row.place_id) is not None,
-        may_propose=row.state == "unclaimed" and (own or helps),
+        may_propose=row.state == "unclaimed"
+        and (own or helps)
+        and entry_of(row.person_id, row.place_id) is not None,
     )
 
 

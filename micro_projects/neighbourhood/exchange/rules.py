@@ -155,6 +155,11 @@ TOO_MANY_NEEDS = Refusal(
 )
 SAYS_NOTHING = Refusal("need_empty", N_("还没有写内容。"), N_("请写一两句话再提交。"), 422)
 NO_OFFER = Refusal("no_offer", N_("没有这项资源，或者已经撤回。"), N_("请刷新页面后再选。"), 422)
+LEFT_THE_ROLL = Refusal(
+    "need_left_the_roll",
+    N_("登记这件事的居民已经不在本社区的名册上，不能写成提案。"),
+    N_("这件事会留在列表里，单位仍然可以认领；不再需要的，可以撤回。"),
+)
 NO_CYCLE = Refusal(
     "need_no_cycle",
     N_("现在不在征集提案的时间，还不能写成提案。"),

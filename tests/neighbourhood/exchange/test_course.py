@@ -9,8 +9,14 @@ import pytest
 from makers.visits import Visits
 from micro_projects.community.journal import queries as journal
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.actions import enrol
+from micro_projects.community.people.roll import actions as roll
+from micro_projects.community.places import queries as places
+from micro_projects.demo.founding import again
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.exchange import queries
+from micro_projects.web.acting import act
 from support.statements import counted
 
 WORDS = "妈妈下不了楼，头发长了，请打 13800138000"
@@ -240,3 +246,17 @@ def test_a_worker_takes_a_need_back_for_who_said_so(visits: Visits) -> None:
     assert "居民撤回" in visits.presses("worker1", at, "/withdraw").text
     need = queries.need(at.rpartition("/")[2])
     assert journal.history(need.ref)[-1].on_behalf_of == need.person_id
+
+
+def test_the_words_of_who_left_the_roll_become_nobody_s_proposal(visits: Visits) -> None:
+    at = listed(visits)
+    visits.days(14)
+    with act() as now:
+        place, worker = places.place("FT-LH"), again().actor("worker1", now)
+        entry = people.entry_of(again().actor("resident05", now).id)
+        assert entry is not None
+        roll.remove_from_roll(worker, place, entry, "迁出本社区", now)
+        if people.entry_of(worker.id) is None:
+            enrol(place.id, None, worker.id, "9-101", now)  # who could propose in their own name
+    assert "不在本社区的名册上" in visits.sends("worker1", f"{at}/propose", 409)
+    assert not any(one.action.endswith("/propose") for one in visits.opens("worker1", at).forms)
