@@ -9,7 +9,7 @@ from micro_projects.community.journal.waiting import any_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
-from micro_projects.neighbourhood import clock_actions, queries
+from micro_projects.neighbourhood import clock_actions, forgetting, queries
 from micro_projects.neighbourhood.exchange import jobs as exchange
 from micro_projects.neighbourhood.indicators import jobs as indicators
 from micro_projects.neighbourhood.mediation import jobs as mediation
@@ -89,6 +89,7 @@ JOBS = (
     Job("matter.expire", to_expire, expire, among=Matter.state == "costly"),
     Job("matter.ask_again", to_ask, ask, among=Matter.state.in_(("answered", "solved"))),
     Job("matter.rest", to_rest, rest, among=Matter.state.in_(("answered", "solved"))),
+    forgetting.JOB,
     *exchange.JOBS,
     *mediation.JOBS,
 )

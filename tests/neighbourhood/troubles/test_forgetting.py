@@ -1,0 +1,33 @@
+"""Name and contact of who reported without an account are kept no longer than a resident's."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.troubles import Neighbourhood
+from makers.visits import Visits
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.own_data.rules import KEPT
+from micro_projects.neighbourhood.actions import Stranger
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+
+
+def test_they_go_three_years_after_the_matter_has_ended(here: Neighbourhood) -> None:
+    visits, stranger = Visits(here.app, here.clock), Stranger("李阿婆", "13800138000")
+    ended, still_open = (here.trouble("太吵", "", stranger=stranger) for _ in range(2))
+    resident = here.trouble("太吵")
+    gone, kept, on_roll = (one.reporter_id for one in (ended, still_open, resident))
+    for one in (ended, resident):
+        here.answer(one, "worker1")
+    visits.days(28)
+    visits.days(14)
+    assert here.read(ended).state == "silent"
+    visits.days(KEPT.days - 1)
+    assert people.secret(gone, "contact") == "13800138000"
+    visits.days(1)
+    assert [people.secret(gone, kind) for kind in ("name", "contact", "follow_code")] == [None] * 3
+    assert people.key_of(gone) is None
+    assert people.secret(kept, "contact") == "13800138000"
+    assert people.secret(on_roll, "name")
+    assert "太吵" in visits.sees("", f"/matters/{ended.code}")
