@@ -108,12 +108,13 @@ def _write(
 ) -> None:
     require(said.satisfaction in rules.MARKS, rules.WRONG_ANSWER)
     require(not queries.has_answered(made.id, entry_id), rules.ANSWERED)
-    drawn = queries.asked(made.id, entry_id) is not None
+    asked = queries.asked(made.id, entry_id)
+    drawn = asked is not None
     helped = channel != "web"
     db.session.add(
         EvaluationMark(
             evaluation_id=made.id,
-            entry_id=entry_id,
+            entry_id=asked.entry_id if asked else entry_id,
             drawn=drawn,
             channel=channel,
             by_id=by.id if helped else None,

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import Executable, Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people.models import RollEntry
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -84,7 +85,7 @@ def _to_answer(actor: Actor, now: datetime) -> Sequence[Open]:
 
 @built_once
 def _own(actor: Actor, now: datetime) -> Executable:
-    mine = [one.entry_id for one in actor.rolls]
+    mine = select(RollEntry.id).where(RollEntry.person_id == actor.id)
     return _silent(now).where(EvaluationAsked.entry_id.in_(mine))
 
 

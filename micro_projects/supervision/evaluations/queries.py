@@ -17,6 +17,7 @@ from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.points import queries as point_queries
+from micro_projects.statements import another
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.models import (
     EvaluationAnswer,
@@ -117,10 +118,16 @@ def draw_of(lot_id: int) -> EvaluationDraw | None:
     return db.session.scalar(select(EvaluationDraw).where(EvaluationDraw.lot_id == lot_id))
 
 
+def entries_like(entry_id: int) -> Select[int]:
+    """All entries of whose entry it is: who is taken off a roll and put back has another, and is the same person."""
+    this, every = another(RollEntry, "this"), another(RollEntry, "every")
+    return select(every.id).join(this, this.person_id == every.person_id).where(this.id == entry_id)
+
+
 def asked(evaluation_id: int, entry_id: int) -> EvaluationAsked | None:
-    """Whether somebody was drawn, by their roll entry."""
+    """Whether somebody was drawn, by any of their roll entries."""
     query = select(EvaluationAsked).where(
-        EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.entry_id == entry_id
+        EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.entry_id.in_(entries_like(entry_id))
     )
     return db.session.scalar(query)
 
@@ -135,7 +142,10 @@ def by_slip(evaluation_id: int, slip: str) -> EvaluationAsked | None:
 
 def has_answered(evaluation_id: int, entry_id: int) -> bool:
     """Whether somebody answered, over whichever channel."""
-    return db.session.get(EvaluationMark, (evaluation_id, entry_id)) is not None
+    query = select(EvaluationMark.entry_id).where(
+        EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.entry_id.in_(entries_like(entry_id))
+    )
+    return db.session.scalar(query.limit(1)) is not None
 
 
 class Line(NamedTuple):
@@ -259,10 +269,10 @@ def mine(course: Course, person_id: int, entry_id: int) -> Mine:
         .scalar_subquery()
     )
     drawn = select(EvaluationAsked.rank).where(
-        EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.entry_id == entry_id
+        EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.entry_id.in_(entries_like(entry_id))
     )
     answered = select(EvaluationMark.entry_id).where(
-        EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.entry_id == entry_id
+        EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.entry_id.in_(entries_like(entry_id))
     )
     row = db.session.execute(select(lot_code, drawn.exists(), answered.exists())).one()
     undrawn = course.lot is not None and course.lot.drawn_at is None

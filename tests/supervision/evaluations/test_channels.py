@@ -11,13 +11,18 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
 from makers.projects import Works
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.actions import enrol
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll.actions import remove_from_roll
+from micro_projects.community.places import queries as places
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import answer_actions, queries, rules
 from micro_projects.supervision.evaluations.answer_actions import Said
+from micro_projects.supervision.evaluations.desk import desk
 from micro_projects.web.acting import act
 from support.crowd import at_once
 
@@ -137,3 +142,31 @@ def test_nothing_leads_from_an_answer_to_a_person(works: Works) -> None:
     said = db.session.scalars(sa.text("SELECT solved FROM evaluation_answer ORDER BY id")).all()
     assert len(ids) == 14
     assert list(said) != [True] * 10 + [False] * 4  # one in a thousand runs draws this very order
+
+
+def put_back(works: Works, who: Actor) -> Actor:
+    """Taken off the roll, and entered again."""
+    with act() as now:
+        entry = db.session.get_one(RollEntry, who.rolls[0].entry_id)
+        remove_from_roll(works.as_("worker1"), places.by_id(entry.place_id), entry, "重复登记", now)
+        enrol(entry.place_id, entry.grid_id, who.id, entry.household, now)
+        again = people.actor(who.id, now)
+    assert again is not None
+    return again
+
+
+def test_who_is_put_back_on_the_roll_answers_once_and_as_drawn(works: Works) -> None:
+    works.evaluating()
+    first, second = works.drawn()[:2]
+    with act() as now:
+        answer_actions.answer(first, works.project, YES, now)
+    first, second = put_back(works, first), put_back(works, second)
+    refused(rules.ANSWERED.code, answer_actions.answer, first, works.project, YES)
+    course = queries.courses(works.project.id)[0]
+    assert queries.mine(course, first.id, first.rolls[0].entry_id)[1:] == (True, True)
+    assert [len(desk(who, works.now)) for who in (first, second)] == [0, 1]
+    with act() as now:
+        answer_actions.answer(second, works.project, YES, now)
+    assert course.evaluation is not None
+    assert queries.counted(course.evaluation.id) == {True: rules.Tally(2, 2, 10), False: rules.Tally()}
+    assert desk(second, works.now) == []
