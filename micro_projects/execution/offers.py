@@ -110,8 +110,7 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "settling" and whole.settlement is None:
         made.append(Offer(_("看决算和违约金"), _at(seen, "account")))
     if state == "acceptance":
-        signed = whole.acceptance is not None and whole.acceptance.cosigned_at is not None
-        made.append(Offer(_("确认验收"), _at(seen, "accept"), () if signed else (_("监督员还没有会签。"),)))
+        made.append(_to_accept(seen))
     variation = seen.variation
     if variation and variation.state != "noticed":
         blocked = (_("要先由议事会表决。"),) if variation.waits_for_council else ()
@@ -125,6 +124,14 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "suspended":
         made += [Offer(_("恢复实施"), _at(seen, "resume")), *_to_replace(seen)]
     return made + _to_confirm(seen, by, can)
+
+
+def _to_accept(seen: Seen) -> Offer:
+    acceptance, ending = seen.whole.acceptance, seen.whole.termination
+    blocked = [] if acceptance and acceptance.cosigned_at else [_("监督员还没有会签。")]
+    if ending and ending.closed_at is None:
+        blocked.append(_("已有一项终止提议正在办理。"))
+    return Offer(_("确认验收"), _at(seen, "accept"), tuple(blocked[:1]))
 
 
 def _to_stop(seen: Seen) -> list[Offer]:
@@ -168,9 +175,7 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if ending and ending.carried is None and ending.heard_at is None:
         made.append(Offer(_("说明情况（有人提请终止合同）"), _at(seen, "say_its_side")))
     if state == "executing":
-        left = sum(line.milestone.state != "verified" for line in seen.milestones)
-        blocked = (_("还有%(n)d个节点没有核实。", n=left),) if left else ()
-        made.append(Offer(_("申请验收"), _at(seen, "request_acceptance"), blocked))
+        made.append(_to_ask_acceptance(seen))
     until = whole.project.retention_until
     kept = until and until <= now.astimezone(ZONE).date() and whole.balances["retention"]
     if state in RUNNING or whole.balances["contracted"] or kept:
@@ -178,6 +183,16 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state in VARIABLE and seen.variation is None:
         made.append(Offer(_("提出变更"), _at(seen, "vary"), optional=True))
     return made
+
+
+def _to_ask_acceptance(seen: Seen) -> Offer:
+    left = sum(line.milestone.state != "verified" for line in seen.milestones)
+    blocked = [_("还有%(n)d个节点没有核实。", n=left)] if left else []
+    if seen.variation:
+        blocked.append(_("已有一项变更正在办理。"))
+    if parties.is_being_replaced(seen.whole.termination):
+        blocked.append(_("有人提请更换承接单位，财务还没有决定。"))
+    return Offer(_("申请验收"), _at(seen, "request_acceptance"), tuple(blocked[:1]))
 
 
 def _not_chosen(seen: Seen, now: datetime) -> list[Offer]:

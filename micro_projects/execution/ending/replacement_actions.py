@@ -52,8 +52,7 @@ def _to_decide(by: Actor, project: Project, now: datetime) -> Termination:
     permit(by, "project.replace", project.place_id, project.path)
     parties.require_apart(by, project)
     made = queries.termination(project.id)
-    open_ = made is not None and made.closed_at is None and made.contract_id is not None
-    made = found(made if open_ else None, settlement_rules.NO_REPLACEMENT)
+    made = found(made if parties.is_being_replaced(made) else None, settlement_rules.NO_REPLACEMENT)
     require(by.id != made.proposed_by, refusals.OWN_WORK)
     heard = made.heard_at is not None or made.hear_until is None or made.hear_until <= now
     require(heard, settlement_rules.STILL_HEARING, at=made.hear_until)

@@ -18,10 +18,11 @@ from micro_projects.execution.ending import (
 )
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.project import page_queries, queries
+from micro_projects.execution.project import page_queries, parties, queries
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer
 from micro_projects.execution.project.forms import Confirm
+from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import forms as settlement_forms
 from micro_projects.execution.settlement import queries as settlement_queries
@@ -119,6 +120,11 @@ def propose_replacement(code: str) -> Any:
 def replace(code: str) -> Any:
     """Finance decides whether another firm takes over."""
     project, form = queries.project(code), settlement_forms.DecideReplacement()
+    ending = queries.termination(project.id)
+    lede = _("街道专员提请更换。更换以后，已核实的工作照付，余下的钱和工作交给重新选出的单位。")
+    if not MACHINE.can(project.state, "replace"):
+        lede = _("街道专员提请更换，但工作已经做完、正在验收，不能再换。决定不更换以后，验收继续。")
+        form.replace.choices = [SelectChoice("no", _("不更换：合同继续"))]
 
     def do(at: datetime) -> None:
         if form.replace.data == "yes":
@@ -132,11 +138,11 @@ def replace(code: str) -> Any:
         form,
         do,
         title=_("要不要更换承接单位"),
-        step="replace",
+        step="" if parties.is_being_replaced(ending) else "replace",
         template="execution/ending.html",
-        ending=queries.termination(project.id),
+        ending=ending,
         faults=settlement_rules.FAULTS,
-        lede=_("街道专员提请更换。更换以后，已核实的工作照付，余下的钱和工作交给重新选出的单位。"),
+        lede=lede,
         label=_("决定并公开"),
     )
 

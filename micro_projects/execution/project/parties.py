@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from micro_projects.community.people import queries as people
 from micro_projects.execution.project import asked_queries, queries, refusals
-from micro_projects.execution.project.models import Contract, Contractor, Project
+from micro_projects.execution.project.models import Contract, Contractor, Project, Termination
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found, require
@@ -49,6 +49,11 @@ def require_going_on(project: Project) -> None:
     """Refuse while a proposal to terminate it is open: what the council carried is not overtaken."""
     ending = queries.termination(project.id)
     require(ending is None or ending.closed_at is not None, refusals.TERMINATION_OPEN)
+
+
+def is_being_replaced(ending: Termination | None) -> bool:
+    """Whether a project's newest termination is of its contract only, and finance has not decided."""
+    return ending is not None and ending.closed_at is None and ending.contract_id is not None
 
 
 def with_firm(project: Project, person_id: int) -> set[int | None]:

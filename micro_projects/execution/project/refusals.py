@@ -254,6 +254,11 @@ ACCEPTANCE_EARLY = Refusal(
     N_("还有%(open)d个节点没有核实，不能申请验收。"),
     N_("请先完成并核实全部节点。"),
 )
+REPLACEMENT_OPEN = Refusal(
+    "replacement_open",
+    N_("有人提请更换承接单位，财务还没有决定，不能申请验收。"),
+    N_("工作已经做完的，请在说明情况时写明；决定不更换以后就可以申请。"),
+)
 NOT_COSIGNED = Refusal(
     "not_cosigned",
     N_("监督员还没有在验收单上会签。"),

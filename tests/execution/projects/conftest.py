@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from makers.project_pages import ProjectPages
 from makers.projects import Works
 
 if TYPE_CHECKING:
@@ -22,3 +23,9 @@ def works(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pyte
     made.begin()
     made.oversee(monkeypatch)
     return made
+
+
+@pytest.fixture
+def pages(works: Works) -> ProjectPages:
+    """The pages of the project that is being carried."""
+    return ProjectPages(works)

@@ -1,0 +1,36 @@
+"""X3: what a replacement leaves to each firm. ¥16,000 with an advance of ¥4,000, parts of ¥3,000 (30 %) and ¥7,000."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.project_pages import ProjectPages
+from makers.projects import Works
+from micro_projects.execution.project import parties
+
+pytestmark = pytest.mark.founded
+
+
+def test_acceptance_waits_until_finance_has_kept_the_firm(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1, 2)
+    pages.press("officer", "/replace", reason="停工四十天", fault="contractor")
+    assert "还不能办：有人提请更换承接单位" in pages.read("contractor1")
+    assert "不能申请验收" in pages.press("contractor1", "/acceptance/request", 409, text="全部完成")
+    pages.press("contractor1", "/termination/side", text="已经做完")
+    pages.press("finance", "/replace/decision", replace="no", reason="已经做完")
+    assert "正在验收" in pages.press("contractor1", "/acceptance/request", text="全部完成")
+
+
+def test_a_firm_whose_work_is_being_accepted_can_still_be_kept(
+    works: Works, pages: ProjectPages, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    works.to_execution().verified(1, 2)
+    pages.press("officer", "/replace", reason="停工四十天", fault="contractor")
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(parties, "is_being_replaced", lambda ending: False)
+        works.asked_to_accept()
+    works.looked_at().pass_days(20)
+    assert "还不能办：已有一项终止提议" in pages.read("officer")
+    assert "更换：原合同终止" not in pages.read("finance", "/replace/decision")
+    pages.press("finance", "/replace/decision", replace="no", reason="已经做完")
+    assert works.accepted().project.state == "accepted"
