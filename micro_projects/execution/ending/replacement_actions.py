@@ -21,8 +21,8 @@ from micro_projects.execution.project.letters import FIRM_KEPT, TO_ASK_REST, TO_
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project, Termination
 from micro_projects.execution.settlement import rules as settlement_rules
-from micro_projects.execution.settlement.actions import let_ask
-from micro_projects.execution.settlement.claims import owed
+from micro_projects.execution.settlement.actions import let_ask, unpaid
+from micro_projects.execution.settlement.claims import kept_under_contract, owed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
@@ -75,7 +75,7 @@ def keep_firm(by: Actor, project: Project, reason: str, now: datetime) -> None:
 
 
 def replace(by: Actor, project: Project, now: datetime) -> None:
-    """Finance agrees: what is verified stays owed to the firm, the rest of the money is the next one's.
+    """Finance agrees: what is verified stays owed to each firm, the rest of the money is the next one's.
 
     By the firm's own fault, it is suspended by rule (E7).
     """
@@ -100,6 +100,6 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
     assert award is not None
     cancel_award(by, project, award, made.reason, now)
     words = say(REPLACED, code=project.code, title=project.title, reason=made.reason)
-    funds.replace(by, project.subject, owed(contract), words, now)
+    funds.replace(by, project.subject, kept_under_contract(project, unpaid(project)), words, now)
     if made.fault == "contractor":
         suspend(by, project, "replaced", made.reason, now)

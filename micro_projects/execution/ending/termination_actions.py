@@ -164,7 +164,7 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     require(waiting_ == 0, refusals.PAYMENTS_OPEN, open=waiting_)
     require_paid(project, now)
     open_ = claims.staying_open(project, now)
-    kept = Money.sum(open_.values())
+    kept = claims.kept_under_contract(project, Money.sum(open_.values()))
     contract = queries.contract(project.id)
     made.reclaim = reclaim = advance_actions.unearned(contract) if contract else ZERO
     move(project, MACHINE, "terminate", by=by, at=now)

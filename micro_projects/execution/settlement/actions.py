@@ -169,7 +169,7 @@ def _close(
 ) -> Settlement:
     known = {"code": project.code, "title": project.title}
     open_ = claims.staying_open(project, now)
-    kept = Money.sum(open_.values())
+    kept = claims.kept_under_contract(project, Money.sum(open_.values()))
     penalty = _take_penalty(by, project, late, now)
     balances = ledger.balances(project.id)
     left = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - kept

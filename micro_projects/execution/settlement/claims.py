@@ -11,6 +11,7 @@ from datetime import datetime, timedelta
 from sqlalchemy import select
 
 from micro_projects.community.places import queries as places
+from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.project.actions import pack_of
@@ -52,6 +53,11 @@ def staying_open(project: Project, now: datetime) -> dict[int, Money]:
         if until <= now and limits.get(contract.id, now) <= now and (sum_ := claim(project, contract, now)):
             found[contract.id] = sum_
     return found
+
+
+def kept_under_contract(project: Project, owed_: Money) -> Money:
+    """What stays under contract for firms that are owed so much: all of it, as far as it is there."""
+    return min(owed_, ledger.balance(project.id, "contracted"))
 
 
 def _until(project: Project, contract: Contract, now: datetime) -> datetime:

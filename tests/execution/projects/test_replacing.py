@@ -6,7 +6,9 @@ import pytest
 
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.project import parties
+from micro_projects.kernel.money import Money
 
 pytestmark = pytest.mark.founded
 
@@ -34,3 +36,14 @@ def test_a_firm_whose_work_is_being_accepted_can_still_be_kept(
     assert "更换：原合同终止" not in pages.read("finance", "/replace/decision")
     pages.press("finance", "/replace/decision", replace="no", reason="已经做完")
     assert works.accepted().project.state == "accepted"
+
+
+def test_a_second_replacement_leaves_the_first_firm_its_money(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1).replaced()
+    pages.next_firm("contractor2", 11_000)
+    pages.press("officer", "/replace", reason="又停工了", fault="nobody")
+    pages.press("contractor2", "/termination/side", text="我们有困难")
+    pages.press("finance", "/replace/decision", replace="yes")
+    balances = ledger.balances(works.project.id)
+    assert (balances["contracted"], balances["committed"]) == (Money.yuan(4_200), Money.yuan(11_000))
+    pages.press("contractor1", "/payments/new", what="milestone:1", amount="3000", number="A1")
