@@ -152,9 +152,8 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     whole, state = seen.whole, seen.whole.project.state
     invitation = whole.procurement if state == "procuring" and whole.award is None else None
     if invitation and invitation.opened_at is None and now < invitation.opens_at:
-        if seen.quoted:
-            return [Offer(_("更换或撤回报价"), _at(seen, "quote"), optional=True)]
-        return [Offer(_("提交密封报价"), _at(seen, "quote"))]
+        label = _("更换或撤回报价") if seen.quoted else _("提交密封报价")
+        return [Offer(label, _at(seen, "quote"), optional=seen.quoted), *_not_chosen(seen, now)]
     if whole.contractor is None or whole.contractor.person_id != by.person_id:
         return _not_chosen(seen, now)
     made: list[Offer] = []

@@ -54,7 +54,7 @@ class _InvoiceNumber:
     field_flags: ClassVar[dict[str, bool]] = {"required": True}
 
     def __call__(self, form: Any, field: Any) -> None:
-        if not (field.data or "").strip() and form.what.data != "retention":
+        if not (field.data or "").strip() and not (form.what.data or "").startswith("retention"):
             raise StopValidation(_l("请填写这一项。"))
 
 

@@ -26,6 +26,7 @@ from micro_projects.execution.project.letters import PAYMENT_RELEASED, PAYMENT_R
 from micro_projects.execution.project.machine import KEPT, PAYMENT
 from micro_projects.execution.project.models import (
     Contract,
+    Contractor,
     Mending,
     Milestone,
     PaymentRequest,
@@ -59,20 +60,17 @@ def request_payment(
     file_id: int | None = None,
     mending: Mending | None = None,
     details: Details | None = None,
+    under: Contract | None = None,
 ) -> PaymentRequest:
     """The contractor asks for an advance, a milestone's pay or the retention. `invoice` is (issuer, number).
 
     One invoice stands for one request, whole: whoever is paid in parts writes an invoice for each part. The retention
     needs none of its own; `details` are what a new one says. A firm that mended in the contractor's place asks for
-    its `mending` (X11).
+    its `mending` (X11). One that signed twice says `under` which contract, unless it is the last.
     """
     permit(by, "project.request_payment", project.place_id, project.path)
     firm = parties.firm_of(by)
-    if mending is None:
-        contract = found(queries.contract_of(project.id, firm.id), refusals.NOT_YOUR_CONTRACT)
-    else:
-        require(mending.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT)
-        contract = found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
+    contract = _asked_under(project, firm, under, mending)
     require(milestone is None or milestone.contract_id == contract.id, refusals.NO_SUCH_PART)
     require(amount > ZERO, NOTHING_TO_MOVE)
     conditions = payment_conditions.to_request(project, contract, kind, milestone, amount, now, mending)
@@ -108,6 +106,20 @@ def request_payment(
         invoices.keep(request, firm, details, now)
     _pass_on(by, project, request, now)
     return request
+
+
+def _asked_under(
+    project: Project, firm: Contractor, under: Contract | None, mending: Mending | None
+) -> Contract:
+    """One of the firm's own contracts; for a mending, the one whose retention pays."""
+    if mending is not None:
+        require(mending.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT)
+        return found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
+    contract = found(under or queries.contract_of(project.id, firm.id), refusals.NOT_YOUR_CONTRACT)
+    require(
+        contract.project_id == project.id and contract.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT
+    )
+    return contract
 
 
 def _pass_on(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:

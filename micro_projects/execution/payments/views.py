@@ -105,9 +105,9 @@ def request_payment(code: str) -> Any:
     """Ask to be paid."""
     project = queries.project(code)
     firm = queries.contractor_of(me().id)
-    signed = queries.contract_of(project.id, firm.id) if firm else None
+    signed = [one for one in queries.contracts(project.id) if firm and one.contractor_id == firm.id]
     mendings = retention_queries.of_firm(project.id, firm.id) if firm else []
-    payable = [*_payable(project, signed), *_for_mending(mendings)]
+    payable = [*_under_each(project, signed), *_for_mending(mendings)]
     only = payable[0] if len(payable) == 1 else None
     form = RequestPayment(
         issuer=firm.credit_code if firm else "",
@@ -115,21 +115,23 @@ def request_payment(code: str) -> Any:
         amount=only.left if only else None,
     )
     form.what.choices = [SelectChoice(one.what, one.words) for one in payable]
-    if signed and any(one.what == "retention" for one in payable):
+    kept = [_under(signed, one.what) for one in payable if one.what.startswith("retention")]
+    if kept:
         form.number.flags.required = False
-        numbers = _("、").join(payment_queries.kept_from(signed.id))
+        numbers = _("、").join(n for one in kept if one for n in payment_queries.kept_from(one.id))
         form.number.description = _(
             "请质保金不用另开发票，这一项不填：它扣自发票%(numbers)s。", numbers=numbers
         )
 
     def do(at: Any) -> None:
-        kind, _colon, number = form.what.data.partition(":")
+        under = _under(signed, form.what.data)
+        kind, _colon, number = form.what.data.partition("@")[0].partition(":")
         mending = next((row for row in mendings if kind == "mending" and str(row.id) == number), None)
-        one = queries.milestone_of(signed.id, int(number)) if signed and kind == "milestone" else None
+        one = queries.milestone_of(under.id, int(number)) if under and kind == "milestone" else None
         file_id = keep(project, form.invoice.prepared, form.number.data or _("发票"), at, public=False)
-        invoice = (form.issuer.data, form.number.data or "")
+        amount, invoice = form.amount.data or ZERO, (form.issuer.data, form.number.data or "")
         payment_actions.request_payment(
-            me(), project, kind, one, form.amount.data or ZERO, invoice, at, file_id, mending, form.details()
+            me(), project, kind, one, amount, invoice, at, file_id, mending, form.details(), under
         )
 
     return answer(
@@ -154,10 +156,28 @@ class Payable(NamedTuple):
     left: Money
 
 
-def _payable(project: Project, contract: Contract | None) -> list[Payable]:
-    """What a firm may ask for under its contract; the retention once its date has come."""
-    if contract is None:
-        return []
+def _under_each(project: Project, signed: Sequence[Contract]) -> list[Payable]:
+    """Under all that a firm signed, oldest first; ``advance@1`` is of the first, where it signed again."""
+    earlier = [
+        Payable(
+            f"{one.what}@{n}",
+            _("原合同%(number)s：%(what)s", number=contract.number, what=one.words),
+            one.left,
+        )
+        for n, contract in enumerate(signed[:-1], 1)
+        for one in _payable(project, contract)
+    ]
+    return [*earlier, *_payable(project, signed[-1])] if signed else []
+
+
+def _under(signed: Sequence[Contract], what: str) -> Contract | None:
+    """The contract that one of these choices is about."""
+    n = what.partition("@")[2]
+    return signed[int(n) - 1 if n else -1] if signed else None
+
+
+def _payable(project: Project, contract: Contract) -> list[Payable]:
+    """What a firm may ask for under one contract; the retention once its date has come."""
     left = payment_conditions.advance_left(contract)
     found = [Payable("advance", _("预付款，还可请%(left)s", left=left), left)]
     for milestone, left in payment_queries.payables(contract.id):

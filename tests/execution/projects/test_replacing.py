@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.project import parties
+from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.project import parties, queries
 from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 
@@ -47,3 +52,41 @@ def test_a_second_replacement_leaves_the_first_firm_its_money(works: Works, page
     balances = ledger.balances(works.project.id)
     assert (balances["contracted"], balances["committed"]) == (Money.yuan(4_200), Money.yuan(11_000))
     pages.press("contractor1", "/payments/new", what="milestone:1", amount="3000", number="A1")
+
+
+def paid(works: Works, pages: ProjectPages, **asked: str) -> None:
+    """The first firm asks on its page; two others check and release."""
+    pages.press("contractor1", "/payments/new", **asked)
+    for login, do in (
+        ("worker1", payment_actions.verify_payment),
+        ("finance", payment_actions.release_payment),
+    ):
+        with act() as now:
+            do(works.as_(login), works.project, queries.payments(works.project.id)[-1], now)
+
+
+def test_a_replaced_firm_that_wins_again_is_paid_under_both_contracts(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.to_execution().verified(1).replaced()
+    pages.next_firm("contractor1", 11_000)
+    assert "原合同HT-2026-01：节点“第1步”，还可请¥3,000.00" in pages.read("contractor1", "/payments/new")
+    paid(works, pages, what="milestone:1@1", amount="3000", number="A1")
+    paid(works, pages, what="advance@1", amount="1200", number="A2")
+    assert "ask_rest" not in pages.waits()
+    works.verified(1).accepted()
+    paid(works, pages, what="milestone:1", amount="11000", number="A3")
+    works.settled().pass_days(400)
+    assert "它扣自发票A1、A3" in pages.read("contractor1", "/payments/new")
+    paid(works, pages, what="retention@1", amount="90", number="")
+    paid(works, pages, what="retention", amount="330", number="")
+    balances = ledger.balances(works.project.id)
+    assert [balances[kind].fen for kind in ("contracted", "retention", "paid")] == [0, 0, 15_200_00]
+
+
+def test_a_replaced_firm_is_offered_its_money_while_firms_quote(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1).replaced()
+    with act() as now:
+        rest = ("余下的工作", now + timedelta(days=1), now)
+        procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
+    assert "/payments/new" in pages.opens("contractor1").html
