@@ -95,7 +95,7 @@ def _costing(whole: page_queries.Whole, now: datetime) -> tuple[int, Money] | No
         return None
     days = (now.astimezone(ZONE).date() - contract.ends_on).days
     cost = settlement_rules.penalty(contract.amount, contract.penalty, contract.penalty_most, max(days, 0))
-    waiver = settlement_queries.waiver(contract.project_id) if cost else None
+    waiver = settlement_queries.waiver(contract) if cost else None
     cost = min(cost, waiver.stands) if waiver else cost
     return (days, cost) if cost else None
 

@@ -170,7 +170,7 @@ def _close(
     known = {"code": project.code, "title": project.title}
     open_ = claims.staying_open(project, now)
     kept = claims.kept_under_contract(project, Money.sum(open_.values()))
-    penalty = _take_penalty(by, project, late, now)
+    penalty = _take_penalty(by, project, late, kept, now)
     balances = ledger.balances(project.id)
     left = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - kept
     funds.settle(by, project.subject, say(REMAINDER, **known, remainder=left), None, now, kept)
@@ -206,9 +206,9 @@ def _in_words(known: Mapping[str, str], made: Settlement) -> Sentence:
     return say(SETTLED_EVEN, **known, **sums)
 
 
-def _take_penalty(by: Actor, project: Project, late: Penalty, now: datetime) -> Money:
-    """What the contractor lost by delay goes to the pool, as far as it is still under the contract."""
-    amount = min(late.stands, ledger.balance(project.id, "contracted"))
+def _take_penalty(by: Actor, project: Project, late: Penalty, kept: Money, now: datetime) -> Money:
+    """What the contractor lost by delay goes to the pool, as far as it is under contract and `kept` for nobody."""
+    amount = min(late.stands, ledger.balance(project.id, "contracted") - kept)
     if amount:
         words = say(PENALTY, code=project.code, title=project.title, days=late.delay.days, amount=amount)
         funds.penalize(by, project.subject, amount, words, {"days_late": late.delay.days}, now)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import Select, exists, func, select
 
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.execution.funds.models import LedgerAccount, Posting
@@ -21,6 +21,7 @@ from micro_projects.execution.project.models import (
     PaymentRequest,
     PenaltyWaiver,
     Project,
+    Settlement,
     SettlementDraft,
     SettlementPoint,
     Termination,
@@ -55,14 +56,21 @@ def penalty(contract: Contract, now: datetime) -> Penalty:
     """The penalty for delay as it stands now; nobody types a day or an amount: two statements."""
     late = delay(contract, now)
     computed = rules.penalty(contract.amount, contract.penalty, contract.penalty_most, late.days)
-    lowered = waiver(contract.project_id)
+    lowered = waiver(contract)
+    if lowered and lowered.at < contract.at and computed <= lowered.stands:
+        lowered = None  # another firm's, which changed nothing
     stands = min(computed, lowered.stands) if lowered else computed
     return Penalty(late, computed, stands, lowered)
 
 
-def waiver(project_id: int) -> PenaltyWaiver | None:
-    """How the penalty was lowered last."""
-    query = select(PenaltyWaiver).where(PenaltyWaiver.project_id == project_id)
+def waiver(contract: Contract) -> PenaltyWaiver | None:
+    """How a contract's penalty was lowered last: while it ran, or by whatever its account was settled with."""
+    settled_with = exists().where(
+        Settlement.project_id == contract.project_id, Settlement.penalty <= PenaltyWaiver.stands
+    )
+    own = PenaltyWaiver.at >= contract.at
+    of_it = own & (PenaltyWaiver.at <= contract.ended_at) if contract.ended_at else own | settled_with
+    query = select(PenaltyWaiver).where(PenaltyWaiver.project_id == contract.project_id, of_it)
     return db.session.scalar(query.order_by(PenaltyWaiver.id.desc()).limit(1))
 
 

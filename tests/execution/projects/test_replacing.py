@@ -12,6 +12,8 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import parties, queries
+from micro_projects.execution.project.models import Contract
+from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 
@@ -90,3 +92,41 @@ def test_a_replaced_firm_is_offered_its_money_while_firms_quote(works: Works, pa
         rest = ("余下的工作", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
     assert "/payments/new" in pages.opens("contractor1").html
+
+
+def waived_and_replaced(works: Works, pages: ProjectPages) -> None:
+    """The first contract's penalty is waived; the next, of ¥15,000, begins."""
+    works.to_execution().pass_days(70)
+    pages.press("officer", "/account/waive", penalty="0", reason="连日暴雨")
+    works.replaced()
+    pages.next_firm("contractor1", 15_000)
+
+
+def test_a_waiver_is_of_the_contract_it_was_given_for(works: Works, pages: ProjectPages) -> None:
+    waived_and_replaced(works, pages)
+    works.pass_days(70)
+    assert "到今天要扣违约金¥75.00" in pages.read("")
+    account = pages.read("", "/account")
+    assert "¥75.00" in account
+    assert "连日暴雨" not in account
+    works.verified(1).accepted().paid("milestone", 14_925, 1).settled()
+    assert ledger.total(works.project.id, "penalty") == Money.yuan(75)
+    assert "连日暴雨" not in pages.read("", "/account")
+
+
+def test_an_account_settled_with_an_earlier_waiver_reads_as_it_was_settled(
+    works: Works, pages: ProjectPages, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    waived_and_replaced(works, pages)
+    works.pass_days(70)
+    waiver = settlement_queries.waiver
+
+    def of_the_first(contract: Contract) -> object:
+        return waiver(queries.contracts(contract.project_id)[0])
+
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(settlement_queries, "waiver", of_the_first)
+        works.verified(1).accepted().paid("milestone", 15_000, 1).settled()
+    account = pages.read("", "/account")
+    assert "连日暴雨" in account
+    assert "¥75.00" not in account
