@@ -27,7 +27,7 @@ from micro_projects.execution.project.models import (
     Termination,
     Variation,
 )
-from micro_projects.execution.project.queries import VOID_PAYMENTS
+from micro_projects.execution.project.queries import VOID_PAYMENTS, by_id, pause
 from micro_projects.execution.settlement import rules
 from micro_projects.execution.settlement.rules import Delay, Showing
 from micro_projects.extensions import db
@@ -75,12 +75,13 @@ def waiver(contract: Contract) -> PenaltyWaiver | None:
 
 
 def delay(contract: Contract, now: datetime) -> Delay:
-    """From the last day of the contract, as it was moved, to the showing that passed."""
+    """From the last day of the contract, as it was moved, to the showing that passed, or to when work stopped."""
     shown = rules.shown_at(_showings(contract.project_id))
+    stopped = pause(contract.project_id) if by_id(contract.project_id).state == "suspended" else None
     return Delay(
         signed=contract.planned_on or contract.ends_on,
         last=contract.ends_on,
-        until=(shown or now).astimezone(ZONE).date(),
+        until=(shown or (stopped.at if stopped else now)).astimezone(ZONE).date(),
         finished=shown is not None,
     )
 

@@ -24,7 +24,7 @@ class Delay:
     last: date
     """The last day now: variations in effect and suspensions move it."""
     until: date
-    """The day counted to: when what passed was shown as finished; today, while nothing was."""
+    """The day counted to: when what passed was shown as finished; else today, or the day on which work stopped."""
     finished: bool
 
     @property

@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 import sqlalchemy as sa
 
+from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.contracts import pause_actions, variation_actions
@@ -71,3 +72,16 @@ def test_a_variation_nobody_decides_is_public(works: Works, scope: bool, holder:
         variation_actions.propose_variation(works.as_("worker1"), works.project, one, *words, now)
     works.pass_days(25)
     assert any(holder in told and "变更" in told for told in overdue(works))
+
+
+@pytest.mark.parametrize(("worked", "said"), [(5, "没有逾期"), (70, "逾期10天")])
+def test_work_that_stands_still_grows_no_later(
+    works: Works, pages: ProjectPages, worked: int, said: str
+) -> None:
+    works.to_execution().pass_days(worked)
+    suspended(works, 120).pass_days(100)
+    account = pages.read("", "/account")
+    assert said in account
+    assert "现在暂停施工，算到停工的" in account
+    pages.press("officer", "/resume", reason="天晴")
+    assert said in pages.read("", "/account")
