@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import (
@@ -98,7 +99,9 @@ def payables(contract_id: int) -> Sequence[tuple[Milestone, Money]]:
         varied[variation.milestone_id] = varied.get(variation.milestone_id, 0) + variation.amount.fen
     query = (
         select(PaymentRequest.milestone_id, func.sum(PaymentRequest.amount))
-        .where(PaymentRequest.contract_id == contract_id, PaymentRequest.state.not_in(VOID_PAYMENTS))
+        .where(
+            PaymentRequest.contract_id == contract_id, PaymentRequest.state.not_in(VOID_PAYMENTS) | not_owed()
+        )
         .group_by(PaymentRequest.milestone_id)
     )
     asked = {row[0]: row[1].fen for row in db.session.execute(query)}

@@ -8,6 +8,7 @@ from datetime import datetime
 from sqlalchemy import Select, exists, func, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.project.models import (
     Acceptance,
     Award,
@@ -224,11 +225,11 @@ def payment(project_id: int, number: int) -> PaymentRequest:
 
 
 def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> Money:
-    """What was requested and neither returned nor reversed, for a contract's advance or one milestone."""
+    """What was requested and cannot be requested again, of a contract's advance or one milestone."""
     query = select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract_id,
         PaymentRequest.kind == kind,
-        PaymentRequest.state.not_in(VOID_PAYMENTS),
+        PaymentRequest.state.not_in(VOID_PAYMENTS) | not_owed(),
     )
     if milestone_id is not None:
         query = query.where(PaymentRequest.milestone_id == milestone_id)
@@ -246,6 +247,19 @@ def _paid(contract_id: int, kind: str) -> Select[Money]:
         PaymentRequest.contract_id == contract_id,
         PaymentRequest.kind == kind,
         PaymentRequest.state == "released",
+    )
+
+
+def done_with(contract_id: int, kind: str) -> Money:
+    """The same with what came back as not owed: all that the firm has no claim to any more."""
+    return _money(db.session.scalar(*_done_with(contract_id, kind)))
+
+
+@built_once
+def _done_with(contract_id: int, kind: str) -> Select[Money]:
+    of_kind = (PaymentRequest.contract_id == contract_id, PaymentRequest.kind == kind)
+    return select(func.sum(PaymentRequest.amount)).where(
+        *of_kind, (PaymentRequest.state == "released") | not_owed()
     )
 
 

@@ -25,8 +25,8 @@ from micro_projects.kernel.money import ZERO, Money
 def owed(contract: Contract) -> Money:
     """What a firm earned by verified work and was not paid: its milestones, and their share of the advance."""
     earned = rules.earned_advance(contract.advance, queries.progress(contract.id))
-    advance = max(earned - queries.paid(contract.id, "advance"), ZERO)
-    return queries.verified_worth(contract.id) - queries.paid(contract.id, "milestone") + advance
+    advance = max(earned - queries.done_with(contract.id, "advance"), ZERO)
+    return queries.verified_worth(contract.id) - queries.done_with(contract.id, "milestone") + advance
 
 
 def earned(contract: Contract) -> Money:

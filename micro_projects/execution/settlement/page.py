@@ -58,6 +58,8 @@ class Account:
     """Of such a contract: what verified work earned and was not paid."""
     before: Sequence[Replaced] = ()
     """Firms that worked before this one."""
+    not_owed: Money = ZERO
+    """What this one was paid by mistake and gave back after the account was closed."""
 
     @property
     def earned(self) -> Money:
@@ -70,9 +72,14 @@ class Account:
         return Money.sum(v.amount for v in self.variations)
 
     @property
+    def all_back(self) -> Money:
+        """The remainder, with what came back as not owed since."""
+        return Money.sum(self.back.values())
+
+    @property
     def due(self) -> Money:
         """What the contractor gets in all."""
-        return self.plan.whole - self.late.stands
+        return self.plan.whole - self.late.stands - self.not_owed
 
     @property
     def unpaid(self) -> Money:
@@ -112,21 +119,24 @@ def account_of(whole: Whole, now: datetime) -> Account | None:
     late, plan = settlement_queries.penalty(contract, now), settlement_queries.plan(contract.id)
     left = whole.balances["contracted"] + whole.balances["committed"]
     back = settlement_queries.given_back(whole.project.id) if whole.settlement else {}
-    before = [_replaced(one) for one in settlement_queries.worked_before(contract)]
+    worked = settlement_queries.worked_before(contract)
     early = contract.ended_at is not None or whole.project.state == "terminated"
+    since = whole.settlement and Money.sum(back.values()) > whole.settlement.remainder
+    gone = settlement_queries.came_back(whole.project.id) if since or (early and worked) else {}
+    before = [_replaced(one, gone.get(one.contract.id, ZERO)) for one in worked]
     if not early:
-        return Account(varied, late, plan, left, back, None, ZERO, before)
+        return Account(varied, late, plan, left, back, None, ZERO, before, gone.get(contract.id, ZERO))
     return Account(varied, late, plan, left, back, unearned(contract), claims.owed(contract), before)
 
 
-def _replaced(one: Worked) -> Replaced:
+def _replaced(one: Worked, not_owed: Money) -> Replaced:
     share = earned_advance(one.contract.advance, one.done)
     return Replaced(
         one.firm,
         one.contract.number,
         released=one.advanced + one.paid,
         unearned=max(one.advanced - share, ZERO),
-        owed=one.worth - one.paid + max(share - one.advanced, ZERO),
+        owed=one.worth - one.paid + max(share - one.advanced, ZERO) - not_owed,
     )
 
 

@@ -10,6 +10,7 @@ from sqlalchemy import Select, exists, func, select
 
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project.models import (
     Acceptance,
@@ -266,6 +267,16 @@ def took_part(project_id: int, person_id: int) -> bool:
         JournalEntry.person_id == person_id,
     )
     return db.session.scalar(query.limit(1)) is not None
+
+
+def came_back(project_id: int) -> dict[int, Money]:
+    """By contract, what came back as not owed once the project was over: one statement."""
+    query = select(PaymentRequest.contract_id, func.sum(PaymentRequest.amount)).where(
+        PaymentRequest.project_id == project_id, PaymentRequest.kind.in_(("advance", "milestone")), not_owed()
+    )
+    return {
+        row[0]: Money(_fen(row[1])) for row in db.session.execute(query.group_by(PaymentRequest.contract_id))
+    }
 
 
 def given_back(project_id: int) -> dict[str, Money]:

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from sqlalchemy import select
 
+from makers.project_pages import ProjectPages
 from makers.projects import Works, credit
 from micro_projects.community.letters.models import Letter
 from micro_projects.execution import checks, desk_queries
@@ -329,6 +330,50 @@ def test_a_reversal_waits_on_the_desk_of_whoever_may_confirm_it(works: Works, cl
     assert f'href="/projects/{works.code}/payments/1"' in page
     people.post(f"/projects/{works.code}/payments/1/reverse/confirm")
     assert line not in people.get("/desk")
+
+
+def by_mistake(works: Works, pages: ProjectPages, number: int) -> None:
+    pages.press("finance", f"/payments/{number}/reverse", cause="mistake", reason="付错了")
+    pages.press("officer", f"/payments/{number}/reverse/confirm")
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("number", "back", "due"), [(1, 4, 10), (2, 3, 11)])
+def test_what_came_back_as_not_owed_is_owed_nowhere_and_counted_once(
+    works: Works, pages: ProjectPages, number: int, back: int, due: int
+) -> None:
+    """In thousands: 2 went back at signing, 2 at the settlement."""
+    works.born().registered().to_the_end()
+    by_mistake(works, pages, number)
+    page = pages.opens("", "/account").html
+    assert "核实了还没有付" not in page
+    assert sum_of(page, "决算后冲回，不用再付") == sum_of(page, "其中决算后冲回的") == f"¥{back},000.00"
+    assert sum_of(page, "应付承接单位") == sum_of(page, "已付，含暂扣的质保金") == f"¥{due},000.00"
+    assert sum_of(page, "决算以前已经退回") == "¥2,000.00"
+    assert sum_of(page, "结余退回：资金池") == f"¥{2 + back},000.00"
+    assert "现在没有可以请的款" in pages.read("contractor1", "/payments/new")
+
+
+def test_a_mistake_takes_nothing_from_what_a_replaced_firm_is_owed(works: Works, pages: ProjectPages) -> None:
+    finished_by_another(works)
+    by_mistake(works, pages, 2)
+    assert sum_of(pages.opens("", "/account").html, "核实了还没有付") == "¥4,200.00"
+    with pytest.raises(Refused, match="not_payable"):
+        works.requested("milestone", 3_000, 1)
+
+
+@pytest.mark.parametrize("ended", [False, True])
+def test_a_mistake_is_asked_for_again_only_until_the_project_ends(
+    works: Works, pages: ProjectPages, ended: bool
+) -> None:
+    works.to_execution(advance=0).verified(1).paid("milestone", 3_000, 1).terminating().pass_days(30)
+    if not ended:
+        by_mistake(works, pages, 1)
+    pages.press("officer", "/terminate")
+    if ended:
+        by_mistake(works, pages, 1)
+    assert ("核实了还没有付" in pages.read("", "/account")) is not ended
+    assert ("还可请¥3,000.00" in pages.read("contractor1", "/payments/new")) is not ended
 
 
 def test_firms_are_told_when_they_can_ask(works: Works) -> None:

@@ -1,0 +1,32 @@
+"""What was paid by mistake and came back once the project was over: it went to its sources, and is owed to nobody."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from sqlalchemy import ColumnElement, exists
+
+from micro_projects.community.journal.models import JournalEntry
+from micro_projects.execution.payments.models import PaymentRequest, Reversal
+from micro_projects.statements import another
+
+
+@cache
+def not_owed() -> ColumnElement[bool]:
+    """Of an advance's or a milestone's request. The journal's order says which came first, the end or the reversal."""
+    back, over = another(JournalEntry, "reversed"), another(JournalEntry, "over")
+    after = exists().where(
+        back.subject_id == PaymentRequest.id,
+        back.act == "payment.reverse",
+        over.subject_id == PaymentRequest.project_id,
+        over.act.in_(("project.settle", "project.terminate")),
+        over.id < back.id,
+    )
+    mistake = exists().where(
+        Reversal.request_id == PaymentRequest.id, Reversal.confirmed.is_(True), Reversal.cause == "mistake"
+    )
+    return (
+        (PaymentRequest.state == "reversed")
+        & mistake.correlate(PaymentRequest)
+        & after.correlate(PaymentRequest)
+    )
