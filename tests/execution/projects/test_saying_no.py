@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from makers.pressing import Pressing, published
+from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.settlement import queries as settlement_queries
@@ -134,3 +135,13 @@ def test_an_account_that_the_firm_left_unanswered_is_settled_as_drafted(works: W
     draft = settlement_queries.draft(works.project.id)
     assert draft is not None
     assert draft.state == "unanswered"
+
+
+def test_a_reply_to_the_account_is_offered_only_while_it_is_taken(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1, 2).accepted().pass_days(14)
+    assert "/account/agree" in pages.opens("contractor1", "/account").html
+    works.pass_days(30)
+    page = pages.opens("contractor1", "/account")
+    assert "期限已经过了，草案照旧" in page.text
+    assert "/account/agree" not in page.html
+    assert "/account/dispute" not in page.html
