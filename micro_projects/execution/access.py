@@ -51,5 +51,6 @@ ACTS = {
     "project.disclose_overdue": THE_CLOCK,
     "project.take_effect": THE_CLOCK,
     "project.tell_retention": THE_CLOCK,
+    "project.lapse_mending": THE_CLOCK,
     "project.impose_suspension": THE_CLOCK,
 }

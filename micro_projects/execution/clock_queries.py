@@ -9,10 +9,11 @@ from typing import Any
 from sqlalchemy import Select, Text, cast, exists, select
 
 from micro_projects.community.journal.models import DueWork
-from micro_projects.community.journal.waiting import Day
+from micro_projects.community.journal.waiting import Day, Moment
+from micro_projects.execution.ending.retention_queries import ASKED_WITHIN
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.months import months_over
-from micro_projects.execution.project.models import Contract, Project, Wait
+from micro_projects.execution.project.models import Contract, Mending, Project, Wait
 from micro_projects.execution.project.rules import REPORTED
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
@@ -41,6 +42,12 @@ def select_retention(today: Day) -> Select[*tuple[Any, ...]]:
     kept = (LedgerAccount.owner_id == Project.id) & (LedgerAccount.kind == "retention")
     query = select(Project.id, Project.retention_until).join(LedgerAccount, kept)
     return query.where(LedgerAccount.balance > ZERO, Project.retention_until <= today, ~told)
+
+
+def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:
+    """Mendings that are still waited for, though the time to ask for their pay is over."""
+    query = select(Mending.id, Mending.at).join(Wait, (Wait.what == "mend") & (Wait.ref_id == Mending.id))
+    return query.where(Wait.met_at.is_(None), Mending.at <= now - ASKED_WITHIN)
 
 
 def overdue(now: datetime) -> Sequence[tuple[int, datetime]]:

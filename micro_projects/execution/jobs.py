@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import date, datetime
 
-from micro_projects.community.journal.waiting import TODAY, any_of
+from micro_projects.community.journal.waiting import NOW, TODAY, any_of
 from micro_projects.execution import clock_queries
-from micro_projects.execution.ending import retention_actions
+from micro_projects.execution.ending import retention_actions, retention_queries
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.procurement import keys as procurement_keys
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import overdue_actions, queries
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Mending, Project, Wait
 from micro_projects.execution.project.rules import REPORTED
 from micro_projects.extensions import db
 from micro_projects.kernel import kept_file
@@ -59,6 +59,18 @@ def tell_retention(due: Due, now: datetime) -> None:
     retention_actions.tell_due(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
+def unasked_mendings(now: datetime) -> Iterator[Due]:
+    """Mendings whose firm did not ask to be paid in time."""
+    for mending_id, at in db.session.execute(clock_queries.select_unasked_mendings(now)):
+        yield Due(str(mending_id), at + retention_queries.ASKED_WITHIN)
+
+
+def let_mending_lapse(due: Due, now: datetime) -> None:
+    """Wait for one no longer."""
+    mending = db.session.get_one(Mending, int(due.key))
+    retention_actions.let_mending_lapse(CLOCK_ACTOR, queries.by_id(mending.project_id), mending, now)
+
+
 def keys_left(now: datetime) -> Iterator[Due]:
     """Keys of invitations that were rolled back or opened: the power went before the file did."""
     if procurement_keys.pairs().empty():
@@ -82,6 +94,12 @@ JOBS = (
         retention,
         tell_retention,
         among=any_of(clock_queries.select_retention(TODAY)),
+    ),
+    Job(
+        "project.mending",
+        unasked_mendings,
+        let_mending_lapse,
+        among=any_of(clock_queries.select_unasked_mendings(NOW)),
     ),
     Job("project.progress", progress, disclose_progress, among=Project.state.in_(REPORTED)),
 )

@@ -16,7 +16,13 @@ from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.project import queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import MAY_ASK_RETENTION, MENDED_BY_OTHERS, TO_MEND, url
+from micro_projects.execution.project.letters import (
+    MAY_ASK_RETENTION,
+    MENDED_BY_OTHERS,
+    MENDING_LAPSED,
+    TO_MEND,
+    url,
+)
 from micro_projects.execution.project.models import Contractor, Mending, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -122,6 +128,17 @@ def order_mending(
     disclose(project, "mending", words, now, facts)
     suspend(by, project, "defect", reason, now)
     return row
+
+
+def let_mending_lapse(by: Actor, project: Project, mending: Mending, now: datetime) -> None:
+    """The other firm did not ask to be paid in time: nothing is set apart for it any more, and nobody waits for it."""
+    permit(by, "project.lapse_mending", project.place_id, project.path)
+    if not waiting.is_open(project, "mend", mending.id):
+        return
+    journal.write(by, "project.lapse_mending", project.ref, now, defect=mending.defect_id)
+    waiting.meet(project, "mend", now, mending.id)
+    words = say(MENDING_LAPSED, title=project.title, days=retention_queries.ASKED_WITHIN.days)
+    inbox.send([queries.firm_person(mending.contractor_id)], words, f"{url(project)}/warranty", now)
 
 
 def tell_due(by: Actor, project: Project, now: datetime) -> None:

@@ -87,7 +87,7 @@ def _steps() -> Select[Any]:
         .join(Contract, Contract.project_id == Wait.project_id)
         .where(
             Wait.holder == "contractor",
-            Wait.what.not_in(ASKS),
+            Wait.what.not_in((*ASKS, "mend")),  # another firm mends
             Wait.due_at.is_not(None),
             or_(_during(Wait.met_at), left),
         )

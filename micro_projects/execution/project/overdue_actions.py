@@ -10,7 +10,14 @@ from micro_projects.community.people import queries as people
 from micro_projects.execution.project import parties, queries, rules, waiting
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import OVERDUE, STILL_YOURS, url
-from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project, Wait
+from micro_projects.execution.project.models import (
+    Contract,
+    Contractor,
+    Mending,
+    PaymentRequest,
+    Project,
+    Wait,
+)
 from micro_projects.execution.settlement import claims
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -82,6 +89,8 @@ def _holders(project: Project, wait: Wait, now: datetime) -> set[int]:
     holder = wait.holder
     if wait.what == "reclaim" and wait.ref_id:  # of a firm that was replaced
         return {queries.firm_person(db.session.get_one(Contract, wait.ref_id).contractor_id)}
+    if wait.what == "mend":
+        return {queries.firm_person(db.session.get_one(Mending, wait.ref_id).contractor_id)}
     if holder == "supervisor":
         return parties.supervisors(project)
     if holder == "contractor":

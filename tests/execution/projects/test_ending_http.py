@@ -7,8 +7,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from makers.project_pages import ProjectPages
 from makers.projects import Works, credit
+from micro_projects.execution.firms import records
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.project import queries
 from support.people import People
 
 if TYPE_CHECKING:
@@ -98,3 +101,28 @@ def test_another_firm_mends_what_the_contractor_left_and_is_paid_from_the_retent
     assert "还有¥210.00质保金" in people.get(f"{base}/warranty")
     assert "代修费，最多¥10.00" in people.as_("contractor2").get(f"{base}/payments/new")
     assert ledger.reconcile() == []
+
+
+@pytest.mark.each_database
+def test_the_firm_that_is_to_mend_is_reminded_and_at_last_waited_for_no_longer(
+    works: Works, client: Client, pages: ProjectPages
+) -> None:
+    works.registered(1, 2).born().procuring().quoted(contractor2=16_000).awarded("contractor2").contracted()
+    works.born(title="修路灯").to_the_end()
+    people = People(client).as_("resident10")
+    people.post(f"/matters/new?about={works.code}", topic="work", text="椅背断裂")
+    works.pass_days(20)
+    form = pages.opens("officer", "/warranty/mend").html
+    chosen = {name: choices(form, name)[-1] for name in ("defect", "firm")}
+    pages.press("officer", "/warranty/mend", amount="100", reason="催了三次没有修", **chosen)
+    firm = queries.contracts(works.project.id)[0].contractor_id
+    late = records.records([firm])[firm].late
+    works.pass_days(89)
+    assert "mend" in pages.waits()
+    reminder = "项目“修路灯”有一步已逾期，由承接单位办理"
+    assert reminder in pages.letters("contractor2")
+    assert reminder not in pages.letters("contractor1")
+    works.pass_days(1)
+    assert "mend" not in pages.waits()
+    assert "90天没有为项目" in pages.letters("contractor2")
+    assert records.records([firm])[firm].late == late
