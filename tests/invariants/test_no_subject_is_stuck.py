@@ -286,6 +286,7 @@ ACTS: dict[str, dict[str, str]] = {
         "post": "project.decide_variation",
         "refuse": "project.decide_variation",
         "take_effect": "project.take_effect",
+        "lapse": "project.take_effect project.terminate",
         "void": BY_OBJECTION,
     },
     "finding": {

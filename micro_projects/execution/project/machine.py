@@ -137,8 +137,10 @@ VARIATION = Machine(
         step("moved", "refuse", "refused", "officer", "X6"),
         step("noticed", "take_effect", "effective", CLOCK, "X6"),
         step("noticed", "void", "void", "officer district panel", "E6"),
+        # its project was terminated, or its money cannot be posted any more
+        *(step(s, "lapse", "lapsed", f"officer {CLOCK}", "X6") for s in ("proposed", "moved", "noticed")),
     ),
-    finals=("effective", "lost", "refused", "void"),
+    finals=("effective", "lost", "refused", "void", "lapsed"),
 )
 SUSPENSION = Machine(
     "suspension",
@@ -158,5 +160,6 @@ VARIATION_STATES = {
     "lost": N_("议事会未同意"),
     "refused": N_("街道未确认"),
     "void": N_("异议成立，作废"),
+    "lapsed": N_("已无法生效"),
 }
 assert VARIATION.states == set(VARIATION_STATES)

@@ -21,6 +21,7 @@ WORDS = {
     "settlement_draft.dispute": N_("对决算提出不同意见"),
     "settlement_draft.insist": N_("不接受决算的答复"),
     "settlement_draft.stand": N_("逾期没有回复，决算草案照旧"),
+    "variation.lapse": N_("变更无法生效"),
 }
 """Journal act → what people read."""
 TOPICS = {"check_item.": N_("逐项验收"), "settlement_draft.": N_("决算草案")}
