@@ -1,14 +1,16 @@
-"""What a contract is drawn up from: the award, what the firm quoted, what the residents resolved."""
+"""What a contract is drawn up from: the award, what the firm quoted, what the residents resolved; and varied by."""
 
 from __future__ import annotations
 
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.execution.project.models import Award, Contractor, Project, Quotation
+from micro_projects.execution.project.models import Award, Contractor, Project, Quotation, Variation
 from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import ProposalVersion
 
@@ -40,3 +42,12 @@ def office(project: Project) -> str:
     """The sub-district that signs for the community."""
     community = select(Place.parent_id).where(Place.id == project.place_id).scalar_subquery()
     return db.session.scalars(select(Place.name).where(Place.id == community)).one()
+
+
+def on_notice_elsewhere(project: Project) -> Money:
+    """What variations on notice will take from the variation reserve for other projects of the cycle."""
+    query = select(func.sum(Variation.amount)).join(SubjectRow, SubjectRow.id == Variation.project_id)
+    others = (SubjectRow.cycle_id == project.cycle_id, Variation.project_id != project.id)
+    return (
+        db.session.scalar(query.where(*others, Variation.state == "noticed", Variation.amount > ZERO)) or ZERO
+    )

@@ -9,19 +9,20 @@ from micro_projects.community.journal.actions import move
 from micro_projects.community.letters import actions as inbox
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.execution.contracts.queries import on_notice_elsewhere
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments.conditions import payable
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, post
-from micro_projects.execution.project.letters import NOT_VARIED, VARIED, url
-from micro_projects.execution.project.machine import VARIATION
+from micro_projects.execution.project.letters import NOT_POSSIBLE, NOT_VARIED, VARIED, url
+from micro_projects.execution.project.machine import LAPSES, VARIATION
 from micro_projects.execution.project.models import Milestone, Project, Variation
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, Refused, found, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
@@ -35,6 +36,7 @@ NOTICED = N_(
 EFFECTIVE = N_("项目%(code)s“%(title)s”第%(number)d号变更生效：金额变化%(amount)s，工期变化%(days)d天。")
 ENDED = N_("项目%(code)s“%(title)s”第%(number)d号变更没有生效。")
 REFUSED = N_("项目%(code)s“%(title)s”第%(number)d号变更街道没有确认，不生效。理由：%(reason)s")
+LAPSED = N_("项目%(code)s“%(title)s”第%(number)d号变更已无法生效：%(why)s")
 VARIABLE = ("contracted", "executing", "suspended", "rectifying")
 
 
@@ -60,9 +62,6 @@ def propose_variation(
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     require(amount or days or scope, refusals.NOTHING_VARIED)
     require(reason.strip(), refusals.REASON_NEEDED)
-    # what is added to verified work would be paid without anybody having seen it, what is taken away is earned
-    fixed = milestone.state == "verified" and amount
-    require(not fixed, refusals.VERIFIED_ALREADY, milestone=milestone.title)
     require_within(project, milestone, amount)
     before = [v.amount for v in queries.effective(contract.id)]
     council = rules.passes_council(before, amount, contract.amount, pack_of(project).variation, scope)
@@ -100,17 +99,39 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
     return variation
 
 
-def require_within(project: Project, milestone: Milestone | None, amount: Money) -> None:
-    """Refuse what passes the kind's cap, or takes away what is already paid or requested.
+def require_within(
+    project: Project, milestone: Milestone | None, amount: Money, *, noticed: bool = False
+) -> None:
+    """Refuse what passes the kind's cap or the reserve, or changes what is verified, paid or requested.
 
     Without a milestone it is before the contract (`procurement.rescope_actions`), when nothing is taken away.
+    What is `noticed` has the reserve before all that is not.
     """
+    if milestone is not None and amount:
+        # what is added to verified work would be paid without anybody having seen it, what is taken away is earned
+        require(milestone.state != "verified", refusals.VERIFIED_ALREADY, milestone=milestone.title)
     if amount > ZERO:
         total = project.approved + ledger.total(project.id, "supplement") + amount
         require(total <= project.cap, refusals.OVER_CAP, total=total, cap=project.cap)
+        assert project.cycle_id is not None
+        promised = ZERO if noticed else on_notice_elsewhere(project)
+        left = max(ledger.balance(project.cycle_id, "variation_reserve") - promised, ZERO)
+        require(amount <= left, refusals.OVER_RESERVE, left=left, amount=amount)
     if milestone is not None and amount < ZERO:
-        limit = payable(milestone)
+        limit = min(payable(milestone), ledger.balance(project.id, "contracted"))
         require(-amount <= limit, refusals.OVER_REDUCED, limit=limit)
+
+
+def obstacle(project: Project, variation: Variation) -> Refused | None:
+    """What keeps an open variation from taking effect as things stand now."""
+    try:
+        require(project.state != "terminated", refusals.TERMINATED)
+        require_within(
+            project, _milestone_of(variation), variation.amount, noticed=variation.state == "noticed"
+        )
+    except Refused as refused:
+        return refused
+    return None
 
 
 def _known(project: Project, variation: Variation) -> dict[str, object]:
@@ -151,7 +172,8 @@ def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
     require(by.id != variation.proposed_by, refusals.OWN_WORK)
     parties.require_apart(by, project)
     _require_decided(project, variation)
-    require_within(project, _milestone_of(variation), variation.amount)
+    if refused := obstacle(project, variation):
+        raise refused
     variation.decided_by = by.id
     waiting.meet(project, "vary_officer", now)
     if variation.council:
@@ -188,12 +210,15 @@ def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) ->
 
 
 def variation_stands(project: Project, by: Actor, now: datetime) -> None:
-    """E6 let go: the variation takes effect."""
+    """E6 let go: the variation takes effect; where it cannot any more, it lapses. Frozen money only makes it wait."""
     variation = queries.open_variation(project.id)
     if variation is None or variation.state != "noticed":
         return
     permit(by, "project.take_effect", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E6", now)
+    if refused := obstacle(project, variation):
+        lapse(by, project, variation, refused.refusal.code, now)
+        return
     variation.effective_at = now
     move(variation, VARIATION, "take_effect", by=by, at=now, project=project.id)
     _take_effect(by, project, variation, now)
@@ -210,6 +235,17 @@ def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, 
         return
     move(variation, VARIATION, "void", by=by, at=now, project=project.id, outcome=outcome)
     _ended(project, variation, now)
+
+
+def lapse(by: Actor, project: Project, variation: Variation, why: str, now: datetime) -> None:
+    """It ends in public with the reason, a key of `LAPSES`; whoever proposed, confirmed or works by it is told."""
+    variation.decided_reason = why
+    move(variation, VARIATION, "lapse", by=by, at=now, project=project.id, why=why)
+    known = {"title": project.title, "number": variation.number, "why": say(LAPSES[why])}
+    told = parties.with_firm(project, variation.proposed_by) | {variation.decided_by}
+    inbox.send(told, say(NOT_POSSIBLE, **known), f"{url(project)}/plan", now)
+    words = say(LAPSED, code=project.code, **known)
+    disclose(project, "variation_ended", words, now, {**_facts(variation), "state": variation.state})
 
 
 def _ended(project: Project, variation: Variation, now: datetime) -> None:

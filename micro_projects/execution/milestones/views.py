@@ -22,12 +22,13 @@ from micro_projects.execution.project import page_queries, queries, refusals, ru
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import Check, Confirm, Inspect, Reason, Vary
-from micro_projects.execution.project.machine import MILESTONE_STATES, VARIATION_STATES
+from micro_projects.execution.project.machine import LAPSES, MILESTONE_STATES, VARIATION_STATES
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, now
+from micro_projects.web.refusals import words
 from micro_projects.web.unchanged import require_unchanged, shows
 
 
@@ -52,6 +53,7 @@ def plan(code: str) -> Any:
         steps=pages.course(whole),
         milestone_states=MILESTONE_STATES,
         variation_states=VARIATION_STATES,
+        lapses=LAPSES,
     )
 
 
@@ -152,8 +154,8 @@ def vary(code: str) -> Any:
         sign = {"more": 1, "less": -1, "same": 0}[form.direction.data]
         amount = (form.amount.data or ZERO) * sign
         one = milestones[form.milestone.data]
-        words = (form.days.data or 0, form.scope.data, form.reason.data or "")
-        variation_actions.propose_variation(me(), project, one, amount, *words, at)
+        said = (form.days.data or 0, form.scope.data, form.reason.data or "")
+        variation_actions.propose_variation(me(), project, one, amount, *said, at)
 
     return answer(
         project,
@@ -177,6 +179,8 @@ def decide_variation(code: str) -> Any:
     project, form = queries.project(code), Confirm()
     variation = queries.open_variation(project.id)
     waits = variation is not None and variation.waits_for_council
+    decidable = variation is not None and variation.state != "noticed" and not waits
+    refused = variation_actions.obstacle(project, variation) if variation and decidable else None
     return answer(
         project,
         "project.decide_variation",
@@ -186,7 +190,8 @@ def decide_variation(code: str) -> Any:
         template="execution/milestones/variation.html",
         variation=variation,
         waits=waits,
-        decidable=variation is not None and variation.state != "noticed" and not waits,
+        decidable=decidable,
+        obstacle=words(refused.refusal, refused.facts)[0] if refused else "",
         own=variation is not None and variation.proposed_by == me().id,
     )
 

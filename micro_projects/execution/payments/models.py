@@ -145,6 +145,7 @@ class Variation(HasState, Base):
     proposed_at: Mapped[datetime]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_reason: Mapped[str | None]
+    """The officer's words; of one that lapsed, a key of `machine.LAPSES`."""
     effective_at: Mapped[datetime | None]
 
     @property

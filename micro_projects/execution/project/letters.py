@@ -25,6 +25,7 @@ PAYMENT_REVERSED = N_(
 REVERSAL_DECLINED = N_("项目“%(title)s”第%(number)d号付款没有冲回，照旧有效。理由：%(reason)s")
 VARIED = N_("项目“%(title)s”第%(number)d号变更已经生效。")
 NOT_VARIED = N_("项目“%(title)s”第%(number)d号变更没有生效，原来的内容、金额和期限不变。")
+NOT_POSSIBLE = N_("项目“%(title)s”第%(number)d号变更已无法生效：%(why)s")
 FIRM_KEPT = N_("项目“%(title)s”不更换承接单位，合同继续。财务的理由：%(reason)s")
 GOES_ON = N_("议事会没有同意终止项目“%(title)s”，项目继续。")
 WORK_ENDED = N_("项目“%(title)s”已终止，没有做完的工作请不要再做。")

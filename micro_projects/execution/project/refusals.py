@@ -189,6 +189,12 @@ OVER_CAP = Refusal(
     N_("请减少追加金额，或分到下一个周期另行提案。"),
     422,
 )
+OVER_RESERVE = Refusal(
+    "over_reserve",
+    N_("变更预备金只剩%(left)s可以用，不够追加%(amount)s。"),
+    N_("请把追加的金额改到%(left)s以内；已经提出的，请街道不确认，再重新提出。"),
+    422,
+)
 NOTHING_VARIED = Refusal(
     "nothing_varied", N_("这项变更什么也没有改。"), N_("请填写金额、工期或内容的变化。"), 422
 )
@@ -197,6 +203,7 @@ VERIFIED_ALREADY = Refusal(
     N_("“%(milestone)s”已经核实，金额不能再变：追加的没有人核实过，核减的是已经挣得的。"),
     N_("请把变更写进还没有核实的节点。"),
 )
+TERMINATED = Refusal("terminated", N_("项目已经终止。"), N_("请查看项目页上的最新进展。"))
 SOONER_BY_FIRM = Refusal(
     "sooner_by_firm",
     N_("缩短工期要由承接单位自己提出：逾期要扣它的违约金。"),

@@ -1,0 +1,89 @@
+"""X6: a variation takes effect only while its money can be posted, and otherwise ends; the reserve is ¥100,000."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+
+from makers.pressing import published
+from makers.project_pages import ProjectPages
+from makers.projects import Works
+from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.procurement import rescope_actions
+from micro_projects.execution.project import queries
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def building(works: Works) -> Works:
+    """Works, whose cap is far above the reserve."""
+    return works.born(Money.yuan(18_000), "works").procuring().quoted().awarded().contracted().executing()
+
+
+def on_notice(pages: ProjectPages, yuan: int, number: int = 2) -> None:
+    pages.vary(yuan, number)
+    pages.carried()
+    pages.press("officer", "/variation")
+
+
+@contextmanager
+def unchecked(module: object, name: str) -> Iterator[None]:
+    """As an earlier release, which did not do this."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(module, name, lambda *args, **named: None)
+        yield
+
+
+def states(works: Works) -> list[str]:
+    return [one.state for one in queries.variations(works.project.id)]
+
+
+def test_no_more_is_proposed_than_the_reserve_holds(works: Works, pages: ProjectPages) -> None:
+    building(works.registered())
+    assert "只剩¥100,000.00可以用" in pages.vary(100_001, status=422)
+    works.born(Money.yuan(18_000), "works").procuring().quoted()
+    with pytest.raises(Refused, match="over_reserve"), act() as now:
+        rescope_actions.rescope(works.as_("officer"), works.project, Money.yuan(100_001), False, "太贵", now)
+
+
+@pytest.mark.each_database
+def test_what_is_on_notice_keeps_its_part_of_the_reserve(works: Works, pages: ProjectPages) -> None:
+    first = building(works.registered()).code
+    second = building(works).code
+    pages.vary(50_000)
+    pages.carried()
+    works.code = first
+    on_notice(pages, 60_000)
+    works.code = second
+    page = pages.opens("officer", "/variation")
+    assert "不能确认：变更预备金只剩¥40,000.00可以用" in page.text
+    assert "确认变更</button>" not in page.html
+    with pytest.raises(Refused, match="over_reserve"), act() as now:
+        variation_actions.confirm_variation(works.as_("officer"), works.project, now)
+    pages.press("officer", "/variation/refuse", reason="预备金不够")
+    on_notice(pages, 40_000)
+    works.pass_days(14)
+    assert states(works) == ["refused", "effective"]
+    assert ledger.balance(works.cycle_id, "variation_reserve") == Money(0)
+
+
+@pytest.mark.each_database
+def test_what_is_on_notice_and_cannot_be_posted_ends_with_its_reason(
+    works: Works, pages: ProjectPages
+) -> None:
+    building(works.registered())
+    with unchecked(variation_actions, "require_within"):
+        on_notice(pages, 100_001)
+    works.pass_days(14)
+    assert "已无法生效" in pages.read("", "/plan")
+    assert "变更预备金不够了" in pages.read("", "/plan")
+    assert "变更预备金不够了" in published("project.variation_ended")[0]
+    for login in ("worker1", "officer", "contractor1"):
+        assert "第1号变更已无法生效：变更预备金不够了。" in pages.letters(login)
+    assert works.verified(1, 2).accepted().project.state == "accepted"
