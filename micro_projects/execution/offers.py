@@ -13,6 +13,7 @@ from flask_babel import gettext as _
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.acceptance.rules import HEARD
 from micro_projects.execution.contracts.variation_actions import VARIABLE
+from micro_projects.execution.milestones import verifying
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import PaymentRequest, Variation
@@ -251,11 +252,12 @@ def _to_verify(seen: Seen) -> list[Offer]:
 def _worker(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if not can("project.verify"):
         return []
-    state = seen.whole.project.state
+    state, held = seen.whole.project.state, (_("这个节点的金额正在变更，办完以前不能核实。"),)
     made = [
         Offer(
             _("核实节点“%(title)s”", title=line.milestone.title),
             _at(seen, "verify", number=line.milestone.number),
+            held if verifying.holds(seen.variation, line.milestone.id, seen.whole.termination) else (),
         )
         for line in seen.milestones
         if line.milestone.state == "inspected"

@@ -12,6 +12,7 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contracts.queries import on_notice_elsewhere
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.milestones import verifying
 from micro_projects.execution.payments.conditions import payable
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
@@ -94,6 +95,8 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
     journal.write(by, "project.propose_variation", project.ref, now, number=number, fen=fen)
     what, holder = ("vary_council", "council") if variation.council else ("vary_officer", "officer")
     waiting.begin(project, what, holder, now)
+    if variation.milestone_id is not None:
+        verifying.hold(project, variation.milestone_id)
     words = say(PROPOSED, **_known(project, variation), reason=variation.reason)
     disclose(project, "variation_proposed", words, now, _facts(variation))
     return variation
@@ -241,6 +244,7 @@ def lapse(by: Actor, project: Project, variation: Variation, why: str, now: date
     """It ends in public with the reason, a key of `LAPSES`; whoever proposed, confirmed or works by it is told."""
     variation.decided_reason = why
     move(variation, VARIATION, "lapse", by=by, at=now, project=project.id, why=why)
+    verifying.go_on(project, variation, _milestone_of(variation), now)
     known = {"title": project.title, "number": variation.number, "why": say(LAPSES[why])}
     told = parties.with_firm(project, variation.proposed_by) | {variation.decided_by}
     inbox.send(told, say(NOT_POSSIBLE, **known), f"{url(project)}/plan", now)
@@ -252,6 +256,7 @@ def _ended(project: Project, variation: Variation, now: datetime) -> None:
     known = {"code": project.code, "title": project.title, "number": variation.number}
     reason = variation.decided_reason
     words = say(REFUSED, **known, reason=reason) if reason else say(ENDED, **known)
+    verifying.go_on(project, variation, _milestone_of(variation), now)
     _tell(project, variation, NOT_VARIED, now)
     disclose(project, "variation_ended", words, now, {**_facts(variation), "state": variation.state})
 
@@ -264,6 +269,7 @@ def _tell(project: Project, variation: Variation, letter: str, now: datetime) ->
 
 def _take_effect(by: Actor, project: Project, variation: Variation, now: datetime) -> None:
     words = say(EFFECTIVE, **_known(project, variation))
+    verifying.go_on(project, variation, _milestone_of(variation), now)
     _tell(project, variation, VARIED, now)
     if variation.milestone_id is None:
         _rescope(project, variation, now)
