@@ -31,6 +31,7 @@ AWARD = N_(
     "项目%(code)s“%(title)s”拟由%(firm)s承接，报价%(amount)s。任何供应商或受影响的人都可以在公示期内提出异议。"
 )
 CANCELLED = N_("项目%(code)s“%(title)s”的中选结果已取消，将重新确定承接单位。")
+CANCELLED_FOR_GOOD = N_("项目%(code)s“%(title)s”的中选结果已取消。项目已经终止，不再确定承接单位。")
 
 
 def award(by: Actor, project: Project, contractor_id: int, reason: str, now: datetime) -> Award:
@@ -128,10 +129,11 @@ def _post_award(
 def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
     """An objection to E1 was upheld: a wrong fact is put right and posted again, else the award falls.
 
-    Upheld against the substance another quotation may be chosen; against the procedure all of them are void.
+    Upheld against the substance another quotation may be chosen; against the procedure all of them are void. Of a
+    terminated project nothing is posted again, and nobody else is chosen.
     """
-    made = queries.award(project.id)
-    if made is None:
+    made, over = queries.award(project.id), project.state == "terminated"
+    if made is None or (over and outcome == "fact"):
         return
     quotation = db.session.get_one(Quotation, made.quotation_id)
     invitation = db.session.get_one(Procurement, quotation.procurement_id)
@@ -143,7 +145,7 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     if outcome == "procedure":
         invitation.void_at, invitation.void_why = now, outcome
     cancel_award(by, project, made, notice.code, now)
-    words = say(CANCELLED, code=project.code, title=project.title)
+    words = say(CANCELLED_FOR_GOOD if over else CANCELLED, code=project.code, title=project.title)
     disclose(project, "award_cancelled", words, now, {"outcome": outcome})
 
 
@@ -153,4 +155,7 @@ def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: dat
     db.session.flush()
     journal.write(by, "project.cancel_award", project.ref, now, award=made.id)
     waiting.meet(project, "contract", now)
-    waiting.begin(project, "award", "officer", now, due=places.due_after(now, pack_of(project).award_days))
+    if project.state != "terminated":
+        waiting.begin(
+            project, "award", "officer", now, due=places.due_after(now, pack_of(project).award_days)
+        )
