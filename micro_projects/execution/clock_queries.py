@@ -6,15 +6,17 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Select, Text, cast, exists, select
+from sqlalchemy import Select, Text, cast, exists, or_, select
 
 from micro_projects.community.journal.models import DueWork
 from micro_projects.community.journal.waiting import Day, Moment
 from micro_projects.execution.ending.retention_queries import ASKED_WITHIN
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.months import months_over
-from micro_projects.execution.project.models import Contract, Mending, Project, Wait
+from micro_projects.execution.project.models import Contract, Mending, Pause, Project, Variation, Wait
+from micro_projects.execution.project.queries import OPEN_VARIATIONS
 from micro_projects.execution.project.rules import REPORTED
+from micro_projects.execution.project.waiting import OF_RUNNING
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 
@@ -48,6 +50,16 @@ def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:
     """Mendings that are still waited for, though the time to ask for their pay is over."""
     query = select(Mending.id, Mending.at).join(Wait, (Wait.what == "mend") & (Wait.ref_id == Mending.id))
     return query.where(Wait.met_at.is_(None), Mending.at <= now - ASKED_WITHIN)
+
+
+def select_left_running() -> Select[*tuple[Any, ...]]:
+    """Terminated projects with a variation or a pause that is open, or that wait for what nobody can do."""
+    left = or_(
+        exists().where(Variation.project_id == Project.id, Variation.state.in_(OPEN_VARIATIONS)),
+        exists().where(Pause.project_id == Project.id, Pause.resumed_at.is_(None)),
+        exists().where(Wait.project_id == Project.id, Wait.met_at.is_(None), Wait.what.in_(OF_RUNNING)),
+    )
+    return select(Project.id, Project.state_since).where(Project.state == "terminated", left)
 
 
 def overdue(now: datetime) -> Sequence[tuple[int, datetime]]:

@@ -150,7 +150,7 @@ KINDS = (
     DisclosureKind(
         "project.variation_ended",
         N_("变更终止"),
-        N_("变更没有通过或作废时公开。"),
+        N_("变更没有通过、作废或无法生效时公开。"),
         "project.decide_variation",
     ),
     DisclosureKind(

@@ -7,7 +7,7 @@ from datetime import date, datetime
 
 from micro_projects.community.journal.waiting import NOW, TODAY, any_of
 from micro_projects.execution import clock_queries
-from micro_projects.execution.ending import retention_actions, retention_queries
+from micro_projects.execution.ending import retention_actions, retention_queries, termination_actions
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.procurement import keys as procurement_keys
 from micro_projects.execution.procurement import queries as procurement_queries
@@ -71,6 +71,17 @@ def let_mending_lapse(due: Due, now: datetime) -> None:
     retention_actions.let_mending_lapse(CLOCK_ACTOR, queries.by_id(mending.project_id), mending, now)
 
 
+def left_running(now: datetime) -> Iterator[Due]:
+    """Terminated projects in which something still runs."""
+    for project_id, since in db.session.execute(clock_queries.select_left_running()):
+        yield Due(str(project_id), since)
+
+
+def clear_up(due: Due, now: datetime) -> None:
+    """End it."""
+    termination_actions.clear_up(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
+
+
 def keys_left(now: datetime) -> Iterator[Due]:
     """Keys of invitations that were rolled back or opened: the power went before the file did."""
     if procurement_keys.pairs().empty():
@@ -101,5 +112,6 @@ JOBS = (
         let_mending_lapse,
         among=any_of(clock_queries.select_unasked_mendings(NOW)),
     ),
+    Job("project.clear_up", left_running, clear_up, among=any_of(clock_queries.select_left_running())),
     Job("project.progress", progress, disclose_progress, among=Project.state.in_(REPORTED)),
 )

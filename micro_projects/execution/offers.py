@@ -113,7 +113,7 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "acceptance":
         made.append(_to_accept(seen))
     variation = seen.variation
-    if variation and variation.state != "noticed":
+    if variation and variation.state != "noticed" and state != "terminated":
         blocked = (_("要先由议事会表决。"),) if variation.waits_for_council else ()
         made.append(Offer(_("确认变更"), _at(seen, "decide_variation"), blocked))
     ending = whole.termination

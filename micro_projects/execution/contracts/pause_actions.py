@@ -49,9 +49,14 @@ def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime
 
 def end_with_contract(by: Actor, project: Project, reason: str, now: datetime) -> None:
     """The firm that stood still is replaced: nothing is due later, for the next contract has dates of its own."""
+    close(project, by.id, reason, now)
+
+
+def close(project: Project, person_id: int, reason: str, at: datetime) -> None:
+    """A pause ends, if there is one, though the work does not go on."""
     made = queries.pause(project.id)
     if made is not None:
-        made.resumed_at, made.resumed_by, made.resumed_reason, made.days = now, by.id, reason, 0
+        made.resumed_at, made.resumed_by, made.resumed_reason, made.days = at, person_id, reason, 0
         db.session.flush()
 
 

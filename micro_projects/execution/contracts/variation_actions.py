@@ -158,7 +158,9 @@ def _facts(variation: Variation) -> dict[str, object]:
 
 
 def variation_decided(project: Project, carried: bool, by: Actor, now: datetime) -> None:
-    """The council's motion on the open variation was declared."""
+    """The council's motion on the open variation was declared; of a project terminated meanwhile it changes nothing."""
+    if project.state == "terminated":
+        return
     variation = found(queries.open_variation(project.id), refusals.NO_SUCH_PART)
     move(variation, VARIATION, "carry" if carried else "lose", by=by, at=now, project=project.id)
     waiting.meet(project, "vary_council", now)

@@ -9,6 +9,7 @@ from micro_projects.community.journal.actions import move
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
@@ -171,6 +172,7 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     waiting.meet_all(project, now)
     _drop_rest(by, project, now)
     made.confirmed_by, made.confirmed_at, made.closed_at = by.id, now, now
+    _end_what_runs(by, project, made, now)
     balances = ledger.balances(project.id)
     made.remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - kept
     months = pack_of(project).retention_months
@@ -224,6 +226,23 @@ def _drop_rest(by: Actor, project: Project, now: datetime) -> None:
     for milestone in queries.milestones(contract.id):
         if milestone.state != "verified":
             move(milestone, MILESTONE, "drop", by=by, at=now)
+
+
+def _end_what_runs(by: Actor, project: Project, made: Termination, now: datetime) -> None:
+    """A pause ends when the project did, and an open variation lapses."""
+    assert made.confirmed_by is not None and made.confirmed_at is not None
+    pause_actions.close(project, made.confirmed_by, made.reason, made.confirmed_at)
+    if variation := queries.open_variation(project.id):
+        variation_actions.lapse(by, project, variation, "terminated", now)
+
+
+def clear_up(by: Actor, project: Project, now: datetime) -> None:
+    """What an earlier release left running in a terminated project ends."""
+    permit(by, "project.clear_up", project.place_id, project.path)
+    journal.write(by, "project.clear_up", project.ref, now)
+    for what in waiting.OF_RUNNING:
+        waiting.meet(project, what, now)
+    _end_what_runs(by, project, found(queries.termination(project.id), refusals.NO_MOTION), now)
 
 
 def record_reclaim(by: Actor, project: Project, now: datetime) -> None:

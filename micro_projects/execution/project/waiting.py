@@ -29,6 +29,8 @@ ASKS = ("ask_rest", "request_again")
 """What a firm is to ask for: its own money, which waits for it after the limit as well."""
 OF_FIRMS = (*ASKS, "reclaim")
 """What stays open between a firm and the public though the project is over: money on either side."""
+OF_RUNNING = ("award", "vary_council", "vary_officer")
+"""What an objection or a motion begins, and nobody can do in a terminated project."""
 WORK = ("deliver", "request_acceptance")
 """What the contractor is to do by the contract's dates."""
 

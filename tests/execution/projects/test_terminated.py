@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 from sqlalchemy import select
 
@@ -10,10 +12,13 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.execution.ending import termination_actions
+from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import award_actions
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import queries, waiting
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -36,3 +41,54 @@ def test_an_objection_to_the_award_promises_no_other(works: Works, pages: Projec
     assert len(published("notice.E1")) == 1
     said = select(LogEntry.sentence).where(LogEntry.kind == "project.award_cancelled")
     assert list(db.session.scalars(said)) == ([] if outcome == "fact" else [award_actions.CANCELLED_FOR_GOOD])
+
+
+@pytest.mark.parametrize("state", ["small", "proposed", "moved", "noticed"])
+def test_an_open_variation_lapses_with_its_project(works: Works, pages: ProjectPages, state: str) -> None:
+    works.to_execution()
+    pages.vary(1_000 if state == "small" else 5_000)
+    if state in ("moved", "noticed"):
+        pages.carried()
+    if state == "noticed":
+        pages.press("officer", "/variation")
+    works.terminating()
+    assert "确认变更" not in pages.press("officer", "/terminate")
+    assert not calls("agenda_due", "project.vary", works.founded.community, works.now)
+    pages.carried()  # it was being voted on
+    works.pass_days(14)
+    assert [one.state for one in queries.variations(works.project.id)] == ["lapsed"]
+    assert "已无法生效：项目已经终止。" in pages.letters("worker1")
+    assert pages.waits() == []
+    assert ledger.balance(works.project.id, "contracted") == Money(0)
+
+
+def paused(works: Works, pages: ProjectPages) -> None:
+    until = works.today() + timedelta(days=30)
+    pages.press("officer", "/suspend", reason="冬季停工", until_on=until.isoformat())
+
+
+def test_a_pause_ends_with_its_project(works: Works, pages: ProjectPages) -> None:
+    paused(works.to_execution(), pages)
+    works.terminating()
+    pages.press("officer", "/terminate")
+    assert "没有恢复，合同提前结束" in pages.read("", "/plan")
+
+
+@pytest.mark.each_database
+def test_the_clock_ends_what_an_earlier_release_left_running(
+    works: Works, pages: ProjectPages, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    paused(works.to_execution(), pages)
+    pages.vary(1_000)
+    works.terminating()
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(termination_actions, "_end_what_runs", lambda *args: None)
+        assert "确认变更" not in pages.press("officer", "/terminate")
+    with act() as now:
+        waiting.begin(works.project, "award", "officer", now, due=now + timedelta(days=1))
+    assert "不能确认：项目已经终止" in pages.read("officer", "/variation")
+    works.pass_days(2)
+    assert queries.open_variation(works.project.id) is None
+    assert "没有恢复，合同提前结束" in pages.read("", "/plan")
+    assert pages.waits() == []
+    assert not published("project.overdue")

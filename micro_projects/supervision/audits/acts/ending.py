@@ -10,6 +10,7 @@ WORDS = {
     "check_item.pass": N_("验收一项合格"),
     "check_item.skip": N_("验收一项不适用"),
     "project.answer_impression": N_("答复使用感受"),
+    "project.clear_up": N_("了结已终止项目的未完事项"),
     "project.lapse_mending": N_("代修过期没有请款"),
     "project.order_mending": N_("交给别的单位代修"),
     "project.rectified": N_("整改合格"),
