@@ -33,6 +33,8 @@ class Actor:
     rolls: tuple[OnRoll, ...] = ()
     unread: int = field(default=0, compare=False)
     """Letters not read yet, for the menu."""
+    resting: tuple[Holding, ...] = ()
+    """Offices that grant nothing in this sign-in, for want of its second step. They forbid as much as ever."""
     roles: frozenset[str] = field(init=False)
 
     def __post_init__(self) -> None:
@@ -43,6 +45,15 @@ class Actor:
         """The person's id; the clock has none and must not be asked."""
         assert self.person_id is not None, "the clock is nobody"
         return self.person_id
+
+    @property
+    def bound_by(self) -> tuple[Holding, ...]:
+        """All that is held, resting or not: what to ask where somebody is refused because of a role."""
+        return self.holdings + self.resting
+
+    def is_bound_by(self, roles: frozenset[str]) -> bool:
+        """Whether one of `roles` is among `bound_by`, in whatever place."""
+        return any(h.role in roles for h in self.bound_by)
 
     def holds(self, roles: frozenset[str], path: str) -> bool:
         """Whether one of `roles` is held in the place of `path` or above it."""

@@ -35,7 +35,7 @@ def only_its_authors() -> None:
     """No office reads what was never submitted, on whatever page; a worker does, who may have typed it."""
     code = str((request.view_args or {}).get("code", ""))
     actor = me_or_none() if code.startswith("draft-") else None
-    if actor is not None and actor.holdings and (draft := queries.find(code)) is not None:
+    if actor is not None and actor.bound_by and (draft := queries.find(code)) is not None:
         require(draft.author_id == actor.person_id or is_worker(actor, draft.path), rules.NO_PROPOSAL)
 
 

@@ -203,7 +203,7 @@ def set_anew(by: Actor, place: Place, account: Account, new_hash: str, now: date
 
 def require_own_hand(by: Actor, now: datetime) -> None:
     """Refuse who could be two people in one payment: who gives out accounts, and who just got theirs from others."""
-    require("admin" not in by.roles, rules.GIVES_ACCOUNTS)
+    require(not by.is_bound_by(frozenset({"admin"})), rules.GIVES_ACCOUNTS)
     since = office_queries.password_set_by_others(by.id, now - rules.THEIRS_AFTER)
     require(since is None, rules.NOT_YET_THEIRS, until=since and since + rules.THEIRS_AFTER)
 

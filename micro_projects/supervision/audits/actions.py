@@ -149,4 +149,4 @@ def period(audit: Audit) -> tuple[datetime, datetime]:
 
 def require_independent(by: Actor, path: str) -> None:
     """Refuse whoever handles what is audited."""
-    require(rules.independent(path, [(h.role, h.path) for h in by.holdings]), rules.NOT_INDEPENDENT)
+    require(rules.independent(path, [(h.role, h.path) for h in by.bound_by]), rules.NOT_INDEPENDENT)

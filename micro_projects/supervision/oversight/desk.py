@@ -25,7 +25,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             DeskItem(LOT, "oversight.lot", {"code": p.code}, p.call.lot_due_at, {"title": p.title})
             for p in desk_queries.lots_to_prepare(actor, now)
         ]
-    if "supervisor" in actor.roles or (actor.rolls and not actor.roles & rules.NOT_FREE):
+    if "supervisor" in actor.roles or (actor.rolls and not actor.is_bound_by(rules.NOT_FREE)):
         items += [_own(p) for p in desk_queries.own_projects(actor, now)]
     if actor.roles:
         items += [

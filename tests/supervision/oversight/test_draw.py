@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -87,6 +88,8 @@ def test_who_handles_projects_cannot_even_as_a_resident(works: Watched, role: st
             now,
         )
     assert refusal(actions.consent, works.as_("resident11"), works.project) == "handles_it"
+    resting = replace(works.as_("resident11"), holdings=(), resting=works.as_("resident11").holdings)
+    assert refusal(actions.consent, resting, works.project) == "handles_it"
 
 
 def test_who_came_to_handle_projects_after_consenting_is_not_in_the_lot(works: Watched) -> None:

@@ -18,7 +18,7 @@ from micro_projects.web.access import permit
 def forget_contacts(by: Actor, now: datetime) -> None:
     """One's telephone, address and where messages go."""
     permit(by, "people.forget_contacts", 0, "")
-    require(not by.holdings, rules.HOLDS_OFFICE)
+    require(not by.bound_by, rules.HOLDS_OFFICE)
     _forget(by.id, rules.CONTACTS)
     journal.write(by, "people.forget_contacts", None, now)
 
@@ -26,7 +26,7 @@ def forget_contacts(by: Actor, now: datetime) -> None:
 def close_account(by: Actor, now: datetime) -> None:
     """No password opens it any more, as before the first code; the place on the roll is the community's, and stays."""
     permit(by, "people.close_account", 0, "")
-    require(not by.holdings, rules.HOLDS_OFFICE)
+    require(not by.bound_by, rules.HOLDS_OFFICE)
     account = db.session.get_one(Account, by.id)
     account.password_hash, account.epoch = "", account.epoch + 1
     _forget(by.id, rules.CONTACTS)

@@ -18,8 +18,8 @@ class SignedIn(UserMixin):  # type: ignore[misc]
     """What Flask-Login holds; its id is ``person:epoch``, so that a changed password ends older sign-ins.
 
     Behind it stands since when, in seconds since 1970, after signing in with a code as well (`two_steps`). Where the
-    application asks for that, who came without acts as the resident they are: `actor` has none of the offices of
-    `two_step_rules.OFFICES`, and `full` has.
+    application asks for that, who came without acts as the resident they are: the offices of `two_step_rules.OFFICES`
+    are `resting` in `actor`, and held in `full`.
     """
 
     def __init__(self, actor: Actor, epoch: int, two_steps: int | None) -> None:
@@ -35,7 +35,11 @@ def _asked_of(actor: Actor) -> bool:
 
 
 def _without_offices(actor: Actor) -> Actor:
-    return replace(actor, holdings=tuple(h for h in actor.holdings if h.role not in OFFICES))
+    return replace(
+        actor,
+        holdings=tuple(h for h in actor.holdings if h.role not in OFFICES),
+        resting=tuple(h for h in actor.holdings if h.role in OFFICES),
+    )
 
 
 def load(session_id: str) -> SignedIn | None:

@@ -13,6 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require
 from micro_projects.supervision.audits import queries, rules
+from micro_projects.supervision.audits.actions import require_independent
 from micro_projects.supervision.audits.models import Unmasking
 from micro_projects.web.access import permit
 
@@ -45,6 +46,7 @@ def _note(
     file_id: int | None = None,
 ) -> None:
     audit = found(queries.covering(by, place.path, now), rules.OUT_OF_TERM)
+    require_independent(by, place.path)
     db.session.add(
         Unmasking(
             audit_id=audit.id,

@@ -53,7 +53,7 @@ def consent(by: Actor, project: Project, now: datetime) -> None:
     call = queries.supervision(project.id)
     require(now < call.consent_until, rules.CALL_OVER)
     require(by.id not in interested(project), rules.INTERESTED)
-    require(not (by.roles & rules.NOT_FREE), rules.HANDLES_IT)
+    require(not by.is_bound_by(rules.NOT_FREE), rules.HANDLES_IT)
     require(not seat_queries.full([by.id], call.load), rules.ENOUGH, most=call.load)
     row = db.session.get(Consent, (project.id, by.id))
     require(row is None or row.withdrawn_at is not None, rules.ALREADY_IN)

@@ -100,7 +100,7 @@ def _why_not(about: Project) -> str:
         return ""
     if not may(who, "supervision.consent", about.place_id, about.path):
         return "not_on_roll"
-    if who.roles & rules.NOT_FREE:
+    if who.is_bound_by(rules.NOT_FREE):
         return "handles"
     return "interested" if who.id in actions.interested(about) else ""
 

@@ -1,0 +1,16 @@
+"""People who come to the pages of a founded district."""
+
+from __future__ import annotations
+
+import pytest
+from flask import Flask
+
+from makers.visits import Visits
+from micro_projects.demo.founding import Founded
+from micro_projects.kernel.clock import ManualClock
+
+
+@pytest.fixture
+def visits(inside: Flask, clock: ManualClock, founded: Founded) -> Visits:
+    """Everybody's browsers."""
+    return Visits(inside, clock)

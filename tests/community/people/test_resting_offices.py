@@ -1,0 +1,68 @@
+"""An office whose holder came without the second step grants nothing, and forbids as much as ever."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers import counter
+from micro_projects.community.people import actions, queries
+from micro_projects.community.people.sign_in.sessions import SignedIn
+from micro_projects.kernel.refusal import Refused
+from micro_projects.supervision.audits.flags import unmask_actions
+from micro_projects.supervision.audits.rules import NOT_INDEPENDENT
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+AUDIT = {
+    "place": "FT-LH",
+    "title": "年度审计",
+    "questions": "付款对不对？",
+    "since": "2026-01-01",
+    "until": "2026-03-01",
+    "ends": "2026-04-01",
+}
+
+
+def resting(visits, founded, login):
+    counter.settle(visits, two_step=True)
+    return SignedIn(founded.actor(login, visits.clock.now()), 0, None).actor
+
+
+def test_it_grants_nothing(visits):
+    counter.settle(visits, two_step=True)
+    visits.sees("worker1", "/c/FT-LH/requests", 403)
+    visits.sees("admin", "/people/FT-LH", 403)
+
+
+@pytest.mark.parametrize("two_step", [False, True])
+def test_who_handles_a_place_does_not_audit_it(visits, two_step):
+    counter.give(visits, "finance", "auditor", "QH")
+    counter.settle(visits, two_step=two_step)
+    assert NOT_INDEPENDENT.why in visits.sends("finance", "/audits/new", NOT_INDEPENDENT.status, **AUDIT)
+    visits.sends("auditor", "/audits/new", **AUDIT)
+
+
+def test_nor_lifts_a_mask_in_the_audit_of_another(visits, founded):
+    counter.give(visits, "finance", "auditor", "QH")
+    visits.sends("auditor", "/audits/new", **AUDIT)
+    person = counter.person_of("resident05")
+    with pytest.raises(Refused) as refused, act() as now:
+        unmask_actions.unmask_person(
+            resting(visits, founded, "finance"), founded.place(), person, "核对", now
+        )
+    assert refused.value.refusal is NOT_INDEPENDENT
+
+
+def test_who_is_in_office_keeps_account_and_contacts(visits):
+    counter.settle(visits, two_step=True)
+    assert "注销我的账号" not in visits.sees("finance", "/account/data")
+    for path in ("/account/data/close", "/account/data/contacts"):
+        assert "您现在担任职务" in visits.sends("finance", path, 409)
+    counter.fresh()
+    assert queries.account("finance").password_hash
+
+
+def test_an_administrator_has_no_hand_in_a_payment(visits, founded, clock):
+    with pytest.raises(Refused) as refused:
+        actions.require_own_hand(resting(visits, founded, "admin"), clock.now())
+    assert refused.value.refusal.code == "gives_accounts"

@@ -1,0 +1,52 @@
+"""What happens at a community's counter and on the administrator's page, through the pages."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from makers.visits import Visits
+from micro_projects.community.people import queries as people
+from micro_projects.extensions import db
+
+NAME, NUMBER, PHONE = "王秀兰", "11010519491231002X", "13800138000"
+NEW_PHONE = "13900139000"
+
+
+def fresh() -> None:
+    """What the pages wrote is read from now on."""
+    db.session.rollback()
+    db.session.expire_all()
+
+
+def settle(visits: Visits, **settings: Any) -> None:
+    """Other settings from now on."""
+    visits.app.extensions["settings"] = replace(visits.app.extensions["settings"], **settings)
+
+
+def person_of(login: str) -> int:
+    """Whose account it is."""
+    fresh()
+    return people.account(login).person_id
+
+
+def add(visits: Visits, worker: str = "worker1", place: str = "FT-LH", **other: str) -> int:
+    """A resident is put on a roll; who she is."""
+    typed = {"national_id": NUMBER, "name": NAME, "household": "3-101", "phone": PHONE, "grid": ""}
+    visits.sends(worker, f"/c/{place}/roll/new", **typed | other)
+    fresh()
+    return people.person_with("national_id", NUMBER)
+
+
+def remove(visits: Visits, person: int) -> None:
+    """Somebody leaves the roll of Lianhua."""
+    fresh()
+    visits.sends("worker1", f"/c/FT-LH/roll/{people.entry_of(person).code}/remove", reason="搬走")
+    fresh()
+
+
+def give(visits: Visits, who: str, role: str, place: str = "FT-LH", from_on: str = "", **other: str) -> None:
+    """A role, from today unless a day is said; `who` is an account or an identity number."""
+    typed = {"login": who, "role": role, "from_on": from_on or visits.clock.now().date().isoformat(), **other}
+    visits.sends("admin", f"/people/{place}/give", **{f"giving-{name}": one for name, one in typed.items()})
+    fresh()
