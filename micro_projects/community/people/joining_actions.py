@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Select, delete, func, or_, select, update
+from sqlalchemy import Select, delete, func, or_, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import actions, queries, rules
-from micro_projects.community.people.activation.models import Activation
+from micro_projects.community.people.activation import ending
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import Account, Person, PersonSecret
 from micro_projects.community.people.own_data.rules import CONTACTS
@@ -90,11 +90,7 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> None:
     account = db.session.get(Account, double.id)
     if account is not None and account.closed_at is None:
         account.closed_at, account.epoch = now, account.epoch + 1
-    db.session.execute(
-        update(Activation)
-        .where(Activation.person_id == double.id, Activation.used_at.is_(None), Activation.ended_at.is_(None))
-        .values(ended_at=now)
-    )
+    ending.end_codes([double.id], now)
     journal.write(by, "people.join", None, now, person=kept.id, double=double.id)
 
 

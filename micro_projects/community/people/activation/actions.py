@@ -7,10 +7,10 @@ from collections.abc import Collection, Mapping
 from datetime import datetime, timedelta
 
 from flask import url_for
-from sqlalchemy import update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions, queries, rules
+from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation import rules as code_rules
 from micro_projects.community.people.activation.letters import RENEWED
@@ -61,18 +61,7 @@ def let_serve(
     life: timedelta = code_rules.LIFE,
 ) -> list[Activation]:
     """The same for codes of which only the hash is known; `channels` says by what each leaves, if not on paper."""
-    ids = list(macs)
-    for start in range(0, len(ids), 500):
-        db.session.execute(
-            update(Activation)
-            .where(
-                Activation.person_id.in_(ids[start : start + 500]),
-                Activation.used_at.is_(None),
-                Activation.ended_at.is_(None),
-            )
-            .values(ended_at=now)
-            .execution_options(synchronize_session=False)
-        )
+    ending.end_codes(list(macs), now)
     made = [
         Activation(
             person_id=person_id,

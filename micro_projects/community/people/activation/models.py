@@ -36,7 +36,7 @@ class Activation(Base):
     expires_at: Mapped[datetime]
     used_at: Mapped[datetime | None]
     ended_at: Mapped[datetime | None]
-    """A later code of the same person took its place, or the message with it did not arrive."""
+    """A later code of the same person took its place, its message did not arrive, or see `ending.py`."""
     channel: Mapped[str] = mapped_column(server_default="")
     """A key of `rules.ADDRESSES`; empty: on a printed slip."""
     sent_at: Mapped[datetime | None]

@@ -7,6 +7,7 @@ from datetime import datetime
 from sqlalchemy import delete
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import Account, PersonKey, PersonSecret
 from micro_projects.community.people.own_data import rules
 from micro_projects.extensions import db
@@ -20,6 +21,7 @@ def forget_contacts(by: Actor, now: datetime) -> None:
     permit(by, "people.forget_contacts", 0, "")
     require(not by.bound_by, rules.HOLDS_OFFICE)
     _forget(by.id, rules.CONTACTS)
+    ending.end_sent([by.id], rules.CONTACTS, now)
     journal.write(by, "people.forget_contacts", None, now)
 
 

@@ -180,5 +180,5 @@ def change_phone(by: Actor, national_id: str, phone: str, now: datetime) -> None
 def take_phone(by: Actor, phone: str, now: datetime) -> None:
     """It is confirmed, and written."""
     permit(by, "people.change_phone", 0, "")
-    resident_actions.write_phone(by.id, phone)
+    resident_actions.write_phone(by.id, phone, now)
     journal.write(by, "people.change_phone", None, now)

@@ -14,6 +14,7 @@ from sqlalchemy import ColumnElement, Table, bindparam, delete, exists, update
 from micro_projects import bulk, early
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import Person, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, comparing, seen
 from micro_projects.community.people.roll.rules import ROLL_MOVED
@@ -109,7 +110,7 @@ def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetim
     numbers = [secret.index for one in new for secret in one.secrets if secret.kind == "national_id"]
     require(not comparing.known([index for index in numbers if index]), ROLL_MOVED)
     persons, at = _persons(by, new, now), bulk.stored(now)
-    _reseal([(one.person_id, one) for one in newcomers if one.person_id is not None])
+    _reseal([(one.person_id, one) for one in newcomers if one.person_id is not None], now)
     not_yet = (at, waiting) if waiting else (None, None)
     bulk.put(
         RollEntry,
@@ -155,8 +156,10 @@ def _secrets(of: Iterable[tuple[int, Newcomer | Mended]]) -> None:
     )
 
 
-def _reseal(of: Sequence[tuple[int, Newcomer | Mended]]) -> None:
+def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> None:
     """New secrets in the place of the old of their kinds."""
+    phones = {id_: secret.index for id_, one in of for secret in one.secrets if secret.kind == "phone"}
+    ending.before_new_phones(phones, now)
     for kind in sorted({secret.kind for _id, one in of for secret in one.secrets}):
         persons = [id_ for id_, one in of if any(secret.kind == kind for secret in one.secrets)]
         for ids in _some(persons):
@@ -167,7 +170,7 @@ def _reseal(of: Sequence[tuple[int, Newcomer | Mended]]) -> None:
 
 def mend(by: Actor, mended: Sequence[Mended], now: datetime) -> None:
     """Write what changed of people who stay."""
-    _reseal([(one.changed.was.person_id, one) for one in mended])
+    _reseal([(one.changed.was.person_id, one) for one in mended], now)
     _update(
         update(_PERSON).where(_PERSON.c.id == bindparam("p")).values(public_name=bindparam("shown")),
         [{"p": one.changed.was.person_id, "shown": one.shown} for one in mended if one.shown],

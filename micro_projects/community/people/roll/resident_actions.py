@@ -9,6 +9,7 @@ from sqlalchemy import delete
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions, queries, rules
+from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, resident_rules, sealing
 from micro_projects.community.places.models import Place
@@ -72,7 +73,7 @@ def mend_resident(
         _correct_number(entry, said.national_id, why, now)
     if said.name:
         _rename(entry.person_id, said.name)
-    _seal(entry.person_id, said)
+    _seal(entry.person_id, said, now)
     entry.household = said.household or entry.household
     entry.grid_id = said.grid_id or entry.grid_id
     facts = {"why": why} if said.national_id else {}
@@ -92,9 +93,9 @@ def mend_resident(
     calls.emit("resident_mended", "person", entry.person_id, now)
 
 
-def write_phone(person_id: int, phone: str) -> None:
+def write_phone(person_id: int, phone: str, now: datetime) -> None:
     """A new telephone of somebody, on the roll or not. The caller's act is journalled."""
-    _seal(person_id, Details(phone=phone))
+    _seal(person_id, Details(phone=phone), now)
     db.session.flush()
     if (entry := queries.entry_of(person_id)) is not None:
         clues.put(clues.prepare([entry]))
@@ -115,9 +116,11 @@ def _rename(person_id: int, name: str) -> None:
     person.public_name = name if in_full else public_name(name)
 
 
-def _seal(person_id: int, said: Details) -> None:
+def _seal(person_id: int, said: Details, now: datetime) -> None:
     key = found(queries.key_of(person_id), rules.NO_ENTRY)
     new = sealing.sealed(key, name=said.name, national_id=said.national_id, phone=said.phone)
+    if said.phone:
+        ending.before_new_phones({person_id: queries.vault().index("phone", said.phone)}, now)
     kinds = [one.kind for one in new]
     db.session.execute(
         delete(PersonSecret).where(PersonSecret.person_id == person_id, PersonSecret.kind.in_(kinds))

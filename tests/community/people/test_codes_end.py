@@ -1,0 +1,84 @@
+"""A code serves only while what it was given for holds."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from makers import counter
+from makers.counter import NAME, NEW_PHONE, NUMBER, PHONE
+from micro_projects.community.delivery.sending import send_due
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation import actions as activating
+from micro_projects.community.people.roll import renewal_actions, renewing
+from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def slip(founded, person):
+    with act() as now:
+        drawn = activating.draw([person])
+        activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
+    return drawn[person]
+
+
+def sent(visits, person):
+    """The code that a message brings."""
+    counter.settle(visits, sms_url="http://127.0.0.1/never-asked")
+    visits.sends("worker1", f"/people/FT-LH/codes/{queries.persons([person])[0].token}")
+    counter.fresh()
+    got = []
+    send_due(visits.app, {"sms": lambda to, message: got.append(message.text)})
+    return re.search(r"#([\w-]+)", got[0])[1]
+
+
+def serves(visits, code):
+    answer = visits.app.test_client().post("/activate", data={"code": code})
+    assert answer.status_code == 303 or "已经作废" in answer.text
+    return answer.status_code == 303
+
+
+def at_counter(visits, founded, person, phone):
+    counter.fresh()
+    entry = queries.entry_of(person).code
+    visits.sends("worker1", f"/c/FT-LH/roll/{entry}/mend", phone=phone, grid="", why="")
+
+
+def by_file(visits, founded, person, phone):
+    counter.fresh()
+    lines = [RollLine(2, NAME, NUMBER, phone, "3-102", None)]
+    renewing.renew(
+        CLOCK_ACTOR, founded.place(), lines, renewal_actions.renew, leave=False, arrivals=lambda _: True
+    )
+
+
+def back_by_file(visits, founded, person, phone):
+    counter.remove(visits, person)
+    by_file(visits, founded, person, phone)
+
+
+@pytest.mark.parametrize("mend", [at_counter, by_file, back_by_file])
+def test_a_code_sent_to_a_wrong_number_ends_when_the_number_is_mended(visits, founded, mend):
+    person = counter.add(visits)
+    code = sent(visits, person)
+    mend(visits, founded, person, PHONE)
+    assert serves(visits, code)
+    mend(visits, founded, person, NEW_PHONE)
+    assert not serves(visits, code)
+
+
+def test_a_slip_outlasts_a_new_telephone(visits, founded):
+    person = counter.add(visits)
+    code = slip(founded, person)
+    at_counter(visits, founded, person, NEW_PHONE)
+    assert serves(visits, code)
+
+
+def test_a_code_ends_with_the_telephone_that_its_owner_deletes(visits):
+    code = sent(visits, counter.person_of("resident05"))
+    visits.sends("resident05", "/account/data/contacts")
+    assert not serves(visits, code)
