@@ -13,6 +13,7 @@ from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import office_queries, queries, rules
+from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import (
     Account,
     Person,
@@ -97,6 +98,7 @@ def change_password(by: Actor, account: Account, new_hash: str, now: datetime) -
     permit(by, "people.change_password", 0, "")
     account.password_hash = new_hash
     account.epoch += 1
+    ending.end_codes([account.person_id], now)
     journal.write(by, "people.change_password", None, now)
 
 
@@ -169,6 +171,8 @@ def make_account(
         person_id=person.id, login=rules.typed_login(login), password_hash=password_hash, epoch=0
     )
     db.session.add(account)
+    if password_hash:
+        ending.end_codes([person.id], now)
     journal.write(by, "people.add_account", None, now, on_behalf_of=person.id, place=place_id)
     return account
 
@@ -196,6 +200,7 @@ def set_anew(by: Actor, place: Place, account: Account, new_hash: str, now: date
     """Somebody's password, set by others: for `reset_password`, and for whoever operates the machine."""
     account.password_hash = new_hash
     account.epoch += 1
+    ending.end_codes([account.person_id], now)
     forget_two_step(account.person_id)  # who lost the phone as well comes to the same counter
     journal.write(by, "people.reset_password", None, now, on_behalf_of=account.person_id, place=place.id)
     calls.emit("password_reset", "person", account.person_id, place, now)

@@ -9,12 +9,14 @@ import pytest
 from makers import counter
 from makers.counter import NAME, NEW_PHONE, NUMBER, PHONE
 from micro_projects.community.delivery.sending import send_due
-from micro_projects.community.people import queries
+from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.roll import renewal_actions, renewing
+from micro_projects.community.people.roll.actions import open_resident_account
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
+from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
 
@@ -81,4 +83,43 @@ def test_a_slip_outlasts_a_new_telephone(visits, founded):
 def test_a_code_ends_with_the_telephone_that_its_owner_deletes(visits):
     code = sent(visits, counter.person_of("resident05"))
     visits.sends("resident05", "/account/data/contacts")
+    assert not serves(visits, code)
+
+
+def test_an_unused_slip_ends_once_the_resident_is_in(visits, founded):
+    code = slip(founded, counter.add(visits))
+    assert visits.sends("", "/register", name=NAME, national_id=NUMBER, phone=PHONE).endswith("/password")
+    assert serves(visits, code)
+    visits.sends("", "/register/password", login="xiulan", password=PASSWORD)
+    assert not serves(visits, code)
+
+
+def changes(visits, founded):
+    with act() as now:
+        actions.change_password(founded.actor("resident05", now), queries.account("resident05"), "x", now)
+
+
+def has_it_reset(visits, founded):
+    with act() as now:
+        by = founded.actor("worker1", now)
+        actions.reset_password(by, founded.place(), queries.account("resident05"), "x", now)
+
+
+def closes(visits, founded):
+    visits.sends("resident05", "/account/data/close")
+
+
+@pytest.mark.parametrize("does", [changes, has_it_reset, closes])
+def test_and_with_a_new_password_or_the_account(visits, founded, does):
+    code = slip(founded, counter.person_of("resident05"))
+    does(visits, founded)
+    assert not serves(visits, code)
+
+
+def test_and_when_the_counter_opens_the_account(visits, founded):
+    person = counter.add(visits)
+    code = slip(founded, person)
+    with act() as now:
+        by, entry = founded.actor("worker1", now), queries.entry_of(person)
+        open_resident_account(by, founded.place(), entry, "xiulan", "x", now)
     assert not serves(visits, code)

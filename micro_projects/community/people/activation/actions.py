@@ -99,11 +99,12 @@ def activate(by: Actor, slip_id: int, login: str, password_hash: str, now: datet
         calls.emit("letter", "person", [slip.person_id], say(RENEWED), url_for("people.account"), now)
         return account
     journal.write(by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id)
-    return choose(slip.person_id, login, password_hash)
+    return choose(slip.person_id, login, password_hash, now)
 
 
-def choose(person_id: int, login: str, password_hash: str) -> Account:
+def choose(person_id: int, login: str, password_hash: str, now: datetime) -> Account:
     """The password of somebody whose identity is shown, and the account's name where there is none yet."""
+    ending.end_codes([person_id], now)
     account = db.session.get(Account, person_id)
     if account is None:
         account = Account(

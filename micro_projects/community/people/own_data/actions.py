@@ -32,6 +32,7 @@ def close_account(by: Actor, now: datetime) -> None:
     account = db.session.get_one(Account, by.id)
     account.password_hash, account.epoch = "", account.epoch + 1
     _forget(by.id, rules.CONTACTS)
+    ending.end_codes([by.id], now)
     journal.write(by, "people.close_account", None, now)
 
 

@@ -47,7 +47,7 @@ def get_in(
     require(requests.confirmed_by_roll(said, now) == person_id, code_rules.TICKET_OVER)
     account = db.session.get(Account, person_id)
     known = account is not None and bool(account.password_hash)
-    account = activating.choose(person_id, login, password_hash)
+    account = activating.choose(person_id, login, password_hash, now)
     act = "people.renew_password" if known else "people.register"
     journal.write(by, act, None, now, on_behalf_of=person_id, origin=origin)
     if known:

@@ -9,6 +9,7 @@ from sqlalchemy import update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries, rules
+from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.community.people.roll import comparing, renewal_actions, sealing
 from micro_projects.community.people.roll import rules as roll_rules
@@ -64,6 +65,7 @@ def open_resident_account(
         person_id=entry.person_id, login=rules.typed_login(login), password_hash=password_hash, epoch=0
     )
     db.session.add(account)
+    ending.end_codes([entry.person_id], now)
     journal.write(
         by,
         "people.open_resident_account",

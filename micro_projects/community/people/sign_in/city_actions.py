@@ -30,4 +30,4 @@ def account_of(by: Actor, national_id: str, no_password: str, now: datetime) -> 
         require(account.closed_at is None, NOT_KNOWN)
         return account
     journal.write(by, "people.open_by_identity", None, now, on_behalf_of=person_id)
-    return choose(person_id, "", no_password)
+    return choose(person_id, "", no_password, now)
