@@ -8,7 +8,11 @@ from datetime import timedelta
 
 import pytest
 
+from makers import counter
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.sign_in import two_step_rules as rules
+from micro_projects.web.acting import act
 from support import photo
 from support.founded import PASSWORD
 
@@ -115,3 +119,22 @@ def test_it_stops_with_a_code_and_a_reset_at_the_counter_ends_it(app, client, fo
     reset = {"resetting-login": "resident01", "resetting-password": PASSWORD}
     assert admin.post("/people/FT-LH/password", data=reset).status_code == 303
     assert sign_in(app.test_client(), "resident01").headers["Location"] == "/desk"
+
+
+@pytest.mark.parametrize("closed_earlier", [False, True])
+def test_an_account_opened_again_has_no_old_second_step(visits, founded, clock, closed_earlier):
+    set_up(visits.browser("resident05"), clock)
+    person = counter.person_of("resident05")
+    if closed_earlier:
+        with act():
+            queries.account("resident05").password_hash = ""
+    else:
+        visits.sends("resident05", "/account/data/close")
+        counter.fresh()
+        assert not queries.has_two_step(person)
+    with act() as now:
+        drawn = activating.draw([person])
+        activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
+    visits.sends("", "/activate", code=drawn[person])
+    visits.sends("", "/activate/password", login="resident05", password=PASSWORD)
+    assert sign_in(visits.app.test_client(), "resident05").headers["Location"] == "/desk"

@@ -16,6 +16,7 @@ from micro_projects.community.people.activation import rules as code_rules
 from micro_projects.community.people.activation.letters import RENEWED
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.models import Account
+from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
@@ -114,6 +115,7 @@ def choose(person_id: int, login: str, password_hash: str, now: datetime) -> Acc
         return account
     if not account.password_hash:
         account.login = _login(login, account)
+        forget_two_step(person_id)  # an account that an earlier release closed has it still
     account.password_hash = password_hash
     account.epoch += 1
     return account

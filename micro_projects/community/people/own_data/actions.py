@@ -10,6 +10,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import Account, PersonKey, PersonSecret
 from micro_projects.community.people.own_data import rules
+from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -32,6 +33,7 @@ def close_account(by: Actor, now: datetime) -> None:
     account = db.session.get_one(Account, by.id)
     account.password_hash, account.epoch = "", account.epoch + 1
     _forget(by.id, rules.CONTACTS)
+    forget_two_step(by.id)
     ending.end_codes([by.id], now)
     journal.write(by, "people.close_account", None, now)
 
