@@ -5,7 +5,9 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import func, select
 
+from makers import counter
 from micro_projects.clockwork import tick
+from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import resident_actions, search
@@ -172,3 +174,22 @@ def test_the_database_alone_tells_no_number(app, founded, three):
         assert all(b"7224" not in one and b"1969" not in one for one in sealed)
         marks = db.session.scalars(select(RollClue.mark)).all()
         assert len(set(marks)) >= 20
+
+
+@pytest.mark.founded
+@pytest.mark.parametrize(
+    ("typed", "name", "phone", "letters"),
+    [
+        ({"phone": counter.NEW_PHONE}, counter.NAME, counter.NEW_PHONE, 1),
+        ({"name": "王秀岚"}, "王秀岚", counter.PHONE, 1),
+        ({"phone": ""}, counter.NAME, counter.PHONE, 0),
+        ({}, counter.NAME, counter.PHONE, 0),
+    ],
+)
+def test_who_moves_in_has_what_the_worker_typed(visits, typed, name, phone, letters):
+    person = counter.add(visits)
+    counter.remove(visits, person)
+    assert counter.add(visits, "worker9", "FT-XM", **typed) == person
+    assert (queries.secret(person, "name"), queries.secret(person, "phone")) == (name, phone)
+    assert queries.names([person])[person] == "王**"
+    assert db.session.query(Letter).filter_by(person_id=person).count() == letters

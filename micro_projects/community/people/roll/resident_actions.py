@@ -10,6 +10,8 @@ from sqlalchemy import delete
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import ending
+from micro_projects.community.people.alike import bare
+from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, resident_rules, sealing
 from micro_projects.community.places.models import Place
@@ -38,8 +40,10 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     permit(by, "people.add_resident", place.id, place.path)
     band, sex = resident_rules.known_of(said.national_id, now.astimezone(ZONE).date())
     person_id = queries.person_with("national_id", said.national_id)
+    other = Details()
     if person_id is not None:
         _require_on_none(person_id, place)
+        other = _other_than_known(person_id, said)
     else:
         person = actions.add_person(by, said.name, now, national_id=said.national_id, phone=said.phone)
         person_id = person.id
@@ -48,8 +52,20 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
         by, "people.add_resident", None, now, on_behalf_of=person_id, entry=entry.id, place=place.id
     )
     db.session.flush()
-    clues.put(clues.prepare([entry]))
+    if other.name or other.phone:
+        mend_resident(by, place, entry, other, now)
+    else:
+        clues.put(clues.prepare([entry]))
     return entry
+
+
+def _other_than_known(person_id: int, said: Details) -> Details:
+    """Name and telephone as far as they are new."""
+    name, phone = queries.secret(person_id, "name") or "", queries.secret(person_id, "phone") or ""
+    return Details(
+        name="" if bare(name) == bare(said.name) else said.name,
+        phone="" if phone_forms(phone) & phone_forms(said.phone) else said.phone,
+    )
 
 
 def _require_on_none(person_id: int, place: Place) -> None:
