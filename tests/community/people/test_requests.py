@@ -7,6 +7,7 @@ from datetime import timedelta
 
 import pytest
 
+from makers import counter
 from micro_projects.clockwork import tick
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.models import Account
@@ -212,3 +213,56 @@ def test_many_accounts_from_one_place_are_an_auditors_flag(client, app, founded,
         assert same_origin(["nowhere/"], clock.now()) == []
     sign_in(client, "auditor")
     assert "从同一处开通多个账号" in client.get("/audit").text
+
+
+def asks(visits, place, worker, **other):
+    """Somebody asks to be let in; the page on which that is decided."""
+    typed = {"name": counter.NAME, "national_id": counter.NUMBER, "phone": counter.NEW_PHONE}
+    assert visits.sends("", "/register", **typed | other).endswith("/address")
+    visits.sends("", "/register/address", place=place, household="8-808")
+    return visits.opens(worker, f"/c/{place}/requests").link(f"/c/{place}/requests/")
+
+
+def offers_yes(visits, who, at):
+    return "/confirm" in visits.browser(who).get(at).text
+
+
+def test_a_request_shows_nothing_of_who_is_not_on_this_roll(visits):
+    person = counter.add(visits)
+    at = asks(visits, "FT-XM", "worker9", name="李四")
+
+    def shown():
+        return [one for one in (counter.NAME, counter.PHONE, "3-101") if one in visits.sees("worker9", at)]
+
+    assert "先移出，再在这里列入" in visits.sees("worker9", at)
+    assert (shown(), offers_yes(visits, "worker9", at)) == ([], False)
+    assert "先移出" in visits.sends("worker9", f"{at}/confirm", 409)
+    counter.remove(visits, person)
+    assert shown() == []
+    visits.presses("worker9", at, "/confirm")
+    counter.fresh()
+    assert (queries.entry_of(person).household, queries.secret(person, "phone")) == (
+        "8-808",
+        counter.NEW_PHONE,
+    )
+
+
+def test_the_request_of_a_council_member_is_left_to_the_administrator(visits, founded, clock):
+    member = queries.holders(founded.place().path, clock.now(), ["council_member"])[0]
+    numbers = queries.known([f"DEMO{n:08d}" for n in range(300)])
+    number = next(number for number, person in numbers.items() if person == member.person_id)
+    at = asks(visits, "FT-LH", "worker1", name=member.name, national_id=number)
+    assert "留给管理员" in visits.sees("worker1", at)
+    assert not offers_yes(visits, "worker1", at)
+    visits.sends("worker1", f"{at}/confirm", 403)
+    assert "1 位居民等您核对" in visits.sees("admin", "/desk")
+    visits.presses("admin", at, "/confirm")
+
+
+def test_the_request_of_who_left_since_changes_no_other_roll(visits):
+    visits.sends("resident05", "/account/household", household="9-902")
+    at = visits.opens("worker1", "/c/FT-LH/requests").link("/c/FT-LH/requests/")
+    counter.remove(visits, counter.person_of("resident05"))
+    assert "已经不在本社区的名册上" in visits.sees("worker1", at)
+    assert not offers_yes(visits, "worker1", at)
+    visits.presses("worker1", at, "/refuse", reason="已经搬走")

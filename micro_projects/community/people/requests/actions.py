@@ -20,7 +20,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules as request_rules
 from micro_projects.community.people.requests.models import PersonRequest
-from micro_projects.community.people.roll import resident_actions
+from micro_projects.community.people.roll import resident_actions, resident_rules
 from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -30,6 +30,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
+from micro_projects.web.show import ZONE
 
 VISITOR = Actor(None, "没有登录的居民")  # zh only
 RENEWED = N_("您的密码刚刚凭姓名、证件号码和手机号重设过。不是您本人，请马上带身份证到社区服务窗口。")
@@ -86,11 +87,27 @@ def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datet
     return code
 
 
-def confirm(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
-    """A worker saw the document, or knows that they live here: what was asked is done."""
+def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
+    """Refuse what `by` cannot confirm: asked by the act, and by the page before it offers the button."""
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
+    number = requests.typed(request).get("national_id", "")
+    person_id = request.person_id or queries.person_with("national_id", number)
+    ties = codes.ties([person_id], now)[person_id] if person_id else rules.Ties((), None)
+    if request.kind != "register":
+        require(ties.roll == place.path, request_rules.LEFT)
+        return
+    if ties.roll != place.path:
+        resident_rules.known_of(number, now.astimezone(ZONE).date())
+        if person_id:
+            resident_actions.require_on_none(person_id, place)
+    require(rules.may_help(by, place.path, rules.Ties(ties.roles, place.path)), request_rules.IN_OFFICE)
+
+
+def confirm(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
+    """A worker saw the document, or knows that they live here: what was asked is done."""
+    require_confirmable(by, place, request, now)
     typed = requests.typed(request)
     if request.kind == "register":
         _admit(by, place, request, typed, now)

@@ -15,9 +15,9 @@ from micro_projects.community.people.requests.forms import RefuseRequest
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import me
+from micro_projects.web.acting import me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
@@ -41,7 +41,7 @@ def person_requests(place: str) -> Any:
 @bp.get("/c/<place>/requests/<token>")
 @allow("people.decide_request")
 def person_request(place: str, token: str) -> Any:
-    """One of them: what was typed, beside what the roll says."""
+    """One of them: what was typed, beside what this community's roll says."""
     community = _mine(place)
     return _page(community, requests.request_(token, community.id), RefuseRequest())
 
@@ -49,16 +49,29 @@ def person_request(place: str, token: str) -> Any:
 def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[str] | None = None) -> str:
     typed = requests.typed(asked)
     person_id = asked.person_id or queries.person_with("national_id", typed.get("national_id", ""))
+    entry = queries.entry_of(person_id) if person_id else None
+    cannot = _why_not(place, asked)
     return render_template(
         "community/people/requests/decide.html",
         place=place,
         asked=asked,
         typed=typed,
         what=rules.KINDS[asked.kind],
-        known=requests.standing(person_id) if person_id else None,
+        known=requests.standing(entry.person_id) if entry and entry.place_id == place.id else None,
+        registered=person_id is not None,
+        cannot=cannot,
         form=form,
-        extra=extra or [],
+        extra=[] if extra == cannot else extra or [],
     )
+
+
+def _why_not(place: Place, asked: PersonRequest) -> list[str]:
+    """Why the reader cannot confirm it; nothing when they can."""
+    try:
+        asking.require_confirmable(me(), place, asked, now())
+    except Refused as refused:
+        return lines(refused)
+    return []
 
 
 @bp.post("/c/<place>/requests/<token>/confirm")

@@ -40,6 +40,17 @@ WRONG_PHONE_CODE = Refusal(
 )
 NO_REQUEST = Refusal("no_person_request", N_("没有这份申请。"), N_("请从工作台重新打开。"), 404)
 DECIDED = Refusal("request_decided", N_("这份申请已经有人办过了。"), N_("请从工作台打开下一份。"))
+LEFT = Refusal(
+    "request_of_who_left",
+    N_("申请人已经不在本社区的名册上，这里不能更正。"),
+    N_("请在下面写明原因，告诉本人到现在住的社区办理。"),
+)
+IN_OFFICE = Refusal(
+    "request_of_who_is_in_office",
+    N_("这个证件号码的主人担任职务，账号要由区里的管理员开通或重设。"),
+    N_("请把这份申请留给管理员：他们的工作台上已经有这件事。"),
+    403,
+)
 SAY_WHY = Refusal("refuse_request_why", N_("请写明为什么不予办理。"), N_("本人会看到这句话。"), 422)
 SAME_AS_BEFORE = Refusal("nothing_new", N_("和现在登记的一样，没有要改的。"), N_("请核对后再交。"), 422)
 NOT_CONFIRMED = Refusal(

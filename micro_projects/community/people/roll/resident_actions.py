@@ -42,7 +42,7 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     person_id = queries.person_with("national_id", said.national_id)
     other = Details()
     if person_id is not None:
-        _require_on_none(person_id, place)
+        require_on_none(person_id, place)
         other = _other_than_known(person_id, said)
     else:
         person = actions.add_person(by, said.name, now, national_id=said.national_id, phone=said.phone)
@@ -68,7 +68,8 @@ def _other_than_known(person_id: int, said: Details) -> Details:
     )
 
 
-def _require_on_none(person_id: int, place: Place) -> None:
+def require_on_none(person_id: int, place: Place) -> None:
+    """Refuse to put on a roll who stands on one."""
     there = queries.entry_of(person_id)
     if there is None:
         return
