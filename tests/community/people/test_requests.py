@@ -266,3 +266,15 @@ def test_the_request_of_who_left_since_changes_no_other_roll(visits):
     assert "已经不在本社区的名册上" in visits.sees("worker1", at)
     assert not offers_yes(visits, "worker1", at)
     visits.presses("worker1", at, "/refuse", reason="已经搬走")
+
+
+def test_the_page_says_that_the_household_of_who_is_on_the_roll_stays(visits):
+    person = counter.add(visits)
+    page = visits.opens("worker1", asks(visits, "FT-LH", "worker1"))
+    assert "姓名和电话照本人填的更正；户号不变" in page.text
+    visits.presses("worker1", page, "/confirm")
+    counter.fresh()
+    assert (queries.entry_of(person).household, queries.secret(person, "phone")) == (
+        "3-101",
+        counter.NEW_PHONE,
+    )
