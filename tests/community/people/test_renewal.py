@@ -9,6 +9,7 @@ from sqlalchemy import select
 
 from makers.rolls import lines_of
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.people.roll import comparing, renewal_actions, renewing, sealing, search
@@ -150,3 +151,15 @@ def test_nothing_is_done_when_the_roll_moved_since(inside, founded):
     assert refused.value.refusal.code == "roll_moved"
     db.session.rollback()
     assert queries.roll_size(place.id) == 300
+
+
+@pytest.mark.founded
+def test_whose_name_or_telephone_a_file_changes_is_written_to(inside, founded):
+    place = founded.place()
+    lines = lines_of(place.id)
+    comes = RollLine(900, "王", "DEMO90000001", "13900000001", "77", None)
+    changed = [replace(lines[0], name="改名"), replace(lines[1], phone="13900000000"), comes]
+    renew(place, [*changed, replace(lines[2], household="9栋"), *lines[3:], YANG])
+    db.session.rollback()
+    told = db.session.scalars(select(Letter.person_id).where(Letter.url == "/account/data")).all()
+    assert sorted(told) == sorted(queries.person_with("national_id", one.national_id) for one in changed)

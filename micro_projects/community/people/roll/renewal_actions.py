@@ -17,6 +17,7 @@ from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import Person, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, comparing, seen
+from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.roll.rules import ROLL_MOVED
 from micro_projects.community.people.roll.sealing import Ahead, Mended, Newcomer, Ready
 from micro_projects.community.people.vault import MASTER_VERSION
@@ -27,9 +28,13 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.statements import another
 from micro_projects.web.access import permit
+from micro_projects.web.sentence import say
 
 NOT_IN_FILE = N_("不在新导入的名册里")
 MOVED_AWAY = N_("迁到别的社区")
+CORRECTED = N_(
+    "社区导入了新的名册，您的姓名、证件号码或手机号有改动。请在“我的数据”里核对；不对的，请马上告诉社区。"
+)
 _PERSON, _ENTRY = cast(Table, Person.__table__), cast(Table, RollEntry.__table__)
 _AT_ONCE = 500
 """Numbers in one statement."""
@@ -110,7 +115,7 @@ def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetim
     numbers = [secret.index for one in new for secret in one.secrets if secret.kind == "national_id"]
     require(not comparing.known([index for index in numbers if index]), ROLL_MOVED)
     persons, at = _persons(by, new, now), bulk.stored(now)
-    _reseal([(one.person_id, one) for one in newcomers if one.person_id is not None], now)
+    _tell(_reseal([(one.person_id, one) for one in newcomers if one.person_id is not None], now), now)
     not_yet = (at, waiting) if waiting else (None, None)
     bulk.put(
         RollEntry,
@@ -156,16 +161,22 @@ def _secrets(of: Iterable[tuple[int, Newcomer | Mended]]) -> None:
     )
 
 
-def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> None:
-    """New secrets in the place of the old of their kinds."""
+def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[int]:
+    """New secrets in the place of the old of their kinds; who has another telephone by that."""
     phones = {id_: secret.index for id_, one in of for secret in one.secrets if secret.kind == "phone"}
-    ending.before_new_phones(phones, now)
+    other = ending.before_new_phones(phones, now)
     for kind in sorted({secret.kind for _id, one in of for secret in one.secrets}):
         persons = [id_ for id_, one in of if any(secret.kind == kind for secret in one.secrets)]
         for ids in _some(persons):
             old = delete(PersonSecret).where(PersonSecret.person_id.in_(ids), PersonSecret.kind == kind)
             db.session.execute(old)
     _secrets(of)
+    return other
+
+
+def _tell(person_ids: Sequence[int], now: datetime) -> None:
+    if person_ids:
+        calls.emit("letter", "person", person_ids, say(CORRECTED), "/account/data", now)
 
 
 def mend(by: Actor, mended: Sequence[Mended], now: datetime) -> None:
@@ -184,6 +195,7 @@ def mend(by: Actor, mended: Sequence[Mended], now: datetime) -> None:
     told = [one.changed for one in mended if one.changed.what]
     facts = (canonical.dump({"entry": one.was.entry_id, "what": list[Any](sorted(one.what))}) for one in told)
     _journal(by, "people.mend_resident", (one.decode() for one in facts), now)
+    _tell([one.was.person_id for one in told if one.what != {MOVED}], now)
 
 
 def _columns(one: Mended, names: Sequence[str]) -> dict[str, Any]:
