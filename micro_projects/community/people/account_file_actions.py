@@ -9,6 +9,7 @@ from micro_projects.community.people import actions
 from micro_projects.community.people.account_file import RoleLine
 from micro_projects.community.people.identity import Newcomer, person_for
 from micro_projects.community.people.models import Account, Person
+from micro_projects.community.people.rules import UNNAMED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 
@@ -30,13 +31,15 @@ def take_up(
         if line.same not in persons:
             persons[line.same] = _person(by, line, hashes, now)
         if line not in held:
+            if line.role not in UNNAMED:
+                actions.name_in_full(persons[line.same])
             actions.hold(by, line.place_id, persons[line.same], line.role, line.from_on, line.until_on, now)
     return list(dict.fromkeys(persons.values()))
 
 
 def _person(by: Actor, line: RoleLine, hashes: Mapping[str, str], now: datetime) -> int:
     said = Newcomer(line.name, line.national_id, line.phone)
-    person_id = person_for(by, said, now, in_full=True)
+    person_id = person_for(by, said, now)
     if line.login and db.session.get(Account, person_id) is None:
         person = db.session.get_one(Person, person_id)
         actions.make_account(by, line.place_id, person, line.login, hashes.get(line.login, ""), now)

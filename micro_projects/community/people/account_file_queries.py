@@ -7,10 +7,12 @@ from collections.abc import Mapping, Sequence
 
 from sqlalchemy import select
 
+from micro_projects.community.people import queries
 from micro_projects.community.people.account_file import RoleLine
 from micro_projects.community.people.identity import recognised
 from micro_projects.community.people.models import Account, Person, RoleHolding
 from micro_projects.extensions import db
+from micro_projects.kernel.text import is_masked
 
 
 def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
@@ -26,7 +28,10 @@ def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
         .where(RoleHolding.place_id.in_({line.place_id for line in lines}))
     )
     holders: defaultdict[tuple[object, ...], dict[object, int]] = defaultdict(dict)
-    for person_id, name, login, *of in db.session.execute(query):
+    rows = db.session.execute(query).all()
+    real = queries.secrets(list({row[0] for row in rows if is_masked(row[1])}), "name")
+    for person_id, shown, login, *of in rows:
+        name = real.get(person_id, shown)
         holders[tuple(of)].update(dict.fromkeys((person_id, (name, ""), (name, login)), person_id))
     found = {}
     for line, known in zip(lines, recognised(lines), strict=True):

@@ -222,6 +222,8 @@ def give_role(
     require(role not in rules.BY_SEATS, rules.THROUGH_SEATS)
     require(queries.open_holding(person_id, role, place.id, from_on) is None, rules.HOLDS_ALREADY)
     require(until_on is None or until_on >= from_on, rules.WRONG_TERM)
+    if role not in rules.UNNAMED:
+        name_in_full(person_id)
     return hold(by, place.id, person_id, role, from_on, until_on, now)
 
 

@@ -91,7 +91,7 @@ def _who(form: GiveRole, at: datetime) -> int:
     said = Newcomer(form.name.data or "", number, phone)
     like_a_number = sum(char.isdigit() for char in number) >= LEAST_DIGITS
     require((said.name and like_a_number) or recognised([said])[0], rules.WHO_IS_IT)
-    return person_for(me(), said, at, in_full=True)
+    return person_for(me(), said, at)
 
 
 @bp.post("/people/<place>/end")

@@ -43,6 +43,8 @@ WEAK_PASSWORD = Refusal(
     "weak_password", N_("密码太短。"), N_("请设至少 12 个字的密码，可以是一句好记的话。"), 422
 )
 UNKNOWN_ROLE = Refusal("unknown_role", N_("没有这个角色。"), N_("请从列表里选择。"), 422)
+UNNAMED = frozenset({"supervisor", "contractor"})
+"""Roles that make no name public; whoever takes any other is named in full from then on."""
 BY_SEATS = frozenset({"council_member"})
 """Roles that a package of its own gives and ends, with what belongs to them: a seat, its term, its vacancy."""
 THROUGH_SEATS = Refusal(

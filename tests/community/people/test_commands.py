@@ -265,3 +265,14 @@ def test_one_changed_day_changes_one_day(app, founded, tmp_path):
     assert "不再是特别的日子" in answer.output
     with app.app_context():
         assert [on for on in queries.standing_calendar().days if on.year == 2026] == [date(2026, 12, 31)]
+
+
+def test_a_file_names_by_the_role_and_knows_the_unnamed_again(app, founded, tmp_path):
+    rows = "钱监督,qian,supervisor,FT-LH,2026-03-02\n孙两职,sun,supervisor,FT-LH,2026-03-02\n"
+    file = write(tmp_path, f"name,login,role,place,from\n{rows}孙两职,sun,admin,QH,2026-03-02\n")
+    assert run(app, commands.import_people, file).exit_code == 0
+    assert "3 lines are there already" in run(app, commands.import_people, file).output
+    with app.app_context():
+        ids = [queries.account(login).person_id for login in ("qian", "sun")]
+        assert [queries.names(ids)[one] for one in ids] == ["钱**", "孙两职"]
+        assert "admin" in queries.actor(ids[1], now()).roles

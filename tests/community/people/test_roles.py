@@ -5,9 +5,15 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import insert
 
+from makers import counter
+from micro_projects.community.people import queries
+from micro_projects.community.people.rules import UNNAMED
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.disclosure.log import standing
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
+from micro_projects.kernel.text import public_name
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
@@ -189,3 +195,24 @@ def test_among_thousands_of_grids_every_place_is_reached(client, inside, founded
     assert "G2099" not in listed
     assert 'href="/people/G2099"' in client.get(AT).text
     assert client.get("/people/G2099").status_code == 200
+
+
+@pytest.mark.parametrize("role", ["committee", "supervisor", "contractor"])
+@pytest.mark.parametrize("typed", ["account", "number", "new"])
+def test_a_name_becomes_public_by_the_role_however_the_person_was_typed(visits, role, typed):
+    if typed == "account":
+        counter.give(visits, "resident05", role)
+        person = counter.person_of("resident05")
+    else:
+        if typed == "number":
+            counter.add(visits)
+        counter.give(visits, counter.NUMBER, role, **({"name": counter.NAME} if typed == "new" else {}))
+        person = queries.person_with("national_id", counter.NUMBER)
+    name = queries.secret(person, "name")
+    assert queries.names([person])[person] == (name if role == "committee" else public_name(name))
+    newest = db.session.query(LogEntry).order_by(LogEntry.index.desc()).first()
+    assert (name in newest.sentence_facts) == (role == "committee")
+
+
+def test_who_is_not_named_is_not_listed():
+    assert set(standing.UNNAMED) == UNNAMED
