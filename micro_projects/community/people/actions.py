@@ -33,6 +33,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import is_masked, public_name
 from micro_projects.web.access import permit
+from micro_projects.web.show import ZONE
 
 
 def _unpadded(length: int) -> str:
@@ -247,6 +248,9 @@ def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datet
     require(holding.role not in rules.BY_SEATS, rules.THROUGH_SEATS)
     require(on >= holding.from_on, rules.WRONG_TERM)
     require(holding.until_on is None or on <= holding.until_on, rules.ENDED_ALREADY)
+    if holding.role == "admin" and place.parent_id is None:
+        left = max(on, now.astimezone(ZONE).date())
+        require(office_queries.held_beside(holding, left), rules.LAST_ADMINISTRATOR)
     holding.until_on = on
     journal.write(
         by, "people.end_role", None, now, person=holding.person_id, role=holding.role, place=place.id

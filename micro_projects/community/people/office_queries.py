@@ -27,6 +27,17 @@ def password_set_by_others(person_id: int, since: datetime) -> datetime | None:
     return db.session.scalar(query)
 
 
+def held_beside(holding: RoleHolding, on: date) -> bool:
+    """Whether another term of the same role in the same place runs on a day."""
+    query = select(RoleHolding.id).where(
+        RoleHolding.role == holding.role,
+        RoleHolding.place_id == holding.place_id,
+        RoleHolding.id != holding.id,
+        in_force(on),
+    )
+    return db.session.scalar(query.limit(1)) is not None
+
+
 class Office(NamedTuple):
     """A role as it is disclosed: whose, which, the place's code, its term."""
 

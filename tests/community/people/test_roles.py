@@ -216,3 +216,16 @@ def test_a_name_becomes_public_by_the_role_however_the_person_was_typed(visits, 
 
 def test_who_is_not_named_is_not_listed():
     assert set(standing.UNNAMED) == UNNAMED
+
+
+def test_the_last_administrator_stays_until_another_follows(visits, founded, clock):
+    own = next(one for one in queries.terms_in(founded.district, clock.now()) if one.role == "admin")
+
+    def ends(on, status):
+        return visits.sends("admin", "/people/QH/end", status, **{"ending-holding": own.id, "ending-on": on})
+
+    counter.give(visits, "resident06", "admin", "FT")
+    assert "全区就没有管理员了" in ends("2026-03-02", 409)
+    counter.give(visits, "resident05", "admin", "QH", from_on="2026-04-01")
+    ends("2026-03-31", 409)
+    ends("2026-04-01", 303)
