@@ -79,6 +79,8 @@ class Office:
     place: Key
     from_on: date
     until_on: date | None
+    dated: bool = True
+    """Whether the file says that first day; else it is the day on which the file is brought."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +96,7 @@ class Member:
     chosen: str
     from_on: date
     until_on: date | None
+    dated: bool = True
 
 
 AT_ONCE = 200

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import date, datetime
@@ -12,6 +13,7 @@ from sqlalchemy import select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import identity
 from micro_projects.community.people.models import RoleHolding, RollEntry
+from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.naming import Key
@@ -19,7 +21,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.council.seats.models import CouncilSeat
 from micro_projects.extensions import db
 from micro_projects.founding import reading, rules, sheets
-from micro_projects.founding.plan import Human, Plan
+from micro_projects.founding.plan import Member, Office, Plan, Remark
 from micro_projects.tables import Workbook
 from micro_projects.web.show import ZONE
 
@@ -65,25 +67,36 @@ def begun(path: str) -> list[Begun]:
 
 
 def without_what_is_there(plan: Plan) -> tuple[Plan, int]:
-    """The plan without the offices and seats that the same people hold in that term already; how many those are."""
+    """The plan without the offices and seats that the same people hold in that term already; how many those are.
+
+    A row that says no first day renews no term that has ended: it is left out, and named.
+    """
     every = list(plan.humans())
     known = {who.same: one for who, one in zip(every, identity.recognised(every), strict=True) if one}
     if not known:
         return plan, 0
     ids = {key: place.id for key, place in places.by_names().items()}
-    term_ends: dict[tuple[int, str, int], date] = {}
+    terms: defaultdict[tuple[int, str, int], list[RoleHolding]] = defaultdict(list)
     for row in db.session.scalars(select(RoleHolding).where(RoleHolding.person_id.in_(known.values()))):
-        what = (row.person_id, row.role, row.place_id)
-        term_ends[what] = max(term_ends.get(what, date.min), row.until_on or date.max)
+        terms[row.person_id, row.role, row.place_id].append(row)
+    ended: list[Remark] = []
 
-    def is_new(who: Human, role: str, place: Key, from_on: date) -> bool:
-        what = (known.get(who.same, 0), role, ids.get(place, 0))
-        return term_ends.get(what, date.min) <= from_on
+    def is_new(one: Office | Member, role: str, place: Key) -> bool:
+        held = terms[known.get(one.who.same, 0), role, ids.get(place, 0)]
+        if not held:
+            return True
+        if max(term.until_on or date.max for term in held) > one.from_on:
+            return False
+        if one.dated and all(term.from_on != one.from_on for term in held):
+            return True
+        facts = {"name": one.who.name, "place": place[-1], "role": ROLES[role]}
+        ended.append(Remark("", 0, reading.ENDED, facts))
+        return False
 
-    offices = [o for o in plan.offices if is_new(o.who, o.role, o.place, o.from_on)]
-    members = [m for m in plan.members if is_new(m.who, "council_member", m.community, m.from_on)]
-    left = len(plan.offices) + len(plan.members) - len(offices) - len(members)
-    return replace(plan, offices=offices, members=members), left
+    offices = [o for o in plan.offices if is_new(o, o.role, o.place)]
+    members = [m for m in plan.members if is_new(m, "council_member", m.community)]
+    left = len(plan.offices) + len(plan.members) - len(offices) - len(members) - len(ended)
+    return replace(plan, offices=offices, members=members, left_out=[*ended, *plan.left_out]), left
 
 
 def planned(

@@ -36,6 +36,9 @@ AS_TERM = N_("议事会成员没有写任期，按工作人员的任期算：%(f
 AS_SEATS = N_("没有写明代表谁的席位，算作代表全体居民，由居民选举产生。")
 FROM_TODAY = N_("管理员%(name)s的任期从今天开始算，否则没有人能进来办事。")
 NOT_YET = N_("%(count)d人的任期从%(from_on)s或更晚开始；在那以前可以登录，还不能办事。")
+ENDED = N_(
+    "%(name)s在%(place)s担任“%(role)s”的任期已经结束，不照这份表格重新登记；要再任职，请管理员另行登记。"
+)
 STANDING = N_("常务委员由议事会自己表决设立，这里没有登记；召集人可以在社区的“议事会成员”页起草。")
 WARDEN = N_("网格员没有登记：要在系统里办事的，请写进“工作人员”，带上证件号码或手机。")
 EMPLOYER = N_("成员的工作单位没有登记：由本人登录后申报利害关系。")
@@ -114,7 +117,7 @@ class _Reader:
 
     def _term(self, row: Line) -> words.Term | None:
         """The row's term; a fault when it is written wrongly."""
-        first = row.cells.get("from") or row.cells.get("term", "")
+        first = _first(row)
         last = row.cells.get("until", "")
         if not first and not last:
             return None
@@ -142,13 +145,14 @@ class _Reader:
             self._fault(row, NO_TERM)
         if place is None or role is None or term is None:
             return
+        dated = not words.is_open(_first(row))
         if role == "admin" and term.from_on > self.today:
             self._from_today.append(Remark(row.sheet, row.line, FROM_TODAY, {"name": who.name}))
-            term = term._replace(from_on=self.today)
+            term, dated = term._replace(from_on=self.today), False
         at = self._seen.setdefault((who.same, role, place), row.line)
         if at != row.line:
             self._fault(row, _HELD_TWICE, other=at)
-        self.offices.append(Office(who, role, title, place, *term))
+        self.offices.append(Office(who, role, title, place, *term, dated))
 
     def member(self, row: Line) -> None:
         """Somebody on a seat."""
@@ -157,7 +161,8 @@ class _Reader:
         number = words.seat_number(cells.get("seat", ""))
         if number is None:
             self._fault(row, _NUMBER, seat=cells.get("seat", "")[:40])
-        term = self._term(row) or self.term or self._usual(place)
+        written = self._term(row) or self.term
+        term = written or self._usual(place)
         if term is None:
             self._fault(row, NO_TERM)
         if place is None or number is None or term is None:
@@ -172,7 +177,11 @@ class _Reader:
         grid = self._grid(row, place, name)
         kind = "grid" if grid else words.seat_kind(name)
         named = grid[-1] if grid else name or EVERYBODY
-        self.members.append(Member(who, place, number, kind, named, grid, "elected", *term))
+        dated = not words.is_open(_first(row)) if written else self._is_written(term)
+        self.members.append(Member(who, place, number, kind, named, grid, "elected", *term, dated))
+
+    def _is_written(self, term: words.Term) -> bool:
+        return any(o.dated and (o.from_on, o.until_on) == term for o in self.offices)
 
     def _grid(self, row: Line, community: Key, name: str) -> Key | None:
         if typed := row.cells.get("grid", ""):
@@ -225,6 +234,10 @@ class _Reader:
 
 
 _ELSEWHERE = {"council_member": _SEAT, "supervisor": _LATER, "contractor": _LATER}
+
+
+def _first(row: Line) -> str:
+    return row.cells.get("from") or row.cells.get("term", "")
 
 
 def _level(place: Key) -> str:

@@ -1,0 +1,47 @@
+"""The same workbook, brought again, undoes nothing that was decided since."""
+
+from __future__ import annotations
+
+import re
+from io import BytesIO
+
+import pytest
+from openpyxl import Workbook
+
+from makers import counter
+from makers.visits import Visits
+from micro_projects.community.people import queries as people
+
+pytestmark = pytest.mark.founded
+
+
+def bring(visits: Visits, term: str) -> str:
+    """A workbook with one finance officer, confirmed where that is offered; what its preview said."""
+    book, file = Workbook(), BytesIO()
+    book.active.title = "工作人员"
+    book.active.append(["姓名", "证件号码", "手机", "职务", "所在单位", "任期"])
+    book.active.append([counter.NAME, counter.NUMBER, counter.PHONE, "财务", "福田坊街道", term])
+    book.save(file)
+    page = visits.sends("admin", "/people/add", 200, file=(BytesIO(file.getvalue()), "a.xlsx"))
+    if "/people/add/confirm" in page:
+        visits.sends(
+            "admin", "/people/add/confirm", token=re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
+        )
+    counter.fresh()
+    return page
+
+
+@pytest.mark.parametrize(("term", "ends"), [("长期", "2026-03-12"), ("2026.3.15至今", "2026-03-15")])
+def test_who_was_dismissed_is_not_appointed_again(inside, clock, founded, term, ends):
+    visits = Visits(inside, clock)
+    bring(visits, term)
+    person = people.person_with("national_id", counter.NUMBER)
+    visits.days(10)
+    assert "1 个任职和席位已经登记过" in bring(visits, term)
+    held = next(one for one in people.terms_in(founded.subdistrict, clock.now()) if one.name == counter.NAME)
+    visits.sends("admin", "/people/FT/end", **{"ending-holding": held.id, "ending-on": ends})
+    visits.days(10)
+    assert "王秀兰在福田坊街道担任“财务”的任期已经结束" in bring(visits, term)
+    assert not people.holdings(person, clock.now())
+    bring(visits, "2026.3.22至今")
+    assert people.holdings(person, clock.now())
