@@ -122,11 +122,19 @@ def expire(by: Actor, partner: Partner, now: datetime) -> None:
     permit(by, "partner.expire", partner.place_id, partner.path)
     require(partner.due_at is not None and partner.due_at <= now, rules.NOT_DUE)
     if partner.state == "in_force":
+        _hand_on(partner)
         _over(by, partner, "", now)
         return
     move(partner, PARTNER, "lapse", by=by, at=now)
     partner.due_at = None
     letters.about_partner([partner.drafted_by], letters.DECLINED, partner, now)
+
+
+def _hand_on(partner: Partner) -> None:
+    """What it is doing goes on under the agreement that renews it."""
+    if (renewal := queries.renewal_of(partner)) is not None:
+        for need in queries.taken_by(partner.id):
+            need.partner_id = renewal.id
 
 
 def _over(by: Actor, partner: Partner, reason: str, now: datetime) -> None:

@@ -77,7 +77,7 @@ def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
     require(line(title), rules.SAYS_NOTHING)
     contacts.require_none(title)
-    fits = found(queries.offer(need.place_id, offer_id), rules.NO_OFFER) if offer_id else None
+    fits = found(queries.offer(need.place_id, offer_id, now), rules.NO_OFFER) if offer_id else None
     NEED.target(need.state, "list")
     need.title, need.category = line(title)[: rules.LONGEST_TITLE], category
     need.offer_id = fits.offer.id if fits else None
@@ -104,7 +104,7 @@ def withdraw(by: Actor, need: Need, now: datetime) -> None:
 def take(by: Actor, need: Need, now: datetime) -> None:
     """A partner takes it on (点单), for a month."""
     permit(by, "need.take", need.place_id, need.path)
-    partner = found(queries.partner_of(by.id, need.place_id), rules.NOT_IN_FORCE)
+    partner = found(next(iter(queries.takers(by.id, need, now)), None), rules.NOT_IN_FORCE)
     require(by.id != need.person_id, rules.OWN_NEED)
     NEED.target(need.state, "take")
     need.partner_id = partner.id

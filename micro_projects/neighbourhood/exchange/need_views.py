@@ -18,9 +18,8 @@ from micro_projects.neighbourhood.exchange import forms, need_actions, queries, 
 from micro_projects.neighbourhood.exchange.models import Need, Partner
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
-from micro_projects.proposals.proposal.queries import entry_of
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import adding, me, me_or_none
+from micro_projects.web.acting import adding, me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
@@ -74,6 +73,7 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
     does = who is not None and taker is not None and taker.person_id == who.person_id
     require(row.state in rules.PUBLIC or own or staff, rules.NO_NEED)
     helps = staff and not does and may(who, "need.help", row.place_id, row.path)
+    waits = row.state in ("listed", "unclaimed")
     return render_template(
         "neighbourhood/exchange/need.html",
         need=row,
@@ -88,13 +88,8 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
         extra=lines(refused),
         told=next(iter(sent), ""),
         forms=_forms(row, sent, staff=staff, does=does, replies=own or helps),
-        may_take=row.state in ("listed", "unclaimed")
-        and who is not None
-        and not own
-        and queries.partner_of(who.id, row.place_id) is not None,
-        may_propose=row.state == "unclaimed"
-        and (own or helps)
-        and entry_of(row.person_id, row.place_id) is not None,
+        takers=queries.takers(who.id, row, now()) if who and waits and not own else (),
+        may_propose=row.state == "unclaimed" and (own or helps),
     )
 
 
@@ -119,7 +114,7 @@ def _forms(row: Need, sent: dict[str, Any], *, staff: bool, does: bool, replies:
 
 
 def _listing(row: Need, **given: Any) -> forms.Listing:
-    return forms.Listing(offers=queries.offers(row.place_id), **given)
+    return forms.Listing(offers=queries.offers(row.place_id, now()), **given)
 
 
 def _step(code: str, do: Callable[[Need, datetime], Any], form: Any = None, name: str = "") -> Any:

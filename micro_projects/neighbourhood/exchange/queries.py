@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import ColumnElement, Select, and_, exists, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
@@ -16,6 +16,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.neighbourhood.exchange import rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner, PartnerOffer
+from micro_projects.statements import another
 from micro_projects.web.show import ZONE
 
 MOST = 200
@@ -45,13 +46,45 @@ def need(code: str) -> Need:
     return row
 
 
-def partner_of(person_id: int, place_id: int) -> Partner | None:
-    """The partner in force for which somebody acts in a community."""
+def _runs(on: date) -> ColumnElement[bool]:
+    """An agreement is signed, has begun, and is not over."""
+    return and_(Partner.state == "in_force", Partner.from_on <= on, Partner.until_on > on)
+
+
+def _of_person(person_id: int, place_id: int) -> Select[Partner]:
     query = select(Partner).join(SubjectRow, SubjectRow.id == Partner.id)
-    query = query.where(
-        SubjectRow.place_id == place_id, Partner.person_id == person_id, Partner.state == "in_force"
+    return query.where(SubjectRow.place_id == place_id, Partner.person_id == person_id)
+
+
+def takers(person_id: int, need: Need, now: datetime) -> Sequence[Partner]:
+    """The partners for which somebody could take a need on: one statement.
+
+    First the one whose resource it was matched to, then who offers something of its kind, then the oldest.
+    """
+    offering = another(Partner, "offering")
+    matched = exists().where(
+        PartnerOffer.id == need.offer_id,
+        offering.id == PartnerOffer.partner_id,
+        offering.name == Partner.name,
     )
-    return db.session.scalar(query.order_by(Partner.id).limit(1))
+    of_its_kind = exists().where(
+        PartnerOffer.partner_id == Partner.id,
+        PartnerOffer.category == need.category,
+        PartnerOffer.withdrawn_at.is_(None),
+    )
+    query = _of_person(person_id, need.place_id).where(_runs(_day(now)))
+    return db.session.scalars(query.order_by(matched.desc(), of_its_kind.desc(), Partner.id)).all()
+
+
+def renewal_of(partner: Partner) -> Partner | None:
+    """The same partner's agreement that goes on where this one ends; one from the day after counts."""
+    query = _of_person(partner.person_id, partner.place_id).where(
+        Partner.name == partner.name,
+        Partner.state == "in_force",
+        Partner.from_on <= partner.until_on + timedelta(days=1),
+        Partner.until_on > partner.until_on,
+    )
+    return db.session.scalar(query.order_by(Partner.from_on, Partner.id).limit(1))
 
 
 class Offered(NamedTuple):
@@ -61,26 +94,24 @@ class Offered(NamedTuple):
     partner: Partner
 
 
-def offer(place_id: int, offer_id: int) -> Offered | None:
+def offer(place_id: int, offer_id: int, now: datetime) -> Offered | None:
     """A resource that is to be had in a community."""
-    row = db.session.execute(_offers(place_id).where(PartnerOffer.id == offer_id)).first()
+    row = db.session.execute(_offers(place_id, now).where(PartnerOffer.id == offer_id)).first()
     return Offered(*row) if row else None
 
 
-def offers(place_id: int) -> list[Offered]:
-    """What partners in force offer, by category: one statement."""
-    query = _offers(place_id).order_by(PartnerOffer.category, PartnerOffer.id).limit(MOST)
+def offers(place_id: int, now: datetime) -> list[Offered]:
+    """What partners whose agreement runs offer, by category: one statement."""
+    query = _offers(place_id, now).order_by(PartnerOffer.category, PartnerOffer.id).limit(MOST)
     return [Offered(*row) for row in db.session.execute(query)]
 
 
-def _offers(place_id: int) -> Select[PartnerOffer, Partner]:
+def _offers(place_id: int, now: datetime) -> Select[PartnerOffer, Partner]:
     return (
         select(PartnerOffer, Partner)
         .join(Partner, Partner.id == PartnerOffer.partner_id)
         .join(SubjectRow, SubjectRow.id == Partner.id)
-        .where(
-            SubjectRow.place_id == place_id, Partner.state == "in_force", PartnerOffer.withdrawn_at.is_(None)
-        )
+        .where(SubjectRow.place_id == place_id, _runs(_day(now)), PartnerOffer.withdrawn_at.is_(None))
     )
 
 

@@ -135,7 +135,7 @@ NOT_THE_PARTNER = Refusal(
 NOT_IN_FORCE = Refusal(
     "partner_not_in_force",
     N_("只有协议有效的单位可以认领。"),
-    N_("想参加的单位，请联系社区签约；协议到期的，可以续签。"),
+    N_("想参加的单位，请联系社区签约；协议到期的，可以续签；还没有开始的，请等到开始那天。"),
     403,
 )
 OWN_NEED = Refusal(

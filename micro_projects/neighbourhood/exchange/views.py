@@ -43,7 +43,7 @@ def exchange(place: str) -> Any:
         part=part,
         here=here,
         next_url=f"{here}?show={part}&after={page.next_key}" if page.next_key else "",
-        offers=queries.offers(community.id),
+        offers=queries.offers(community.id, at),
         partners=standings,
         counts=queries.counts(community.id),
         rules=rules,

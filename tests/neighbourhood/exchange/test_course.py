@@ -22,7 +22,9 @@ from support.statements import counted
 WORDS = "妈妈下不了楼，头发长了，请打 13800138000"
 
 
-def partner(visits: Visits, login: str = "contractor1", name: str = "福田理发店") -> str:
+def partner(
+    visits: Visits, login: str = "contractor1", name: str = "福田理发店", start: int = 0, end: int = 100
+) -> str:
     """An agreement that is signed; the address of its page."""
     today = visits.clock.now().date()
     at = visits.sends(
@@ -32,8 +34,8 @@ def partner(visits: Visits, login: str = "contractor1", name: str = "福田理�
         login=login,
         contact="莲花路 8 号",
         terms="每月上门理发两次，社区提供场地",
-        from_on=today.isoformat(),
-        until_on=(today + timedelta(days=100)).isoformat(),
+        from_on=(today + timedelta(days=start)).isoformat(),
+        until_on=(today + timedelta(days=end)).isoformat(),
     )
     visits.sees("", at, 404)  # nobody signed it yet
     visits.sends(login, f"{at}/sign")
@@ -260,3 +262,47 @@ def test_the_words_of_who_left_the_roll_become_nobody_s_proposal(visits: Visits)
             enrol(place.id, None, worker.id, "9-101", now)  # who could propose in their own name
     assert "不在本社区的名册上" in visits.sends("worker1", f"{at}/propose", 409)
     assert not any(one.action.endswith("/propose") for one in visits.opens("worker1", at).forms)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(
+    ("name", "start", "kept"),
+    [("福田理发店", 10, True), ("福田理发店", 11, True), ("福田理发店", 40, False), ("莲花物业", 10, False)],
+)
+def test_a_renewed_agreement_keeps_its_work(visits: Visits, name: str, start: int, kept: bool) -> None:
+    partner(visits, end=10)
+    renewed = partner(visits, name=name, start=start, end=375)
+    visits.days(8)
+    at = listed(visits)
+    visits.presses("contractor1", at, "/take")
+    visits.days(3)
+    assert ("没有办成" not in visits.sees("resident05", "/letters")) == kept
+    assert ("上门理发" in visits.sees("", renewed).partition("认领过的服务")[2]) == kept
+    visits.sends("contractor1", f"{at}/finish", 303 if kept else 403, text="理好了")
+
+
+def test_an_agreement_offers_and_takes_nothing_before_its_first_day(visits: Visits) -> None:
+    firm = partner(visits, start=5)
+    visits.sends("contractor1", f"{firm}/offers", category="care", text="免费磨刀")
+    at = listed(visits)
+    assert "免费磨刀" not in visits.sees("", "/c/FT-LH/exchange")
+    assert "代表我单位认领" not in visits.sees("contractor1", at)
+    assert "请等到开始那天" in visits.sends("contractor1", f"{at}/take", 403)
+    assert WORDS not in visits.sees("contractor1", at)
+    visits.days(5)
+    assert "免费磨刀" in visits.sees("", "/c/FT-LH/exchange")
+    assert "妈妈下不了楼" in visits.presses("contractor1", at, "/take").text
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("matched", [True, False])
+def test_who_speaks_for_two_takes_for_the_one_that_fits(visits: Visits, matched: bool) -> None:
+    other, barber = partner(visits, name="莲花物业"), partner(visits)
+    visits.sends("contractor1", f"{barber}/offers", category="care", text="上门理发")
+    fits = str(db.session.scalar(db.text("SELECT id FROM partner_offer")))
+    visits.sends("contractor1", f"{other}/offers", category="care" if matched else "daily", text="代取快递")
+    at = need(visits)
+    visits.sends("worker1", f"{at}/list", title="上门理发", category="care", offer=fits if matched else "0")
+    assert "代表福田理发店认领" in visits.sees("contractor1", at)
+    visits.presses("contractor1", at, "/take")
+    assert "福田理发店" in visits.sees("", at)
