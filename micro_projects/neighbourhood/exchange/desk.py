@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from typing import Any
 
-from sqlalchemy import Select, and_, func, literal, or_, select
+from sqlalchemy import Select, and_, bindparam, func, literal, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange.models import Need, Partner
 from micro_projects.neighbourhood.exchange.need_actions import STAFF
+from micro_projects.neighbourhood.exchange.queries import time_to_propose
 from micro_projects.statements import in_or_below
+from micro_projects.web.acting import now
 
 LINES = {
     "sign": (N_("看共建协议，签或者不签：%(title)s"), "neighbourhood.partner", "code"),
@@ -29,8 +31,14 @@ LINES = {
 
 def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
     """Each: what waits, its code, its title, until when."""
+    whenever_asked = bindparam("proposing_at", callable_=now, type_=Need.due_at.type)
+    proposable = and_(
+        Need.state == "unclaimed",
+        SubjectRow.place_id.in_([one.place_id for one in actor.rolls]),
+        time_to_propose(SubjectRow.place_id, whenever_asked),
+    )
     mine = or_(
-        and_(Need.state.in_(("done", "unclaimed")), Need.person_id == actor.id),
+        and_(or_(Need.state == "done", proposable), Need.person_id == actor.id),
         and_(Need.state == "taken", Partner.person_id == actor.id),
         and_(Need.state == "registered", in_or_below(SubjectRow.path, actor.paths(*STAFF))),
     )

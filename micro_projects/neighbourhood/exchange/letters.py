@@ -24,6 +24,7 @@ BACK = N_("您登记的需求%(need)s没有办成，已经退回列表，等别�
 DONE = N_("单位说您登记的需求%(need)s办好了。办好了吗？请在%(due)s前说一声。")
 NOT_DONE = N_("居民说%(need)s没有办好，已经退回列表；还能办的，请再认领。")
 UNCLAIMED = N_("您登记的需求%(need)s到期没有单位认领。您可以把它写成提案，按一下就行。")
+STAYS = N_("您登记的需求%(need)s到期没有单位认领。它留在列表里，单位仍然可以认领。")
 
 
 def about_partner(people: Iterable[int | None], msgid: str, partner: Partner, now: datetime) -> None:

@@ -195,7 +195,8 @@ def keep_time(by: Actor, need: Need, now: datetime) -> None:
         _unseen(by, need, now)
     elif need.state == "listed":
         _step(by, need, "expire", now, None)
-        letters.about([need.person_id], letters.UNCLAIMED, need, now)
+        told = letters.STAYS if queries.why_no_proposal(need, now) else letters.UNCLAIMED
+        letters.about([need.person_id], told, need, now)
     elif need.state == "taken":
         put_back(by, need, "late", "", now)
     else:

@@ -74,6 +74,7 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
     require(row.state in rules.PUBLIC or own or staff, rules.NO_NEED)
     helps = staff and not does and may(who, "need.help", row.place_id, row.path)
     waits = row.state in ("listed", "unclaimed")
+    unclaimed = row.state == "unclaimed" and (own or helps)
     return render_template(
         "neighbourhood/exchange/need.html",
         need=row,
@@ -89,7 +90,8 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
         told=next(iter(sent), ""),
         forms=_forms(row, sent, staff=staff, does=does, replies=own or helps),
         takers=queries.takers(who.id, row, now()) if who and waits and not own else (),
-        may_propose=row.state == "unclaimed" and (own or helps),
+        unclaimed=unclaimed,
+        no_proposal=queries.why_no_proposal(row, now()) if unclaimed else None,
     )
 
 

@@ -6,14 +6,17 @@ from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, select
+from sqlalchemy import BindParameter, ColumnElement, Select, and_, exists, func, or_, select
+from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
+from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import Refusal, found
 from micro_projects.neighbourhood.exchange import rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner, PartnerOffer
 from micro_projects.statements import another
@@ -210,6 +213,34 @@ def words(need: Need) -> str:
     """A need in its own words; empty once the resident's key is destroyed."""
     key = people.key_of(need.person_id) if need.words else None
     return people.vault().open(key, "need", need.words) if key and need.words else ""
+
+
+def time_to_propose(
+    place_id: int | InstrumentedAttribute[int], now: datetime | BindParameter[datetime]
+) -> ColumnElement[bool]:
+    """That a proposal can be begun in a community: its cycle is open, and the time for proposals is not over."""
+    of_cycle = another(SubjectRow, "cycle")
+    return exists().where(
+        of_cycle.id == Cycle.id,
+        of_cycle.place_id == place_id,
+        Cycle.state == "open",
+        Phase.cycle_id == Cycle.id,
+        Phase.name == "proposing",
+        or_(Phase.ends_at.is_(None), Phase.ends_at > now),
+    )
+
+
+def why_no_proposal(need: Need, now: datetime) -> Refusal | None:
+    """What keeps a need from being made a proposal now: one statement."""
+    listed = exists().where(
+        RollEntry.person_id == need.person_id,
+        RollEntry.place_id == need.place_id,
+        RollEntry.removed_at.is_(None),
+    )
+    on_roll, in_time = db.session.execute(select(listed, time_to_propose(need.place_id, now))).one()
+    if not on_roll:
+        return rules.LEFT_THE_ROLL
+    return None if in_time else rules.NO_CYCLE
 
 
 def taken_by(partner_id: int) -> Sequence[Need]:

@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import pytest
 
+from makers import counter
 from makers.visits import Visits
 from micro_projects.community.journal import queries as journal
 from micro_projects.community.letters.models import Letter
@@ -306,3 +307,32 @@ def test_who_speaks_for_two_takes_for_the_one_that_fits(visits: Visits, matched:
     assert "代表福田理发店认领" in visits.sees("contractor1", at)
     visits.presses("contractor1", at, "/take")
     assert "福田理发店" in visits.sees("", at)
+
+
+def asked_to_propose(visits: Visits, at: str) -> set[bool]:
+    """On the desk and on the page, of the resident and of a worker."""
+    pages = ["/propose" in visits.browser(who).get(at).text for who in ("resident05", "worker1")]
+    return {"可以写成提案" in visits.sees("resident05", "/desk"), *pages}
+
+
+@pytest.mark.each_database
+def test_after_the_window_nobody_is_asked_to_propose(visits: Visits) -> None:
+    at = listed(visits)
+    visits.days(14)
+    assert asked_to_propose(visits, at) == {True}
+    assert visits.sees("resident05", "/letters").count("按一下就行") == 1
+    visits.days(60)
+    assert asked_to_propose(visits, at) == {False}
+    assert "到征集时间再来" in visits.sees("resident05", at)
+    listed(visits)
+    visits.days(14)
+    told = visits.sees("resident05", "/letters")
+    assert (told.count("按一下就行"), told.count("它留在列表里")) == (1, 1)
+
+
+def test_nor_is_who_left_the_roll(visits: Visits) -> None:
+    at = listed(visits)
+    visits.days(14)
+    counter.remove(visits, counter.person_of("resident05"))
+    assert asked_to_propose(visits, at) == {False}
+    assert "已经不在本社区的名册上" in visits.sees("resident05", at)
