@@ -61,8 +61,9 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
 
 def rate(by: Actor, code: str, word: str, now: datetime) -> None:
     """Somebody who lives where a service is for everybody says how good it is; they may change their mind."""
-    line, edition, place = queries.by_code(code)
+    line, edition, place, gone = queries.by_code(code)
     require(edition.kind == "services" and word in rules.RATINGS, rules.NO_LINE)
+    require(not gone, rules.TAKEN_OFF)
     home = found(next((r for r in by.rolls if r.path.startswith(place.path)), None), rules.NOT_FOR_YOU)
     permit(by, "list.rate", home.place_id, home.path)
     db.session.add(ServiceRating(code=line.code, place_id=home.place_id, person_id=by.id, word=word, at=now))

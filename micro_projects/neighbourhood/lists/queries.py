@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, func, select
+from sqlalchemy import ColumnElement, exists, func, select
 
 from micro_projects.community.people.queries import above
 from micro_projects.community.places.models import Place
@@ -13,6 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.neighbourhood.lists.models import ListEdition, ListLine, ServiceRating
 from micro_projects.neighbourhood.lists.rules import NO_LINE
+from micro_projects.statements import another
 
 
 class InForce(NamedTuple):
@@ -64,10 +65,16 @@ def line(line_id: int | None) -> ListLine | None:
     return db.session.get(ListLine, line_id) if line_id is not None else None
 
 
-def by_code(code: str) -> tuple[ListLine, ListEdition, Place]:
-    """The newest line of a code, with where it stands; refused (404) when there was never one."""
+def by_code(code: str) -> tuple[ListLine, ListEdition, Place, bool]:
+    """The newest line of a code, where it stands, and whether it was taken off since; refused (404) without one."""
+    later = another(ListEdition, "later")
+    gone = exists().where(
+        later.place_id == ListEdition.place_id,
+        later.kind == ListEdition.kind,
+        later.number > ListEdition.number,
+    )
     query = (
-        select(ListLine, ListEdition, Place)
+        select(ListLine, ListEdition, Place, gone)
         .join(ListEdition, ListEdition.id == ListLine.edition_id)
         .join(Place, Place.id == ListEdition.place_id)
         .where(ListLine.code == code)
@@ -75,7 +82,7 @@ def by_code(code: str) -> tuple[ListLine, ListEdition, Place]:
         .limit(1)
     )
     row = found(db.session.execute(query).first(), NO_LINE)
-    return row[0], row[1], row[2]
+    return row[0], row[1], row[2], row[3]
 
 
 def codes(place_id: int, kind: str) -> dict[str, str]:

@@ -33,6 +33,7 @@ NO_LIST = Refusal(
     404,
 )
 NO_LINE = Refusal("no_list_line", N_("清单里没有这一项。"), N_("请回到清单查找。"), 404)
+TAKEN_OFF = Refusal("list_line_taken_off", N_("这项服务已经撤下，不能再评价。"), N_("请回到清单查找。"))
 NOT_FOR_YOU = Refusal(
     "not_your_service",
     N_("只有这里名册上的居民可以评价这项服务。"),

@@ -81,7 +81,7 @@ def rate(code: str) -> Any:
 
 
 def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
-    line, edition, place = queries.by_code(code)
+    line, edition, place, gone = queries.by_code(code)
     who = me_or_none()
     home = next((r for r in who.rolls if r.path.startswith(place.path)), None) if who else None
     if home and who and not form.is_submitted():
@@ -93,7 +93,8 @@ def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
         place=place,
         rules=rules,
         rated=queries.ratings([code]).get(code, {}),
-        form=form if home and edition.kind == "services" else None,
+        gone=gone,
+        form=form if home and edition.kind == "services" and not gone else None,
         extra=lines(refused),
     )
 
