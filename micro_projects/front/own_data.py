@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from datetime import date, datetime
 from typing import Any
 
@@ -12,11 +13,15 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, Person, PersonSecret
 from micro_projects.community.people.own_data import rules
+from micro_projects.community.people.requests import queries as requests
+from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.rules import ROLES
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
+from micro_projects.neighbourhood.exchange import queries as exchange
+from micro_projects.neighbourhood.exchange.models import Need
 from micro_projects.supervision.audits.acts.words import WORDS
 
 WRITTEN = {
@@ -44,6 +49,11 @@ SECRETS = {
     "mail": N_("电子邮件"),
     "wecom": N_("企业微信"),
 }
+SEALED: dict[str, Callable[[int], Mapping[str, str]]] = {
+    "need": lambda key: {"words": exchange.words(db.session.get_one(Need, key))},
+    "person_request": lambda key: requests.typed(db.session.get_one(PersonRequest, key)),
+}
+"""Those of them that keep the words sealed, and how a row's are opened."""
 LAST = 20
 """Of one's acts on the page; the file has all."""
 
@@ -127,7 +137,12 @@ def _rows(name: str, column: str, person_id: int) -> list[dict[str, Any]]:
     table = _table(name)
     told = [one for one in table.c if not one.foreign_keys and not one.primary_key]
     query = select(*told).where(table.c[column] == person_id).order_by(*table.primary_key)
-    return [_plain(dict(row)) for row in db.session.execute(query).mappings()]
+    query = query.add_columns(*table.primary_key) if name in SEALED else query
+    rows = [dict(row) for row in db.session.execute(query).mappings()]
+    if name in SEALED:
+        for row in rows:
+            row |= SEALED[name](row.pop("id"))
+    return [_plain(row) for row in rows]
 
 
 def _plain(row: dict[str, Any]) -> dict[str, Any]:

@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 from flask import Flask
 
+from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.models import Person, PersonKey
@@ -89,3 +90,16 @@ def test_three_years_after_somebody_left_their_name_is_gone(
     assert queries.secret(people["resident07"], "name") is None
     assert db.session.get_one(Person, people["resident07"]).public_name
     assert queries.secret(people["resident08"], "name"), "whoever has an account is still here"
+
+
+def test_the_file_has_ones_own_words_that_are_kept_sealed(visits: Visits) -> None:
+    for who, words in (
+        ("resident05", "妈妈下不了楼"),
+        ("resident06", "别人的事"),
+        ("resident05", "想学书法"),
+    ):
+        visits.sends(who, "/c/FT-LH/needs/new", category="care", text=words)
+    visits.sends("resident05", "/account/household", household="9-902")
+    told = json.loads(visits.browser("resident05").get("/account/data.json").data)
+    assert [one["words"] for one in told["登记的需求"]] == ["妈妈下不了楼", "想学书法"]
+    assert [one["household"] for one in told["请社区核对的登记"]] == ["9-902"]
