@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 from flask import Flask
 
+from makers import counter
 from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.community.people import actions, queries
@@ -103,3 +104,14 @@ def test_the_file_has_ones_own_words_that_are_kept_sealed(visits: Visits) -> Non
     told = json.loads(visits.browser("resident05").get("/account/data.json").data)
     assert [one["words"] for one in told["登记的需求"]] == ["妈妈下不了楼", "想学书法"]
     assert [one["household"] for one in told["请社区核对的登记"]] == ["9-902"]
+
+
+def test_the_page_says_that_nothing_goes_while_the_account_is_open(visits: Visits) -> None:
+    assert "账号不注销，就一直保留" in visits.sees("resident05", "/account/data")
+    person = counter.person_of("resident05")
+    counter.remove(visits, person)
+    visits.days(4 * 365)
+    assert queries.secret(person, "name")
+    Visits(visits.app, visits.clock).sends("resident05", "/account/data/close")
+    visits.days(1)
+    assert not queries.secret(person, "name")
