@@ -12,7 +12,7 @@ from sqlalchemy import select
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
-from micro_projects.supervision.audits import follow_up_actions, queries
+from micro_projects.supervision.audits import follow_up_actions, queries, rules
 from micro_projects.supervision.audits.desk import desk
 from micro_projects.supervision.audits.flags import desk_reading
 from micro_projects.supervision.audits.models import Audit
@@ -25,8 +25,9 @@ def describe(ids: Sequence[int]) -> dict[int, Described]:
 
 
 def covers(by: Actor, path: str, now: datetime) -> bool:
-    """Whether somebody audits a place within the term of an audit of theirs: they may see what is not public."""
-    return queries.covering(by, path, now) is not None
+    """Whether somebody audits a place that they do not handle, within an audit's term: they see what is not public."""
+    apart = rules.independent(path, [(h.role, h.path) for h in by.bound_by])
+    return apart and queries.covering(by, path, now) is not None
 
 
 def begins_at(who: Actor) -> str:
