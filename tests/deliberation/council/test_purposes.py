@@ -1,0 +1,36 @@
+"""Whatever a motion can be for has its words, and its place in the published schemas."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from micro_projects.deliberation.council import disclosures
+from micro_projects.deliberation.council.committee.rules import MAY
+from micro_projects.deliberation.council.sessions.rules import FREE
+from micro_projects.kernel.calls import calls
+
+SCHEMAS = Path(__file__).parents[3] / "docs" / "schemas"
+
+
+def purposes(schema: Any) -> Iterator[set[str]]:
+    """What each `purpose` of a schema allows."""
+    if isinstance(schema, dict) and isinstance(one := schema.get("purpose"), dict):
+        yield {*one.get("enum", ()), *(choice["const"] for choice in one.get("oneOf", ()))}
+    for inner in schema.values() if isinstance(schema, dict) else schema if isinstance(schema, list) else ():
+        yield from purposes(inner)
+
+
+def test_every_purpose_fits_the_published_schemas(inside: Any) -> None:
+    every = {*calls.kinds("agenda_due"), FREE}
+    assert set(disclosures.CODES["purpose"]) == every
+    allowed = [
+        (path.stem, one)
+        for path in SCHEMAS.glob("*.json")
+        for one in purposes(json.loads(path.read_text("utf-8")))
+        if FREE in one
+    ]
+    assert len(allowed) >= 8
+    assert [kind for kind, one in allowed if one != (set(MAY) if kind == "committee.set" else every)] == []
