@@ -298,3 +298,29 @@ def test_the_doctor_sees_a_seat_taken_twice_or_left_empty(council: Council) -> N
     two, empty = said()
     assert "seat 1" in two
     assert f"seat {seats[2]} is empty" in empty
+
+
+@pytest.mark.parametrize("why", ["resigned", "deceased"])
+@pytest.mark.parametrize("by_election", ["none", "announced", "certified"])
+def test_a_member_leaves_sooner_than_was_said(council: Council, why: str, by_election: str) -> None:
+    place, worker = council.founded.place(), council.as_("worker1")
+    done(member_actions.resign, council.member(5), place, today(council) + timedelta(days=30))
+    row = announce(council, 5, "resident05", "resident06") if by_election != "none" else None
+    council.clock.forward(timedelta(days=3))
+    if by_election == "certified":
+        done(seat_election_actions.count, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
+        done(seat_election_actions.certify, council.as_("affairs"), place, row)
+    sooner = today(council) + timedelta(days=1)
+    leave(council, 5, why=why)
+    council.pass_days(3)
+    assert 5 not in {m.number for m in queries.members(place.id, today(council))}
+    vacancy = seat_queries.open_vacancy(seat(council, 5).id)
+    assert (vacancy and vacancy.since_on) == (None if by_election == "certified" else sooner)
+    assert list(seat_checks.vacancies()) == []
+    assert len(seat_queries.vacancies_below([place.id])) == (by_election == "none")
+    if by_election == "announced":
+        with refused("by_election_runs"):
+            announce(council, 5, "resident07")
+        done(seat_election_actions.count, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
+        done(seat_election_actions.certify, council.as_("affairs"), place, row)
+        assert 5 in {m.number for m in queries.members(place.id, today(council))}

@@ -118,7 +118,7 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: dat
     row = db.session.get(CouncilMember, holding.id)
     if row is None:
         return  # a role given before seats were kept: the role's own disclosure says it
-    row.left_why = why
+    again, row.left_why = bool(row.left_why), row.left_why or why  # the row keeps the first reason
     db.session.flush()
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     name = people_queries.names([person_id])[person_id]
@@ -132,4 +132,7 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: dat
         person=person(name),
         why=why,
     )
+    if again and seat_queries.open_vacancy(seat.id) is None:
+        return  # leaves sooner than was said, and who follows is chosen already
+    filled(seat, on, now)  # a vacancy noted for a later day gives way to this one
     note_vacancy(by, place, seat, on, now, early=True)

@@ -124,7 +124,7 @@ class Empty(NamedTuple):
 
 
 def unnoted(on: date) -> list[Empty]:
-    """Seats of every council without a member on a day that no vacancy notes yet: one statement."""
+    """Seats of every council without a member on a day, or one to come, that no vacancy notes yet: one statement."""
     return [Empty(*row) for row in db.session.execute(select_unnoted(on))]
 
 
@@ -136,10 +136,14 @@ def select_unnoted(on: Day) -> Select[int, date]:
         .group_by(CouncilMember.seat_id)
         .subquery()
     )
+    sits_or_comes = or_(
+        RoleHolding.until_on.is_(None),
+        and_(RoleHolding.until_on > on, RoleHolding.until_on > RoleHolding.from_on),
+    )
     sitting = (
         select(CouncilMember.holding_id)
         .join(RoleHolding, RoleHolding.id == CouncilMember.holding_id)
-        .where(CouncilMember.seat_id == CouncilSeat.id, in_force(on))
+        .where(CouncilMember.seat_id == CouncilSeat.id, sits_or_comes)
         .correlate(CouncilSeat)
         .exists()
     )
@@ -218,10 +222,9 @@ def by_election(place_id: int, by_election_id: int) -> ByElection:
 
 
 def running(vacancy_id: int) -> ByElection | None:
-    """The by-election of a vacancy that is announced or counted."""
-    query = select(ByElection).where(
-        ByElection.vacancy_id == vacancy_id, ByElection.state.in_(("announced", "counted"))
-    )
+    """The by-election for a vacancy's seat that is announced or counted."""
+    query = select(ByElection).join(Vacancy, Vacancy.seat_id == ByElection.seat_id)
+    query = query.where(Vacancy.id == vacancy_id, ByElection.state.in_(("announced", "counted")))
     return db.session.scalar(query)
 
 
@@ -275,7 +278,7 @@ def vacancies_below(place_ids: Sequence[int]) -> list[tuple[str, CouncilSeat, Va
 @built_once
 def _vacancies_below(place_ids: Sequence[int]) -> Executable:
     started = select(ByElection.id).where(
-        ByElection.vacancy_id == Vacancy.id, ByElection.state.in_(("announced", "counted"))
+        ByElection.seat_id == Vacancy.seat_id, ByElection.state.in_(("announced", "counted"))
     )
     return (
         select(Place.code, CouncilSeat, Vacancy)

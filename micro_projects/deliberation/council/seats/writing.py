@@ -53,7 +53,7 @@ def note_vacancy(
 
 
 def filled(seat: CouncilSeat, from_on: date, now: datetime) -> None:
-    """A member comes: the vacancy, if there was one, is over."""
+    """A member comes, or an earlier vacancy takes its place: the vacancy, if there was one, is over."""
     vacancy = seat_queries.open_vacancy(seat.id)
     if vacancy is not None:
         vacancy.filled_at = now
