@@ -21,6 +21,7 @@ from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -56,6 +57,13 @@ def panel_members(place_id: int, now: datetime | None = None) -> list[int]:
     return [m.person_id for m in queries.members(place_id, today)]
 
 
+def being_voted_on(ids: Sequence[int]) -> bool:
+    """Whether the council is voting, just now, on a motion about one of these."""
+    query = select(Motion.id).join(AgendaItem, AgendaItem.id == Motion.item_id)
+    query = query.where(Motion.state == "voting", AgendaItem.subject_id.in_(ids))
+    return db.session.scalar(query.limit(1)) is not None
+
+
 def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
     """The procedure of a session was objected to, rightly: its results are void, its items due again."""
     if outcome == "procedure":
@@ -86,6 +94,7 @@ ANSWERS = {
     ("describe", "session"): describe,
     ("interested", "session"): interested,
     ("panel_members", "place"): panel_members,
+    ("being_voted_on", "proposal"): being_voted_on,
     ("objection_upheld", "session"): objection_upheld,
     ("desk", "council"): desk,
     ("desk", "council_seats"): seat_desk.desk,

@@ -24,7 +24,7 @@ from micro_projects.proposals.photos.actions import publish_photos
 from micro_projects.proposals.proposal import letters, queries, rules
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
-from micro_projects.proposals.proposal.moving import is_worker, require_author, take
+from micro_projects.proposals.proposal.moving import is_worker, require_author, require_no_vote, take
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.proposals.similar import actions as similar_actions
 from micro_projects.web.access import permit
@@ -181,6 +181,7 @@ def carry(by: Actor, old: Proposal, cycle: Cycle, now: datetime) -> Proposal:
     require(queries.was_deferred(old), rules.NOT_DEFERRED)
     require(cycle.place_id == old.place_id and cycle.id != old.cycle_id, rules.CYCLE_CLOSED)
     require(queries.carried_to(old.id) is None, rules.ALREADY_CARRIED)
+    require_no_vote(old)
     _require_window(cycle, now)
     words = queries.text_of(queries.version(old.id, old.version))
     cap = cycle.pack.cap(words.kind)

@@ -111,3 +111,9 @@ def require_author(by: Actor, proposal: Proposal) -> int | None:
         return None
     require(is_worker(by, proposal.path), rules.NOT_AUTHOR)
     return proposal.author_id
+
+
+def require_no_vote(*proposals: Proposal) -> None:
+    """Refuse a change of what the council is voting on: nobody undoes a vote whose course they see and dislike."""
+    if calls.knows("being_voted_on", "proposal"):
+        require(not calls("being_voted_on", "proposal", [one.id for one in proposals]), rules.BEING_VOTED_ON)

@@ -112,6 +112,11 @@ RERUN_PENDING = Refusal(
     N_("有一件成立的异议还没有纠正完，这一步先不能办。"),
     N_("请等修改后的文本补充公示；要做什么见提案页。"),
 )
+BEING_VOTED_ON = Refusal(
+    "being_voted_on",
+    N_("议事会正在对这件提案表决，现在不能改动。"),
+    N_("请等召集人宣布结果以后再办。"),
+)
 MEETING_NEEDED = Refusal(
     "meeting_needed", N_("审定要写明街道会议的文号和日期。"), N_("请补上会议文号和开会日期。"), 422
 )

@@ -41,8 +41,7 @@ def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetim
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.hall(session)
     require(hall.current is None, refusals.OTHER_ITEM_OPEN)
-    if item.purpose != rules.FREE:
-        require(_papers_fresh(item, session.place_id, now), refusals.NOT_DUE_ANY_MORE)
+    require(papers_fresh(item, session.place_id, now), refusals.NOT_DUE_ANY_MORE)
     journal.move(item, rules.ITEM, "open", by=by, at=now, session=session.code)
     recusal_actions.find_recusals(session, item, now)
     for challenge in recusal_queries.open_challenges(item.id):
@@ -63,8 +62,10 @@ def put_recusal(
     journal.move(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
 
 
-def _papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
+def papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
     """Whether the item still waits for this motion, about the very text that was called."""
+    if item.purpose == rules.FREE:
+        return True
     for due in calls("agenda_due", item.purpose, place_id, now):
         if due.subject.id == item.subject_id:
             fresh: bool = due.text.chinese() == item.text_zh and due.text_hash == item.paper_hash

@@ -43,8 +43,8 @@ def call_vote(
     """Call a seconded motion to the vote, in a form of `vote_rules.FORMS`: ``voting``; or what happened instead.
 
     ``adjourned``: the session has lost its quorum. ``to_residents``, ``to_office``: fewer than five are left
-    to decide. Refused when only this item lacks its quorum: others may come, or it is put off. Without `ends` it
-    is refused rather than that the session ends by it.
+    to decide. ``put_off``: its subject has changed or ended. Refused when only this item lacks its quorum: others
+    may come, or it is put off. Without `ends` it is refused rather than that the session ends by it.
     """
     permit(by, "motion.call", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
@@ -60,6 +60,8 @@ def call_vote(
         require(ends, refusals.WOULD_ADJOURN, **hall.count()._asdict())
         actions.end_without_quorum(by, session, hall, now)
         return "adjourned"
+    if vote_effects.leave_overtaken(by, hall, item, now):
+        return "put_off"
     count = hall.count(item, motion)
     if count.base < rules.SMALLEST_BASE:
         return vote_effects.pass_on(by, hall, item, motion, now)
@@ -182,8 +184,8 @@ def call_off(by: Actor, session: CouncilSession, motion: Motion, now: datetime) 
 def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *, ends: bool = True) -> str:
     """The chair declares what the program computed: ``carried`` or ``lost``; ``adjourned`` below quorum.
 
-    ``put_off``: only this item has lost its quorum since the vote was called. Without `ends` it is refused rather
-    than that the session ends by it.
+    ``put_off``: only this item has lost its quorum since the vote was called, or its subject has changed or ended.
+    Without `ends` it is refused rather than that the session ends by it.
     """
     permit(by, "motion.declare", session.place_id, session.path)
     require(motion.state == "voting" and session.state == "open", refusals.NOT_VOTING)
@@ -194,6 +196,8 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
         require(ends, refusals.WOULD_ADJOURN, **hall.count()._asdict())
         actions.end_without_quorum(by, session, hall, now)
         return "adjourned"
+    if vote_effects.leave_overtaken(by, hall, item, now):
+        return "put_off"
     count = hall.count(item, motion)
     if not count.met or count.base < rules.SMALLEST_BASE:
         actions.leave_item(by, hall, item, now)

@@ -10,7 +10,8 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.live.now import in_session
-from micro_projects.deliberation.council.motions.actions import new_motion
+from micro_projects.deliberation.council.motions import vote_refusals
+from micro_projects.deliberation.council.motions.actions import new_motion, papers_fresh
 from micro_projects.deliberation.council.motions.vote_leaving import lapse
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
@@ -70,6 +71,16 @@ def pass_on(by: Actor, hall: Hall, item: AgendaItem, called: Motion, now: dateti
     return act
 
 
+def leave_overtaken(by: Actor, hall: Hall, item: AgendaItem, now: datetime) -> bool:
+    """Put an item off whose subject has changed or ended since it was opened; whether it had."""
+    if papers_fresh(item, hall.session.place_id, now):
+        return False
+    for motion in hall.pending(item):
+        motion.reason = rules.OVERTAKEN
+    actions.leave_item(by, hall, item, now)
+    return True
+
+
 def take_effect(by: Actor, hall: Hall, item: AgendaItem, motion: Motion, now: datetime) -> None:
     """A result was declared."""
     carried = motion.state == "carried"
@@ -122,18 +133,24 @@ def _amend(by: Actor, hall: Hall, item: AgendaItem, amendment: Motion, now: date
 def decide_in_office(
     by: Actor, session: CouncilSession, motion: Motion, grant: bool, reason: str, now: datetime
 ) -> None:
-    """The sub-district decides a motion that too few council members were left to decide; disclosed."""
+    """The sub-district decides a motion that too few council members were left to decide; disclosed.
+
+    Once its subject has changed or ended it can only be denied, and nothing follows from that.
+    """
     permit(by, "motion.decide_in_office", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
     require(reason, refusals.EMPTY_REASON)
     interested = recusal_actions.interests(session, item, {by.id}, now.astimezone(ZONE).date())
     require(not interested, refusals.OFFICE_INTERESTED)
+    decides = item.purpose != rules.FREE and motion.kind != "recuse" and motion.state == "to_office"
+    overtaken = decides and not papers_fresh(item, session.place_id, now)
+    require(not (overtaken and grant), vote_refusals.NOT_GRANTED_ANY_MORE)
     motion.reason = reason
     journal.move(motion, rules.MOTION, "grant" if grant else "deny", by=by, at=now, session=session.code)
     facts = {"session": session.code, "item": item.number, "reason": reason}
     text = say(GRANTED if grant else DENIED, **facts)
     _disclose(session, item, motion, "motion.decided_in_office", text, now)
-    if item.purpose != rules.FREE and motion.kind != "recuse":
+    if decides and not overtaken:
         calls("motion_decided", item.purpose, item.subject_id, "carry" if grant else "lose", by, now)
 
 

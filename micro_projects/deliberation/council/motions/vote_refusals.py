@@ -132,3 +132,8 @@ NOTHING_SECRET = Refusal(
     N_("请等召集人宣布开始。"),
 )
 """The tablet's page while nothing runs."""
+NOT_GRANTED_ANY_MORE = Refusal(
+    "not_granted_any_more",
+    N_("这件事交给街道以后有了变化，或者已经不需要决定，不能再按原来的动议同意。"),
+    N_("请选“不同意”并写明情况；还需要决定的，会按新的材料重新列入议程。"),
+)

@@ -228,6 +228,17 @@ class Hall:
                     found.append((item, motion, choice))
         return found
 
+    def overtaken(self, item: AgendaItem) -> bool:
+        """Whether an item was put off because its subject changed or ended while it was open."""
+        return any(m.state == "lapsed" and m.reason == rules.OVERTAKEN for m in self.motions_on(item))
+
+    @property
+    def just_overtaken(self) -> AgendaItem | None:
+        """The item that ended last, if it ended so."""
+        over = [item for item in self.items if item.state in ("decided", "put_off")]
+        last = max(over, key=lambda item: (item.state_since, item.number), default=None)
+        return last if last is not None and self.overtaken(last) else None
+
 
 def choice_of(motion: Motion) -> str | None:
     """What a motion's result means for its subject; None when it does not decide the item."""

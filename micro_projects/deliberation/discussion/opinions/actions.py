@@ -23,6 +23,7 @@ from micro_projects.kernel.text import line, prose
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.moving import require_no_vote
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 
@@ -135,6 +136,8 @@ def _require_in_time(by: Actor, proposal: Proposal, kind: str) -> None:
     open_ = rules.may_speak(proposal.state) or (kind == "legality" and proposal.state == "advanced")
     require(open_, rules.NOT_DELIBERATING)
     require(not condition_queries.interested(proposal, by.id), proposal_rules.OWN_INTEREST)
+    if kind != "legality":  # the motion names the price
+        require_no_vote(proposal)
 
 
 def _require_items(items: Sequence[Item]) -> None:

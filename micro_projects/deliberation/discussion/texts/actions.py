@@ -18,7 +18,7 @@ from micro_projects.proposals.proposal import disclosure_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal, Second
-from micro_projects.proposals.proposal.moving import require_author, take
+from micro_projects.proposals.proposal.moving import require_author, require_no_vote, take
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.web.access import permit
 
@@ -35,6 +35,7 @@ def amend(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
     permit(by, "deliberation.amend", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(may_amend(proposal), rules.NOT_DELIBERATING)
+    require_no_vote(proposal)
     words = proposal_actions.sound(proposal, words)
     old = proposals.text_of(proposals.version(proposal.id, proposal.version))
     require(words != old, rules.NOTHING_CHANGED)
@@ -119,6 +120,7 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
     if not _fresh(parts):
         _end(by, offer, "stale", now)
         return
+    require_no_vote(*(p for _, p, _ in parts))
     offer.outcome, offer.closed_at = "agreed", now
     survivor = proposals.by_id(offer.survivor_id)
     proposal_actions.add_version(survivor, words_of(offer), offer.offered_by, now)

@@ -1,0 +1,112 @@
+"""What an item is about changes while it is open: the session goes on, and nobody undoes a vote by it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from makers import conditions
+from makers.council import Council, Waiting
+from makers.objecting import Objecting
+from makers.proposals import OTHER, TEXT, Story
+from micro_projects.deliberation.council.motions import vote_effects
+from micro_projects.deliberation.discussion.texts import actions as text_actions
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.subject import Subject
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+WHY = "议这一项的时候，这件事有了变化"
+
+
+@pytest.fixture
+def story(council: Council) -> Story:
+    return Story(council.app, council.clock, council.founded).begin()
+
+
+def opened(story: Story, council: Council) -> Proposal:
+    """A proposal whose item is open."""
+    proposal = story.deliberating()
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    council.convene("楼道堆物")
+    council.open()
+    council.open_item(1)
+    return proposal
+
+
+def goes_on(visits: Objecting, council: Council) -> None:
+    at = f"/sessions/{council.code}"
+    assert council.item().state == "put_off"
+    assert WHY in visits.sees("moderator", f"{at}/chair")
+    assert WHY in visits.sees("", at)
+    visits.presses("moderator", f"{at}/chair", "/items/2/open")
+    assert WHY not in visits.sees("moderator", f"{at}/chair")
+    assert WHY in visits.presses("moderator", f"{at}/chair", "/close").text  # the minutes
+
+
+@pytest.mark.parametrize("what", ["withdraw", "amend"])
+def test_no_vote_is_called_on_what_has_changed(story: Story, council: Council, what: str) -> None:
+    proposal, visits = opened(story, council), Objecting(story)
+    if what == "withdraw":
+        visits.sends("resident01", f"/proposals/{proposal.code}/withdraw")
+    else:
+        visits.presses("resident01", f"/proposals/{proposal.code}/amend", "", title="两张座椅")
+    visits.sends("moderator", f"/sessions/{council.code}/motions/1/call", form="open")
+    goes_on(visits, council)
+
+
+def test_the_session_goes_on_when_the_author_withdraws_during_the_vote(
+    story: Story, council: Council
+) -> None:
+    proposal, visits = opened(story, council), Objecting(story)
+    council.call()
+    council.vote(yes=range(1, 17))
+    visits.sends("resident01", f"/proposals/{proposal.code}/withdraw")
+    visits.sends("moderator", f"/sessions/{council.code}/motions/1/declare")
+    goes_on(visits, council)
+
+
+def test_nobody_undoes_a_vote_by_changing_the_proposal(story: Story, council: Council) -> None:
+    other = story.screened(True, OTHER, "resident02")
+    proposal = opened(story, council)
+    author, joint = story.as_("resident01"), replace(TEXT, title="两张座椅")
+    with act() as now:
+        offer = text_actions.offer_merge(story.as_("resident02"), other, [proposal], joint, now)
+    council.call()
+    council.vote(no=range(1, 17))
+    for change in (
+        lambda now: text_actions.amend(author, proposal, joint, now),
+        lambda now: text_actions.answer_merge(author, offer, proposal, True, now),
+        lambda now: conditions.opine(story.as_("officer"), proposal, Money.yuan(9_000), now),
+    ):
+        with pytest.raises(Refused) as caught, act() as now:
+            change(now)
+        assert caught.value.refusal.code == "being_voted_on"
+    assert council.declare() == "lost"
+    assert proposals.by_id(proposal.id).state == "not_advanced"
+
+
+def test_what_changed_while_with_the_sub_district_is_only_denied(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    waits = Waiting(Subject("proposal", waiting.subject.id)).answer(calls, "proposal.readmit", monkeypatch)
+    council.convene()
+    council.open(21)
+    council.open_item(1)
+    for n in range(1, 18):
+        council.recuse(n)
+    assert council.call() == "to_office"
+    waits.due = False
+    about = (council.as_("officer"), council.session, council.motion())
+    with pytest.raises(Refused) as caught, act() as now:
+        vote_effects.decide_in_office(*about, True, "同意。", now)
+    assert caught.value.refusal.code == "not_granted_any_more"
+    with act() as now:
+        vote_effects.decide_in_office(*about, False, "已经撤回。", now)
+    assert (council.motion().state, waits.decided) == ("denied", [])
