@@ -128,7 +128,11 @@ def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_qu
     """Where hidden words stand in the log, quoted before, when they were hidden on a ground for withholding them."""
     if review.state not in rules.HIDING or ground not in rules.WITHHELD_FOR:
         return []
-    return log_queries.quoting(review.place_id, rules.QUOTED_IN, words)
+    copies = [words]
+    if calls.knows("card_words", review.kind):
+        copies += calls("card_words", review.kind, review.said_id)
+    places = (log_queries.quoting(review.place_id, rules.QUOTED_IN, one) for one in dict.fromkeys(copies))
+    return [one for quoted in places for one in quoted]
 
 
 def waiting_below(actor: Actor) -> list[WordsReview]:

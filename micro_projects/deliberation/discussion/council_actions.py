@@ -138,6 +138,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     counts, said = comment_queries.arguments(ids), comment_queries.shown(ids, COMMENTS_SHOWN)
     cards = calls("arguments_card", "proposal", ids) if calls.knows("arguments_card", "proposal") else {}
     on_card = {one: {reason.text for reason in (*card.for_, *card.against)} for one, card in cards.items()}
+    hidden = calls("hidden_on_card", "proposal", ids) if cards else {}
     return {
         p.id: {
             "proposal": p.code,
@@ -152,6 +153,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
                 {"stance": stance or "none", "text": own_parts.said(text)}
                 for stance, text in said[p.id]
                 if line(text) not in on_card.get(p.id, ())  # what the card says is said once
+                if not any(words in line(text) for words in hidden.get(p.id, ()))
             ],
             **_card(cards.get(p.id)),
         }

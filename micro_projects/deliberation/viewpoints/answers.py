@@ -9,6 +9,7 @@ from sqlalchemy import select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.conduct.rules import Said
 from micro_projects.deliberation.viewpoints import desk_queries, part
+from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument
 from micro_projects.deliberation.viewpoints.models import Conversation, Statement
 from micro_projects.extensions import db
@@ -53,7 +54,14 @@ def on_card(ids: Sequence[int]) -> set[int]:
     return set(db.session.scalars(select(Argument.comment_id).where(Argument.comment_id.in_(ids))))
 
 
+def card_words(comment_id: int) -> list[str]:
+    """What was put on the card of a comment."""
+    return list(db.session.scalars(select(Argument.text).where(Argument.comment_id == comment_id)))
+
+
 ANSWERS = {
+    ("card_words", "comment"): card_words,
+    ("hidden_on_card", "proposal"): argument_queries.hidden_words,
     ("on_card", "comment"): on_card,
     ("describe", "conversation"): describe,
     ("said", "statement"): statements_said,

@@ -108,7 +108,7 @@ def mark(
     speaker = _speaker(by, proposal, entry)
     row = argument_queries.argument(proposal.id, number)
     require(row.author_id != speaker, rules.OWN_ARGUMENT)
-    require(not hidden_words.hidden("argument", [row.id]), rules.HIDDEN)
+    require(not argument_queries.is_hidden(row), rules.HIDDEN)
     entry_id = entry.id if entry else by.roll_entry(proposal.place_id)
     assert entry_id is not None
     known = db.session.get(ArgumentMark, (row.id, entry_id))

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from itertools import repeat
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, FunctionElement, Select, Text, and_, cast, func, select
+from sqlalchemy import ColumnElement, Executable, FunctionElement, Select, Text, and_, cast, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
@@ -35,6 +35,27 @@ class Shown(NamedTuple):
     mine: bool | None
 
 
+def _not_hidden() -> ColumnElement[bool]:
+    """That neither an argument is hidden, nor the comment it was taken from."""
+    source = or_(Argument.comment_id.is_(None), Argument.comment_id.not_in(conduct.hidden_ids("comment")))
+    return and_(Argument.id.not_in(conduct.hidden_ids("argument")), source)
+
+
+def is_hidden(row: Argument) -> bool:
+    """Whether it is hidden, itself or with its comment."""
+    return db.session.scalar(select(Argument.id).where(Argument.id == row.id, _not_hidden())) is None
+
+
+def hidden_words(ids: Sequence[int]) -> dict[int, list[str]]:
+    """Passages of comments that were hidden on the cards of proposals, for no notice to quote: one statement."""
+    query = select(Argument.proposal_id, Argument.text).where(Argument.proposal_id.in_(ids))
+    query = query.where(Argument.id.in_(conduct.hidden_ids("argument")), Argument.comment_id.is_not(None))
+    said: dict[int, list[str]] = {}
+    for proposal_id, text in db.session.execute(query):
+        said.setdefault(proposal_id, []).append(text)
+    return said
+
+
 def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[Shown]:
     """The arguments of proposals that are not hidden, in their order: one statement."""
     own = and_(ArgumentMark.argument_id == Argument.id, ArgumentMark.entry_id == entry_id)
@@ -43,7 +64,7 @@ def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[Shown]:
         .join(Person, Person.id == Argument.author_id)
         .join(ArgumentRank, ArgumentRank.argument_id == Argument.id)
         .outerjoin(ArgumentMark, own)
-        .where(Argument.proposal_id.in_(ids), Argument.id.not_in(conduct.hidden_ids("argument")))
+        .where(Argument.proposal_id.in_(ids), _not_hidden())
         .order_by(Argument.proposal_id, ArgumentRank.place, Argument.number)
     )
     return [Shown(*row) for row in db.session.execute(query)]
@@ -75,7 +96,7 @@ def _on_page(proposal_id: int) -> Executable:
         .order_by(Conversation.id.desc())
         .limit(1)
     )
-    shown = and_(Argument.proposal_id == proposal_id, Argument.id.not_in(conduct.hidden_ids("argument")))
+    shown = and_(Argument.proposal_id == proposal_id, _not_hidden())
     return (
         select(SubjectRow.code, Conversation.question, Argument, Person.public_name, ArgumentRank)
         .select_from(Proposal)

@@ -1,0 +1,76 @@
+"""Words stand in more than one place and edition: the reviewer reads all, and hiding reaches all."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy import select
+
+from makers import conditions
+from makers.objecting import Objecting, newest
+from makers.proposals import Story
+from micro_projects.deliberation.conduct.models import Contribution, WordsReview
+from micro_projects.deliberation.discussion.comments import actions as comment_actions
+from micro_projects.deliberation.viewpoints.arguments import actions as argument_actions
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+WORDS = "三号楼的老刘是个骗子。"
+
+
+def commented(story: Story, words: str = WORDS) -> tuple[Proposal, str]:
+    proposal = story.deliberating()
+    with act() as now:
+        comment_actions.comment(story.as_("resident02"), proposal, "against", words, now)
+    return proposal, token_of("comment")
+
+
+def token_of(kind: str) -> str:
+    return db.session.scalars(select(Contribution.token).where(Contribution.kind == kind)).one()
+
+
+def reported(visits: Objecting, token: str) -> str:
+    visits.sends("resident03", f"/words/{token}/report", ground="insult", text="这是骂人。")
+    return "/words/reviews/" + db.session.scalars(select(WordsReview.token)).one()
+
+
+def hides(visits: Objecting, review: str, ground: str = "insult") -> None:
+    visits.presses("moderator", review, "/decide", outcome="hide", ground=ground, reason="不合规定。")
+
+
+def on_d2(story: Story, proposal: Proposal) -> str:
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    story.advance(proposal)
+    return f"/notices/{newest(proposal, 'D2').code}"
+
+
+def test_a_hidden_comment_leaves_the_card(story: Story) -> None:
+    (proposal, token), visits = commented(story), Objecting(story)
+    at = f"/proposals/{proposal.code}"
+    visits.presses("resident02", f"{at}/comments/{token}/argument", "/argument")
+    hides(visits, reported(visits, token))
+    with pytest.raises(Refused), act() as now:
+        argument_actions.mark(story.as_("resident04"), proposal, 1, True, now)
+    pages = (at, f"{at}/discussion", f"{at}/arguments", on_d2(story, proposal))
+    assert [page for page in pages if WORDS in visits.sees("", page)] == []
+
+
+def test_what_is_hidden_on_the_card_is_not_quoted_from_its_comment(story: Story) -> None:
+    (proposal, token), visits = commented(story), Objecting(story)
+    visits.presses("resident02", f"/proposals/{proposal.code}/comments/{token}/argument", "/argument")
+    hides(visits, reported(visits, token_of("argument")))
+    assert WORDS not in visits.sees("", on_d2(story, proposal))
+
+
+def test_a_passage_that_the_notice_quoted_is_found_for_withholding(story: Story) -> None:
+    (proposal, token), visits = commented(story, "我反对。" + WORDS), Objecting(story)
+    visits.presses(
+        "resident02", f"/proposals/{proposal.code}/comments/{token}/argument", "/argument", text=WORDS
+    )
+    on_d2(story, proposal)
+    review = reported(visits, token)
+    hides(visits, review, "personal")
+    assert visits.sees("officer", review).count("公开的那一处") == 2
