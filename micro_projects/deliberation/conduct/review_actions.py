@@ -45,7 +45,8 @@ def report(by: Actor, words: Contribution, ground: str, text: str, now: datetime
     require(again is None, rules.TOO_MANY_REPORTS, most=most, opens=again)
     review = queries.of_words(words.kind, words.said_id)
     if review is not None:
-        require(queries.my_report(review.id, by.id) is None or review.edition < said.edition, rules.REPORTED)
+        anew = review.state != "open" and review.edition < said.edition
+        require(queries.my_report(review.id, by.id) is None or anew, rules.REPORTED)
         require(review.state not in rules.HIDING, rules.ALREADY_HIDDEN)
         require(review.state == "open" or review.edition < said.edition, rules.DECIDED)
     if review is None or review.state != "open":
@@ -149,7 +150,7 @@ def read_hidden(by: Actor, review: WordsReview, reason: str, now: datetime) -> s
     require(_may_read(by, review, now), rules.NOT_YOURS)
     db.session.add(HiddenReading(review_id=review.id, by_id=by.id, reason=reason, at=now))
     journal.write(by, "conduct.read_hidden", _ref(review), now)
-    return queries.said(review.kind, review.said_id).text
+    return queries.in_all(review, queries.said(review.kind, review.said_id)).text
 
 
 def close(by: Actor, review: WordsReview, now: datetime) -> None:
@@ -187,6 +188,7 @@ def _office_of(by: Actor, review: WordsReview, now: datetime) -> str:
 
 def _deciders(review: WordsReview, said: rules.Said, now: datetime) -> queries.Deciders:
     before = [row.by_id for row in queries.decisions(review.id).values()]
+    said = queries.in_all(review, said)
     return queries.deciders(review.path, said, (*queries.reporters(review.id), *before), now)
 
 

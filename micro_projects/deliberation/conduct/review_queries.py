@@ -25,6 +25,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import MOST
 from micro_projects.kernel.refusal import found
+from micro_projects.kernel.text import line
 
 
 def words(token: str) -> tuple[Contribution, Said]:
@@ -37,6 +38,24 @@ def said(kind: str, said_id: int) -> Said:
     """What a contribution says, from the package in which it was said."""
     told: dict[int, Said] = calls("said", kind, [said_id])
     return found(told.get(said_id), NO_WORDS)
+
+
+def earlier(review: WordsReview, now_said: Said) -> list[str]:
+    """Beside how the words read now: what was reported, and what else of them is still shown. Oldest first."""
+    if now_said.edition == 1 or not calls.knows("editions", review.kind):
+        return []
+    texts = [*calls("editions", review.kind, review.said_id, review.edition), *_on_card(review)]
+    return [one for one in dict.fromkeys(texts) if line(one) not in line(now_said.text)]
+
+
+def _on_card(review: WordsReview) -> list[str]:
+    known = calls.knows("card_words", review.kind)
+    return list(calls("card_words", review.kind, review.said_id)) if known else []
+
+
+def in_all(review: WordsReview, now_said: Said) -> Said:
+    """The words with those earlier ones before them."""
+    return now_said._replace(text="\n\n".join([*earlier(review, now_said), now_said.text]))
 
 
 def review(token: str) -> WordsReview:
@@ -128,9 +147,9 @@ def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_qu
     """Where hidden words stand in the log, quoted before, when they were hidden on a ground for withholding them."""
     if review.state not in rules.HIDING or ground not in rules.WITHHELD_FOR:
         return []
-    copies = [words]
-    if calls.knows("card_words", review.kind):
-        copies += calls("card_words", review.kind, review.said_id)
+    copies = [words, *_on_card(review)]
+    if calls.knows("editions", review.kind):
+        copies += calls("editions", review.kind, review.said_id, 1)
     places = (log_queries.quoting(review.place_id, rules.QUOTED_IN, one) for one in dict.fromkeys(copies))
     return [one for quoted in places for one in quoted]
 

@@ -30,6 +30,7 @@ from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.answering import Within, handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 # -- reporting -------------------------------------------------------------------------------------------
 
@@ -70,7 +71,9 @@ def _report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
         said=said,
         own=said.author_id == me().id,
         review=review,
-        mine=mine if review is not None and review.edition == said.edition else None,
+        mine=mine
+        if review is not None and (review.state == "open" or review.edition == said.edition)
+        else None,
         hidden=hidden,
         form=form,
         what=rules.KINDS[words.kind],
@@ -98,11 +101,13 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     require(was_hidden or works or mine is not None or (author and review.state != "open"), rules.NO_REVIEW)
     deciding = works and review.state in ("open", "appealed") and actions.may_decide(_sure(actor), review, at)
     said = queries.said(review.kind, review.said_id)
+    shows(said.edition)
     withholds = was_hidden and may(actor, "redaction.request", review.place_id, review.path)
     return render_template(
         "deliberation/review.html",
         review=review,
         said=said,
+        earlier=queries.earlier(review, said) if author or works else [],
         quoted=queries.still_disclosed(review, decisions[False].ground, said.text) if withholds else [],
         first=decisions.get(False),
         second=decisions.get(True),
@@ -160,6 +165,7 @@ def decide(token: str) -> Any:
     form = DecideForm()
 
     def do(row: WordsReview, at: datetime) -> None:
+        require_unchanged(queries.said(row.kind, row.said_id).edition)
         hide = form.outcome.data == "hide"
         actions.decide(me(), row, hide, form.ground.data or "", form.reason.data or "", at)
 

@@ -71,6 +71,7 @@ ANSWERS = {
     ("motion_decided", "proposal.advance"): motion_decided,
     ("disclosed_facts", "proposal"): council_actions.disclosed_facts,
     ("said", "comment"): comment_queries.said,
+    ("editions", "comment"): comment_queries.editions,
     ("said", "question"): question_queries.said,
     ("desk", "deliberation"): desk_queries.desk,
 }

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 from sqlalchemy import select
 
@@ -74,3 +76,32 @@ def test_a_passage_that_the_notice_quoted_is_found_for_withholding(story: Story)
     review = reported(visits, token)
     hides(visits, review, "personal")
     assert visits.sees("officer", review).count("公开的那一处") == 2
+
+
+def corrects(story: Story, visits: Objecting, proposal: Proposal, token: str) -> None:
+    at = f"/proposals/{proposal.code}/discussion/{token}/revise"
+    visits.presses("resident02", at, "/revise", text="我觉得位置不好。")
+
+
+@pytest.mark.parametrize("minutes", [1, 20])
+def test_the_reviewer_reads_the_words_that_were_reported(story: Story, minutes: int) -> None:
+    (proposal, token), visits = commented(story), Objecting(story)
+    review = reported(visits, token)
+    story.clock.forward(timedelta(minutes=minutes))
+    before = visits.opens("moderator", review)
+    corrects(story, visits, proposal, token)
+    page = visits.presses("moderator", before, "/decide", 409, outcome="keep", reason="没有问题。")
+    assert WORDS in page.text
+    assert "我觉得位置不好。" in page.text
+    visits.sends("resident03", f"/words/{token}/report", 409, ground="insult", text="还是骂人。")
+    hides(visits, review)
+    assert WORDS in visits.presses("moderator", review, "/words", reason="核对。").text
+
+
+def test_whoever_the_reported_words_spoke_of_stays_apart_after_a_correction(story: Story) -> None:
+    (proposal, token), visits = commented(story, story.as_("affairs").name + "是个骗子。"), Objecting(story)
+    review = reported(visits, token)
+    corrects(story, visits, proposal, token)
+    hides(visits, review)
+    visits.presses("resident02", review, "/appeal", text="已经改了。")
+    assert db.session.scalars(select(WordsReview.office)).one() == "officer"

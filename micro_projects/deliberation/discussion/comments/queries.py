@@ -140,6 +140,14 @@ def newest_text(comment_id: int) -> CommentText:
     return db.session.scalars(query.order_by(CommentText.number.desc()).limit(1)).one()
 
 
+def editions(comment_id: int, since: int) -> list[str]:
+    """What a comment has said from an edition on, and before that what stands struck beside a correction."""
+    query = select(CommentText).where(CommentText.comment_id == comment_id).order_by(CommentText.number)
+    texts = db.session.scalars(query).all()
+    struck = {one.number - 1 for one in texts if one.correction}
+    return [one.text for one in texts if one.number >= since or one.number in struck]
+
+
 def is_hidden(comment_id: int) -> bool:
     """Whether a comment is hidden."""
     return bool(conduct.hidden("comment", [comment_id]))
