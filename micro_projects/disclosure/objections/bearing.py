@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import Select, and_, select
+from sqlalchemy import ColumnElement, Select, and_, exists, or_, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
-from micro_projects.disclosure.log.models import NoticeSubject
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
 from micro_projects.extensions import db
+from micro_projects.statements import another
 
 
 def subjects(objections: Sequence[Objection]) -> Sequence[SubjectRow]:
@@ -27,12 +28,30 @@ def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int
             and_(SubjectRow.id == JournalEntry.subject_id, SubjectRow.kind == JournalEntry.subject_kind),
         )
         .where(SubjectRow.id.in_(_borne(objections)), JournalEntry.person_id.in_(people))
+        .where(~_follows_from_upholding(objections[0].notice_id))
     )
     decided = select(ObjectionDecision.by_id).where(
         ObjectionDecision.objection_id.in_([one.id for one in objections]),
         ObjectionDecision.by_id.in_(people),
     )
     return {p for p in db.session.scalars(acted.union(decided)) if p is not None}
+
+
+def _follows_from_upholding(notice_id: int) -> ColumnElement[bool]:
+    """That a `JournalEntry` is what an upheld objection led to; but who corrected a notice is that notice's author."""
+    upheld = another(JournalEntry, "upheld")
+    posted = select(Notice.posted_at).where(Notice.id == notice_id).scalar_subquery()
+    return (
+        exists()
+        .where(
+            upheld.at == JournalEntry.at,
+            upheld.person_id == JournalEntry.person_id,
+            upheld.id < JournalEntry.id,
+        )
+        .where(upheld.act == "objection.uphold", Objection.id == upheld.subject_id)
+        .where(or_(Objection.notice_id >= notice_id, upheld.at != posted))
+        .correlate(JournalEntry)
+    )
 
 
 def _borne(objections: Sequence[Objection]) -> Select[int]:
