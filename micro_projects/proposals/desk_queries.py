@@ -93,7 +93,7 @@ def _waiting(actor: Actor) -> Executable:
         .join(Proposal, Proposal.id == theirs.c.id)
         .join(Cycle, Cycle.id == theirs.c.cycle_id)
         .outerjoin(Screening, Screening.proposal_id == Proposal.id)
-        .outerjoin(Rerun, (Rerun.proposal_id == Proposal.id) & Rerun.settled_at.is_(None))
+        .outerjoin(Rerun, (Rerun.proposal_id == Proposal.id) & due_queries.owed_last())
         .outerjoin(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
         .where(or_(theirs.c.turn <= MOST, Proposal.state == "advanced"))
         .order_by(Proposal.state_since, Proposal.id)

@@ -27,6 +27,7 @@ from micro_projects.extensions import db
 from micro_projects.proposals.listing.models import ProposalCount
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
+from micro_projects.statements import another
 
 
 class Waiting(NamedTuple):
@@ -149,12 +150,19 @@ def select_d1_over(now: Moment) -> Select[int, datetime | None]:
     )
 
 
+def owed_last() -> ColumnElement[bool]:
+    """That a `Rerun` is not settled, and is its proposal's newest: of several deadlines the latest holds."""
+    later = another(Rerun, "later")
+    newer = exists().where(later.proposal_id == Rerun.proposal_id, later.id > Rerun.id).correlate(Rerun)
+    return Rerun.settled_at.is_(None) & ~newer
+
+
 def owing() -> list[Rerun]:
     """New versions still owed by authors whose proposal waits for it, the longest first."""
     query = (
         select(Rerun)
         .join(Proposal, Proposal.id == Rerun.proposal_id)
-        .where(Rerun.settled_at.is_(None), Proposal.state.in_(("screened_in", "deliberating")))
+        .where(owed_last(), Proposal.state.in_(("screened_in", "deliberating")))
     )
     return list(db.session.scalars(query.order_by(Rerun.at, Rerun.id)))
 

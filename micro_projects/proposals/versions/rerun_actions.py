@@ -24,13 +24,13 @@ def remind(by: Actor, proposal: Proposal, now: datetime) -> None:
     permit(by, "proposal.expire", proposal.place_id, proposal.path)
     owed = queries.pending_reruns(proposal.id)
     require(owed and proposal.state in STATES, NOT_OWED)
-    letters.send([proposal.author_id], REMIND, proposal, now, due=queries.rerun_until(owed[0]))
+    letters.send([proposal.author_id], REMIND, proposal, now, due=queries.rerun_until(owed[-1]))
 
 
 def expire(by: Actor, proposal: Proposal, now: datetime) -> None:
     """The clock: nobody wrote it in time; the proposal ends here, publicly (invariant 14)."""
     permit(by, "proposal.expire", proposal.place_id, proposal.path)
     owed = queries.pending_reruns(proposal.id)
-    require(owed and proposal.state in STATES and queries.rerun_until(owed[0]) <= now, NOT_OWED)
+    require(owed and proposal.state in STATES and queries.rerun_until(owed[-1]) <= now, NOT_OWED)
     take(proposal, "expire", by=by, at=now)
     letters.send([proposal.author_id], EXPIRED, proposal, now)
