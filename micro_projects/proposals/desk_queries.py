@@ -174,7 +174,9 @@ def _own(
     if proposal.state == "screened_out":
         may_appeal = appeal is None and (ends_at is None or now < ends_at)
         return [_item(APPEAL, "proposals.proposal", proposal, ends_at)] if may_appeal else []
-    return [_item(AMEND, "proposals.proposal", proposal, queries.rerun_until(rerun))] if rerun else []
+    if rerun is None or proposal.state == "advanced":
+        return []
+    return [_item(AMEND, "proposals.proposal", proposal, queries.rerun_until(rerun))]
 
 
 def _owed(proposal: Proposal, lacking: DeskItem | None) -> list[DeskItem]:

@@ -6,12 +6,16 @@ from datetime import timedelta
 
 import pytest
 
+from makers import conditions
+from makers.council import Council
 from makers.objecting import Objecting, newest
 from makers.proposals import Story
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.kernel.calls import calls
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute
 
 pytestmark = pytest.mark.founded
@@ -58,3 +62,69 @@ def test_of_two_deadlines_for_a_new_version_the_later_holds(story: Story, visits
     assert queries.by_id(proposal.id).state == "screened_in"
     story.pass_days(1)
     assert queries.by_id(proposal.id).state == "lapsed"
+
+
+def assessed(story: Story, proposal: Proposal) -> Proposal:
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    return proposal
+
+
+def before_council(story: Story) -> list[str]:
+    return [one.code for one in calls("agenda_due", "proposal.advance", story.founded.community, story.now)]
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("outcome", ["fact", "substance", "procedure", "rejected"])
+def test_a_letter_to_d1_found_after_deliberation_began_holds_the_council(
+    story: Story, visits: Objecting, outcome: str
+) -> None:
+    proposal = assessed(story, story.deliberating())
+    at = visits.takes_up(visits.letter(newest(proposal, "D1"), proposal.code))
+    assert before_council(story) == []
+    assert "议事会暂时不能表决" in visits.sees("", f"/proposals/{proposal.code}")
+    visits.decides(at, outcome)
+    if outcome == "substance":
+        assert "请修改文本" in visits.sees("resident01", "/desk")
+        visits.presses("resident01", f"/proposals/{proposal.code}/amend", "", title="两张座椅")
+        assessed(story, queries.by_id(proposal.id))
+    assert newest(proposal, "D1").number == (1 if outcome == "rejected" else 2)
+    assert before_council(story) == []
+    story.pass_days(25)
+    assert before_council(story) == [proposal.code]
+
+
+def test_a_letter_found_during_the_vote_puts_the_item_off(story: Story, visits: Objecting) -> None:
+    proposal = assessed(story, story.deliberating())
+    council = Council(story.app, story.clock, story.founded)
+    council.convene()
+    council.open()
+    council.open_item(1)
+    council.call()
+    council.vote(yes=range(1, 17))
+    visits.letter(newest(proposal, "D1"), proposal.code)
+    assert council.declare() == "put_off"
+    assert queries.by_id(proposal.id).state == "deliberating"
+
+
+def upheld(story: Story, proposal: Proposal, kind: str) -> None:
+    with act() as now:
+        by = story.as_("officer2")
+        calls("objection_upheld", "proposal", proposal.id, newest(proposal, kind), "substance", by, now)
+
+
+def test_what_the_council_advanced_meanwhile_comes_back_to_be_amended(
+    story: Story, visits: Objecting
+) -> None:
+    proposal = story.advanced()
+    upheld(story, proposal, "D1")
+    assert queries.by_id(proposal.id).state == "deliberating"
+    visits.presses("resident01", f"/proposals/{proposal.code}/amend", "", title="两张座椅")
+
+
+@pytest.mark.parametrize("kind", ["D1", "D2"])
+def test_what_has_gone_on_the_ballot_owes_no_version(story: Story, visits: Objecting, kind: str) -> None:
+    proposal = story.selected()
+    upheld(story, proposal, kind)
+    assert not queries.rerun_pending(proposal.id)
+    assert "请修改文本" not in visits.sees("resident01", "/letters")

@@ -75,6 +75,7 @@ def require_may_advance(proposal: Proposal) -> None:
         require(proposals.carried_to(proposal.id) is None, proposal_rules.ALREADY_CARRIED)
     reason = opinion_queries.blocked(proposal)
     if reason is None:
+        require(not opinion_queries.held(proposal), rules.HELD_BY_D1)
         return
     facts: dict[str, Any] = {}
     if reason == "price":

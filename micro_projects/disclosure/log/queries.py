@@ -147,6 +147,30 @@ def _replaced() -> ColumnElement[bool]:
     )
 
 
+def gate_to_come() -> ColumnElement[bool]:
+    """That the gate of a `Notice` is still going to open for a `NoticeSubject`, unless an objection is upheld."""
+    barred = exists().where(
+        Objection.notice_id == Notice.id,
+        Objection.state == "upheld",
+        Objection.concerns(NoticeSubject.subject_id),
+    )
+    waits = NoticeSubject.released_at.is_(None) & Notice.ends_at.is_not(None)
+    return waits & ~barred.correlate(Notice, NoticeSubject) & ~_replaced()
+
+
+def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
+    """That a notice of a kind holds a subject: it still runs, or an objection to it is open."""
+    objected = exists().where(Objection.notice_id == Notice.id, Objection.holds(NoticeSubject.subject_id))
+    return (
+        select(Notice.id)
+        .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
+        .where(NoticeSubject.subject_id == subject_id, Notice.kind == kind)
+        .where(objected.correlate(Notice, NoticeSubject) | gate_to_come())
+        .correlate_except(Notice, NoticeSubject)
+        .exists()
+    )
+
+
 class InNotice(NamedTuple):
     """A subject as a notice shows it."""
 

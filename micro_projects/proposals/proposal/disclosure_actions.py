@@ -193,12 +193,10 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
             take(one, "stop", by=by, at=now, notice=notice.code)
     elif outcome == "fact":  # the decision's own words say what is right
         _supplements(by, notice.kind, proposals, now, "fact", objections.upheld_answer(notice.id, ids[0]))
-    elif notice.kind == "D1" and outcome == "substance":
-        _owe(proposals, notice, now)
-    elif notice.kind == "D1":
-        _supplements(by, "D1", _in(proposals, "screened_in"), now, "procedure")
-    elif notice.kind == "D2":
-        _owe(proposals if outcome == "substance" else [], notice, now)
+    elif notice.kind == "D1" and outcome == "procedure":
+        _supplements(by, "D1", _in(proposals, "screened_in", "deliberating"), now, "procedure")
+    elif notice.kind in ("D1", "D2"):
+        _owe(_in(proposals, *rules.MAY_OWE) if outcome == "substance" else [], notice, now)
         back = _in(proposals, "advanced", "deferred")
         take_each(back, "return", by=by, at=now, notice=notice.code, outcome=outcome)
     elif outcome == "substance":
@@ -227,7 +225,7 @@ def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> N
 
 
 def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """A new version is there: what an upheld objection asked for is done; before deliberation D1 is posted anew."""
+    """A new version is there: what an upheld objection asked for is done; if it was to D1, that is posted anew."""
     owed = [r for r in queries.pending_reruns(proposal.id) if r.version < proposal.version]
     if not owed:
         return
@@ -235,7 +233,7 @@ def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
         row.settled_at = now
     db.session.flush()
     journal.write(by, "proposal.settle", proposal.ref, now, version=proposal.version)
-    if proposal.state == "screened_in":
+    if any(row.kind == "D1" for row in owed):
         supplement(by, "D1", proposal, now, why="substance")
 
 

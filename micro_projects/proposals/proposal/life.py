@@ -150,6 +150,7 @@ def state_names(resolve_by: str) -> dict[str, str]:
 
 HELD = {
     "screened_in": ("D1", N_("初审通过，但有异议没有办结，暂时不能进入商议：%(who)s")),
+    "deliberating": ("D1", N_("正在商议，但有异议没有办结，议事会暂时不能表决：%(who)s")),
     "advanced": ("D2", N_("居民议事会同意交付表决，但有异议没有办结，暂时不能列入投票：%(who)s")),
     "deferred": ("D2", N_("顺延，而且有异议没有办结：%(who)s")),
     "selected": ("D3", N_("已经入选，但有异议没有办结，街道暂时不能审定：%(who)s")),

@@ -272,6 +272,7 @@ def pending_reruns(proposal_id: int) -> Sequence[Rerun]:
 @built_once
 def _pending_reruns(proposal_id: int) -> Select[Rerun]:
     query = select(Rerun).where(Rerun.proposal_id == proposal_id, Rerun.settled_at.is_(None))
+    query = query.join(Proposal, Proposal.id == Rerun.proposal_id).where(Proposal.state.in_(rules.MAY_OWE))
     return query.order_by(Rerun.id)
 
 

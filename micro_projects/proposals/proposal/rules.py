@@ -166,6 +166,8 @@ def same_text(hashes: Iterable[bytes | None]) -> bool:
 
 
 BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "deferred", "advanced")
+MAY_OWE = ("screened_in", "deliberating", "deferred", "advanced")
+"""States in which an upheld objection can ask for a new version: what is on the ballot has gone on."""
 AFTER_BALLOT = ("selected", "not_funded", "approved", "refused", "reconsidering", "refused_finally")
 UNFINISHED = ("on_ballot", "selected", "refused", "reconsidering", "urgent")
 

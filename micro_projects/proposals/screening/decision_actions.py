@@ -136,7 +136,6 @@ def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
     require(ruling.meeting_number.strip(), rules.MEETING_NEEDED)
     require(ruling.approved or ruling.ground in LEGAL_GROUNDS, rules.GROUND_NEEDED)
     require(ruling.approved or ruling.reason.strip(), rules.REASON_NEEDED)
-    require(not queries.rerun_pending(proposal.id), rules.RERUN_PENDING)
     require(rules.same_text(hashes(proposal)), rules.TEXT_CHANGED)
     require(not ruling.approved or condition_queries.risk_stands(proposal), condition_rules.RISK_UNMET)
 

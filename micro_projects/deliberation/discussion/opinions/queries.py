@@ -19,6 +19,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionFile, OpinionItem
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.desk import MOST
 from micro_projects.kernel.money import Money
@@ -146,9 +147,14 @@ def blocked(proposal: Proposal) -> str | None:
     return rules.blocked(proposal.version, of(proposal).assessed, cap, owed=owed)
 
 
+def held(proposal: Proposal) -> bool:
+    """Whether D1 holds it again: by a timely letter that was found later, or by the supplement that followed."""
+    return bool(db.session.scalar(select(notices.holding("D1", proposal.id))))
+
+
 def may_advance(proposal: Proposal) -> bool:
     """Whether the council may advance a proposal: opinions on its text, not too dear, nothing owed (P7)."""
-    return blocked(proposal) is None
+    return blocked(proposal) is None and not held(proposal)
 
 
 class Due(NamedTuple):
@@ -161,7 +167,7 @@ class Due(NamedTuple):
 
 
 def before_council(place_id: int) -> list[Due]:
-    """Deliberating and deferred proposals of a community that are assessed and not carried on: two statements."""
+    """A community's deliberating and deferred proposals that are assessed, not held, not carried on: two statements."""
     rows = db.session.execute(*_before_council(place_id)).all()
     known = in_force([row[0].id for row in rows])
     found = ((p, c, known[p.id].assessed if p.id in known else None, text) for p, c, text in rows)
@@ -181,6 +187,7 @@ def _before_council(place_id: int) -> Select[Proposal, Cycle, bytes]:
         )
         .where(SubjectRow.place_id == place_id, Cycle.state == "open")
         .where(Proposal.state.in_(("deliberating", "deferred")), Proposal.id.not_in(owed))
+        .where(~notices.holding("D1", Proposal.id))
         .where(~exists().where(aliased(Proposal).carried_from_id == Proposal.id))
         .order_by(Proposal.number, Proposal.id)
     )
