@@ -18,7 +18,7 @@ from micro_projects.neighbourhood.dispatching import note
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import MACHINE
 from micro_projects.neighbourhood.troubles import rules
-from micro_projects.neighbourhood.troubles.proposing_actions import built, words
+from micro_projects.neighbourhood.troubles.proposing_actions import _go_on, built, words
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.proposals.proposal.models import Proposal
@@ -54,10 +54,14 @@ def order(
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
-    """E8 let go: the project is born, its money out of the urgent reserve."""
+    """E8 let go: the project is born, its money out of the urgent reserve; not if the council has refused it."""
     if kind != "E8":
         return
     proposal = proposals.by_id(subject_id)
+    if proposal.state == "not_ratified":
+        for matter in queries.proposed(proposal.id):
+            _go_on(matter, "resume", matter.office, now)
+        return
     text = proposals.text_of(proposals.version(proposal.id, proposal.version))
     projects.bear(proposal, proposal.estimate, text.location, by, now, urgent=True)
     for matter in queries.proposed(proposal.id):

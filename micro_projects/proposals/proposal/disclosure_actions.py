@@ -21,7 +21,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.proposals.proposal import letters, page_queries, queries, rules
+from micro_projects.proposals.proposal import letters, page_queries, queries, rules, urgent_actions
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
     Proposal,
@@ -190,7 +190,7 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
     journal.write_each(by, "proposal.objection_upheld", about, now, notice=notice.code, outcome=outcome)
     if notice.kind == "E8":
         for one in proposals:
-            take(one, "stop", by=by, at=now, notice=notice.code)
+            urgent_actions.stop(one, notice.code, by, now)
     elif outcome == "fact":  # the decision's own words say what is right
         _supplements(by, notice.kind, proposals, now, "fact", objections.upheld_answer(notice.id, ids[0]))
     elif notice.kind == "D1" and outcome == "procedure":

@@ -110,12 +110,15 @@ ANSWERS_NOW = {
     "lapsed": N_("没有进入投票，随周期结束而终止。"),
     "urgent": N_("等不到投票，街道用应急预备金先办；议事会下次会议决定是否追认。"),
     "ratified": N_("等不到投票，街道用应急预备金先办；议事会已经追认。"),
-    "not_ratified": N_("街道用应急预备金先办了，议事会没有追认。"),
+    "not_ratified": N_("街道按应急立了项，议事会没有追认。"),
 }
 """State → the first sentence of the page."""
 
 AFTER = {
-    ("withdrawn", "proposal.stop"): N_("对应急立项的异议成立，立项作废；原来反映的事继续按反映办理。"),
+    **dict.fromkeys(
+        ((state, "proposal.stop") for state in ("withdrawn", "ratified", "not_ratified")),
+        N_("对应急立项的异议成立，立项作废；原来反映的事继续按反映办理。"),
+    ),
     ("lapsed", "proposal.expire"): N_("异议成立以后，到期没有新的文本，提案失效。"),
     ("refused", "proposal.not_ask_district"): N_(
         "街道不予审定，依据和理由见下；议事会表决过，不提请区里复议。"

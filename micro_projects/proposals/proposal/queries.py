@@ -13,6 +13,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
@@ -83,7 +84,7 @@ def of_cycle(cycle_id: int, states: Sequence[str] = ()) -> Sequence[Proposal]:
 
 
 def urgent(place_id: int) -> Sequence[Proposal]:
-    """A community's urgent projects that wait for its council."""
+    """A community's urgent projects that wait for its council: those whose notice is over."""
     return db.session.scalars(*_urgent(place_id)).all()
 
 
@@ -91,6 +92,7 @@ def urgent(place_id: int) -> Sequence[Proposal]:
 def _urgent(place_id: int) -> Executable:
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, Proposal.state == "urgent")
+    query = query.where(~notices.holding("E8", Proposal.id))
     return query.order_by(Proposal.id)
 
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal.queries import history
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import KINDS
 from micro_projects.disclosure.notices.actions import post_notice
@@ -50,6 +52,15 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     facts = {"proposal": proposal.code, "estimate": words.estimate.fen}
     post_notice(by, "E8", cycle.subject, [proposal.ref], sentence, now, facts=facts)
     return proposal
+
+
+def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None:
+    """An objection to E8 was upheld: no project comes of it, whatever the council has said. Once is enough."""
+    if proposal.state == "urgent":
+        take(proposal, "stop", by=by, at=now, notice=notice_code)
+    elif proposal.state != "withdrawn" and all(e.act != "proposal.stop" for e in history(proposal.ref)):
+        journal.write(by, "proposal.stop", proposal.ref, now, notice=notice_code)
+        calls.emit("proposal_moved", "proposal", proposal, "stop", now)
 
 
 def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None:

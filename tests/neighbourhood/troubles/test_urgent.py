@@ -7,6 +7,8 @@ from neighbourhood.test_pages import signed_in, text
 from sqlalchemy import select
 from sqlalchemy.exc import IntegrityError
 
+from makers.council import Council
+from makers.objecting import Objecting, newest
 from makers.troubles import Neighbourhood
 from micro_projects import doctor
 from micro_projects.community.letters.models import Letter
@@ -20,7 +22,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.models import Matter
+from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.proposals.proposal.letters import NOT_RATIFIED
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import by_code, by_id
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run as verify
@@ -80,6 +84,7 @@ def test_a_day_on_notice_then_built_and_ratified(here: Neighbourhood, client, tm
 def test_what_is_not_ratified_stands_on_the_home_page(here: Neighbourhood, client) -> None:
     here.begin()
     matter = ordered(here, client)
+    here.pass_days(8)
     assert ratify(here, matter, "lose") == "not_ratified"
     carrier = by_id(matter.proposal_id or 0).author_id
     assert db.session.scalars(select(Letter.person_id).where(Letter.msgid == NOT_RATIFIED)).all() == [carrier]
@@ -130,3 +135,64 @@ def test_the_reserve_pays_for_nothing_else(here: Neighbourhood) -> None:
     said = (waits, waits.estimate, "", here.as_("officer"))
     with pytest.raises(IntegrityError, match="posting_urgent refused"), act() as now:
         project_actions.bear(*said, now, urgent=True)
+
+
+def on_notice(here: Neighbourhood, client) -> tuple[Matter, Proposal, Objecting]:
+    here.begin()
+    matter = ordered(here, client)
+    return matter, by_id(matter.proposal_id or 0), Objecting(here)
+
+
+def test_the_council_is_asked_once_the_notice_is_over(here: Neighbourhood, client) -> None:
+    _, proposal, visits = on_notice(here, client)
+    at = visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), proposal.code))
+    here.pass_days(8)
+    assert calls("agenda_due", "proposal.ratify", here.founded.community, here.now) == []
+    visits.sends("resident02", f"{at}/withdraw")
+    here.pass_days(1)
+    council = Council(here.app, here.clock, here.founded)
+    council.convene()
+    council.open()
+    council.open_item(1)
+    council.call()
+    council.vote(yes=range(1, 17))
+    council.declare()
+    council.close()
+    assert by_id(proposal.id).state == "ratified"
+
+
+def test_a_second_objection_is_upheld_as_the_first(here: Neighbourhood, client) -> None:
+    _, proposal, visits = on_notice(here, client)
+    made = [
+        visits.objects(who, newest(proposal, "E8"), proposal.code) for who in ("resident02", "resident03")
+    ]
+    for at in made:
+        visits.decides(visits.takes_up(at))
+        assert "这件异议成立" in visits.sees("", at)
+    assert by_id(proposal.id).state == "withdrawn"
+
+
+def decided_early(here: Neighbourhood, proposal: Proposal, carried: bool) -> None:
+    """As an earlier release let the council do."""
+    with act() as now:
+        urgent_actions.decided(proposal, carried, here.as_("moderator"), now)
+
+
+@pytest.mark.parametrize("carried", [True, False])
+def test_an_objection_is_upheld_whatever_the_council_has_said(here: Neighbourhood, client, carried) -> None:
+    matter, proposal, visits = on_notice(here, client)
+    at = visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), proposal.code))
+    decided_early(here, proposal, carried)
+    visits.decides(at)
+    here.pass_days(8)
+    assert "异议成立，立项作废" in visits.sees("", f"/proposals/{proposal.code}")
+    assert here.read(matter).state != "built"
+
+
+def test_no_project_comes_of_what_the_council_has_refused(here: Neighbourhood, client) -> None:
+    matter, proposal, _ = on_notice(here, client)
+    reserve = funds.balance(here.cycle_id, "urgent_reserve")
+    decided_early(here, proposal, False)
+    here.pass_days(8)
+    assert here.read(matter).state == "dispatched"
+    assert funds.balance(here.cycle_id, "urgent_reserve") == reserve
