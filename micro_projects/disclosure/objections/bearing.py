@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 
 from sqlalchemy import ColumnElement, Select, and_, exists, or_, select
 
@@ -35,6 +36,14 @@ def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int
         ObjectionDecision.by_id.in_(people),
     )
     return {p for p in db.session.scalars(acted.union(decided)) if p is not None}
+
+
+def overtaken(notice: Notice, at: datetime) -> bool:
+    """Whether, before an instant, what a notice tells was past changing: an urgent project was born."""
+    of_notice = NoticeSubject.notice_id == notice.id
+    if notice.kind == "E8":
+        return bool(db.session.scalar(select(exists().where(of_notice, NoticeSubject.released_at <= at))))
+    return False
 
 
 def _follows_from_upholding(notice_id: int) -> ColumnElement[bool]:

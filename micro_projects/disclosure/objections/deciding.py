@@ -224,6 +224,8 @@ def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) 
 
 def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: str, now: datetime) -> None:
     """What follows, once for each thing they bear on. What was corrected already is not corrected again."""
+    if bearing.overtaken(notice, now):
+        return
     by_kind: dict[str, list[int]] = {}
     for subject in bearing.subjects(upheld):
         by_kind.setdefault(subject.kind, []).append(subject.id)

@@ -292,7 +292,8 @@ def _of_notice(notice_id: int) -> Executable:
 def moved_on(notice_id: int, subject_id: int | None) -> bool:
     """Whether all an objection would bear on has taken a step after its gate was let go.
 
-    What the gate itself set going, at the instant it opened, does not count.
+    What the gate itself set going, at the instant it opened, does not count; but for E8 it does, since
+    there a project is born and its money committed.
     """
     moved = exists().where(
         JournalEntry.subject_id == NoticeSubject.subject_id,
@@ -303,7 +304,9 @@ def moved_on(notice_id: int, subject_id: int | None) -> bool:
     query = (
         select(NoticeSubject.subject_id)
         .join(SubjectRow, SubjectRow.id == NoticeSubject.subject_id)
+        .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.notice_id == notice_id, ~moved)
+        .where(or_(Notice.kind != "E8", NoticeSubject.released_at.is_(None)))
     )
     if subject_id is not None:
         query = query.where(NoticeSubject.subject_id == subject_id)

@@ -101,6 +101,10 @@ EFFECTS = {
     ("E8", "procedure"): N_("不按应急办，这件事继续按居民反映办理。"),
 }
 """What follows, in words, for whoever decides and whoever reads it."""
+OVERTAKEN = {
+    "E8": N_("公示期满时项目已经立项，不因此停下；要停，须另行终止项目。"),
+}
+"""What is said instead, where what the notice tells was past changing when the objection was upheld."""
 
 NO_OBJECTION = Refusal("no_objection", N_("没有这件异议。"), N_("请从公示页的异议列表查找。"), 404)
 NO_PERIOD = Refusal(

@@ -19,6 +19,7 @@ from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import page_queries, showing
 from micro_projects.disclosure.objections import actions as objection_actions
+from micro_projects.disclosure.objections import bearing
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
@@ -161,13 +162,15 @@ def _page(case: Case, status: int = 200, **more: Any) -> Any:
     own = by is not None and by.person_id == one.person_id
     helps = one.channel != "web" and may(by, "objection.enter", case.notice.place_id, case.notice.path)
     form = more.pop("decide_form", None) or Decide()
-    form.outcome.choices = outcomes(case.notice.kind)
+    late = (handles or one.state == "upheld") and bearing.overtaken(case.notice, one.decided_at or now())
+    form.outcome.choices = outcomes(case.notice.kind, overtaken=late)
     about = [Subject(case.about.kind, case.about.id)] if case.about else []
     page = render_template(
         "disclosure/objections/objection.html",
         **case._asdict(),
         title=showing.title(case.notice),
         words=objection_rules,
+        effect=_effect(case.notice.kind, one.outcome or "", late),
         described=page_queries.described(about),
         decisions=objection_queries.decisions(one.id),
         appeals=objection_queries.appeals(one.id),
@@ -191,12 +194,17 @@ def _is_handler(by: Actor | None, one: Objection, notice: Notice) -> bool:
     return by is not None and objection_deciding.holds(by, one, notice)
 
 
-def outcomes(kind: str) -> list[SelectChoice]:
+def _effect(kind: str, outcome: str, overtaken: bool) -> str | None:
+    effect = objection_rules.EFFECTS.get((kind, outcome))
+    return objection_rules.OVERTAKEN[kind] if effect and overtaken else effect
+
+
+def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
     """How an objection to a notice of `kind` may end, each with what follows."""
     found = []
     for outcome in (*objection_rules.CONSEQUENCES.get(kind, ()), objection_rules.REJECTED):
         label = _(objection_rules.OUTCOMES[outcome])
-        effect = objection_rules.EFFECTS.get((kind, outcome))
+        effect = _effect(kind, outcome, overtaken)
         if effect:
             label = _("%(outcome)s。后果：%(effect)s", outcome=label, effect=_(effect))
         found.append(SelectChoice(outcome, label))

@@ -13,6 +13,7 @@ from makers.troubles import Neighbourhood
 from micro_projects import doctor
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.objections.actions import Said, file_objection
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.funds import queries as funds
@@ -196,3 +197,24 @@ def test_no_project_comes_of_what_the_council_has_refused(here: Neighbourhood, c
     here.pass_days(8)
     assert here.read(matter).state == "dispatched"
     assert funds.balance(here.cycle_id, "urgent_reserve") == reserve
+
+
+def test_a_letter_found_after_the_project_was_born_is_no_objection(here: Neighbourhood, client) -> None:
+    _, proposal, visits = on_notice(here, client)
+    here.pass_days(8)
+    assert "请按信访来信登记" in visits.letter(newest(proposal, "E8"), proposal.code, 409)
+    told = [e.sentence for e in notices.entries_of(here.cycle.ref) if e.kind == "notice.unconfirmed"]
+    assert told[-1].endswith("之后找到的来信按信访来信答复。")
+
+
+def test_a_letter_that_an_earlier_release_took_stops_no_project_on_paper_alone(
+    here: Neighbourhood, client, monkeypatch
+) -> None:
+    _, proposal, visits = on_notice(here, client)
+    here.pass_days(8)
+    monkeypatch.setattr(objections, "moved_on", lambda *_: False)
+    at = visits.takes_up(visits.letter(newest(proposal, "E8"), proposal.code))
+    assert "不因此停下" in visits.sees(visits.handler(at), at)
+    visits.decides(at)
+    assert "不因此停下" in visits.sees("", at)
+    assert (by_id(proposal.id).state, projects.project(proposal.code).state) == ("urgent", "funded")
