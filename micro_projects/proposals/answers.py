@@ -117,6 +117,7 @@ def urgent_due(place_id: int, now: datetime) -> list[AgendaDue]:
             queries.text_hash(p.id, p.version),
         )
         for p in queries.urgent(place_id)
+        if urgent_actions.may_be_ratified(p, now)
     ]
 
 

@@ -84,7 +84,7 @@ def of_cycle(cycle_id: int, states: Sequence[str] = ()) -> Sequence[Proposal]:
 
 
 def urgent(place_id: int) -> Sequence[Proposal]:
-    """A community's urgent projects that wait for its council: those whose notice is over."""
+    """A community's urgent projects that wait for its council."""
     return db.session.scalars(*_urgent(place_id)).all()
 
 
@@ -92,8 +92,14 @@ def urgent(place_id: int) -> Sequence[Proposal]:
 def _urgent(place_id: int) -> Executable:
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, Proposal.state == "urgent")
-    query = query.where(~notices.holding("E8", Proposal.id))
     return query.order_by(Proposal.id)
+
+
+def urgent_on_notice(cycle_id: int) -> Sequence[Proposal]:
+    """A cycle's urgent orders whose project is not born yet."""
+    query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
+    query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.state == "urgent")
+    return db.session.scalars(query.where(notices.holding("E8", Proposal.id))).all()
 
 
 def states(cycle_id: int) -> set[str]:

@@ -12,10 +12,12 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.queries import history
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import KINDS
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.proposals.proposal import letters, queries, rules
 from micro_projects.proposals.proposal.actions import add_version, give_number, new_row
 from micro_projects.proposals.proposal.models import Proposal
@@ -37,6 +39,7 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     words = words.clean()
     require(rules.complete(words, KINDS), rules.FIELDS_MISSING)
     left, cap = calls("urgent_available", "cycle", cycle.id), cycle.pack.cap(words.kind)
+    left = max(ZERO, left - Money.sum(one.estimate for one in queries.urgent_on_notice(cycle.id)))
     require(
         words.estimate <= min(left, cap), rules.URGENT_TOO_DEAR, estimate=words.estimate, left=left, cap=cap
     )
@@ -52,6 +55,13 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     facts = {"proposal": proposal.code, "estimate": words.estimate.fen}
     post_notice(by, "E8", cycle.subject, [proposal.ref], sentence, now, facts=facts)
     return proposal
+
+
+def may_be_ratified(proposal: Proposal, now: datetime) -> bool:
+    """Whether its notice is over and no objection is open; also where its gate cannot open, for want of money."""
+    notice, listed = found(notices.newest(proposal.id, "E8"), rules.NO_PROPOSAL)
+    over = listed.released_at is not None or (notice.gate_unconfirmed_at or now) <= now
+    return over and not notices.open_objections(proposal.id, "E8")
 
 
 def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None:

@@ -218,3 +218,12 @@ def test_a_letter_that_an_earlier_release_took_stops_no_project_on_paper_alone(
     visits.decides(at)
     assert "不因此停下" in visits.sees("", at)
     assert (by_id(proposal.id).state, projects.project(proposal.code).state) == ("urgent", "funded")
+
+
+def test_what_is_on_notice_counts_against_the_reserve(here: Neighbourhood, client) -> None:
+    here.begin()
+    dear = {"urgent-estimate": "60000"}
+    ordered(here, client, **dear)
+    again = client.post(f"/matters/{here.trouble('路灯不亮').code}/urgent", data={**WHY, **dear})
+    assert again.status_code == 409
+    assert "应急预备金还有" in text(again)
