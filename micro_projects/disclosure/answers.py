@@ -11,6 +11,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure import desk
 from micro_projects.disclosure.facts import own_parts
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log import standing
 from micro_projects.disclosure.log.models import Lot, Notice
 from micro_projects.disclosure.notices import actions, previewing
@@ -72,6 +73,8 @@ LISTENS = (
     ("cycle_opened", "cycle", standing.cycle_opened),
     ("cycle_postponed", "cycle", standing.cycle_postponed),
     ("cycle_ended", "cycle", standing.cycle_ended),
+    ("cycle_unfinished", "cycle", log_queries.unfinished),
+    ("cycle_waits", "cycle", log_queries.cycle_waits),
     ("calendar_made", "place", standing.calendar_made),
     ("roll_drawn_up", "place", standing.roll_drawn_up),
     ("role_given", "person", standing.role_given),

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, Select, case, exists, func, or_, select
+from sqlalchemy import Executable, Select, case, exists, func, literal, or_, select
 from sqlalchemy.orm import aliased
 from sqlalchemy.sql.elements import ColumnElement
 
@@ -169,6 +169,20 @@ def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
         .correlate_except(Notice, NoticeSubject)
         .exists()
     )
+
+
+def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
+    """That an objection to one of a cycle's notices is open, or that its result can still be objected to."""
+    objected = select(Objection.id).join(Notice, Notice.id == Objection.notice_id)
+    objected = objected.where(Notice.cycle_id == cycle_id, Objection.state.in_(OPEN_STATES))
+    result = select(Notice.id).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
+    result = result.where(Notice.cycle_id == cycle_id, Notice.kind == "D3", gate_to_come())
+    return objected.exists() | result.exists()
+
+
+def unfinished(cycle_id: int) -> bool:
+    """The same of one cycle."""
+    return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
 class InNotice(NamedTuple):

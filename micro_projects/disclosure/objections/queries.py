@@ -13,6 +13,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
+from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice, NoticeSubject
 from micro_projects.disclosure.objections import bearing
 from micro_projects.disclosure.objections.models import (
@@ -293,7 +294,7 @@ def moved_on(notice_id: int, subject_id: int | None) -> bool:
     """Whether all an objection would bear on has taken a step after its gate was let go.
 
     What the gate itself set going, at the instant it opened, does not count; but for E8 it does, since
-    there a project is born and its money committed.
+    there a project is born and its money committed. A result has gone on once its cycle has ended.
     """
     moved = exists().where(
         JournalEntry.subject_id == NoticeSubject.subject_id,
@@ -307,6 +308,7 @@ def moved_on(notice_id: int, subject_id: int | None) -> bool:
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.notice_id == notice_id, ~moved)
         .where(or_(Notice.kind != "E8", NoticeSubject.released_at.is_(None)))
+        .where(or_(Notice.kind != "D3", ~exists().where(Cycle.id == Notice.cycle_id, Cycle.state == "ended")))
     )
     if subject_id is not None:
         query = query.where(NoticeSubject.subject_id == subject_id)

@@ -1,0 +1,66 @@
+"""Objections to the notice of a result, and the end of the year."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from makers.objecting import Objecting
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.objections import queries as objections
+from micro_projects.voting.rounds import queries as rounds
+from support.voting import Story
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def year(inside, clock, founded) -> Story:
+    return Story(inside, clock, founded)
+
+
+def voted(year: Story, *votes: int) -> Notice:
+    """The notice of a round's result."""
+    year.to(year.round.opens_at)
+    year.cast_many([[code] for code, count in zip(year.codes, votes, strict=False) for _ in range(count)])
+    year.close()
+    year.adopt()
+    notice = rounds.notice_of(year.round.id)
+    assert notice is not None
+    return notice
+
+
+def frozen(year: Story, **pack: int) -> Objecting:
+    year.open_cycle(**pack)
+    year.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+    year.freeze()
+    return Objecting(year)
+
+
+def taken_up_late(year: Story, visits: Objecting, at: str) -> None:
+    year.to(objections.find(at.rpartition("/")[2]).objection.due_at - timedelta(hours=1))
+    visits.takes_up(at)
+
+
+@pytest.mark.each_database
+def test_a_cycle_does_not_end_under_an_open_objection(year: Story) -> None:
+    visits = frozen(year, min_score_floor=10)
+    notice = voted(year, 9, 5, 4)
+    at = visits.objects("resident02", notice, year.codes[0])
+    taken_up_late(year, visits, at)
+    year.to(notice.gate_unconfirmed_at)
+    year.pass_days(1)
+    assert year.cycle.state == "open"
+    visits.decides(at, "procedure")
+    year.pass_days(35)
+    assert year.round.number == 2
+
+
+def test_a_letter_found_after_the_cycle_ended_is_no_objection(year: Story) -> None:
+    visits = frozen(year, min_score_floor=10)
+    notice = voted(year, 9, 5, 4)
+    year.to(notice.gate_unconfirmed_at)
+    year.pass_days(1)
+    assert year.cycle.state == "ended"
+    assert "请按信访来信登记" in visits.letter(notice, year.codes[0], 409)
