@@ -103,9 +103,15 @@ def appeals() -> list[Waiting]:
     return [Waiting(*row) for row in db.session.execute(query)]
 
 
+def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    """`rules.round_over` as a condition."""
+    result = exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D3")
+    return (result | _some(cycle_id, rules.AFTER_BALLOT)) & ~_some(cycle_id, ("on_ballot",))
+
+
 def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
     """That a cycle's proposals, as `rules.unfinished` reads their states, still hold it."""
-    before = _some(cycle_id, rules.BEFORE_BALLOT) & ~_some(cycle_id, rules.AFTER_BALLOT)
+    before = _some(cycle_id, rules.BEFORE_BALLOT) & ~round_over(cycle_id)
     undisclosed = ~exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D1")
     return undisclosed | _some(cycle_id, rules.UNFINISHED) | before
 

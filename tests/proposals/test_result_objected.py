@@ -9,6 +9,7 @@ import pytest
 from makers.objecting import Objecting
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
+from micro_projects.proposals.proposal import queries
 from micro_projects.voting.rounds import queries as rounds
 from support.voting import Story
 
@@ -64,3 +65,14 @@ def test_a_letter_found_after_the_cycle_ended_is_no_objection(year: Story) -> No
     year.pass_days(1)
     assert year.cycle.state == "ended"
     assert "请按信访来信登记" in visits.letter(notice, year.codes[0], 409)
+
+
+def test_the_year_ends_when_all_winners_are_deferred(year: Story) -> None:
+    visits = frozen(year)
+    notice = voted(year, 7, 7, 6)
+    visits.decides(visits.takes_up(visits.objects("resident02", notice, "procedure")))
+    codes = year.codes
+    assert {queries.by_code(code).state for code in codes} <= {"deferred", "lapsed"}
+    year.pass_days(30)
+    assert year.cycle.state == "ended"
+    assert all(queries.waits_to_be_carried(queries.by_code(code)) for code in codes)

@@ -12,8 +12,6 @@ from micro_projects.deliberation.discussion.questions import queries as question
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions.rules import Standing
-from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.web.sentence import AgendaDue, say
 
 TITLE = N_("是否交付表决：提案%(code)s《%(title)s》")
@@ -33,13 +31,10 @@ BY_COUNCIL = {
 def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Every proposal that may advance waits for the council (P8); not once its cycle's vote is counted."""
     items = []
-    over: dict[int, bool] = {}
     for due in opinion_queries.before_council(place_id):
         p = due.proposal
-        if due.cycle.id not in over:
-            over[due.cycle.id] = proposal_rules.round_over(proposals.states(due.cycle.id))
         cap = due.cycle.pack.cap(p.kind)
-        if over[due.cycle.id] or rules.blocked(p.version, due.assessed, cap, owed=False):
+        if rules.blocked(p.version, due.assessed, cap, owed=False):
             continue
         facts = {"code": p.code, "title": p.title, "version": p.version}
         words = TEXT if due.assessed.price is not None else TEXT_WITHOUT_PRICE

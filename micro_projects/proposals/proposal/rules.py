@@ -184,7 +184,9 @@ NOT_RATIFIED = Refusal(
 )
 
 
-def unfinished(states: Iterable[str], *, disclosed: bool, appeals_closed: bool, appeal_open: bool) -> bool:
+def unfinished(
+    states: Iterable[str], *, disclosed: bool, appeals_closed: bool, appeal_open: bool, result: bool = False
+) -> bool:
     """Whether something of a cycle's proposals is not final (C3).
 
     Once the round is over, those that never reached the ballot no longer hold the cycle: they lapse with it.
@@ -192,13 +194,13 @@ def unfinished(states: Iterable[str], *, disclosed: bool, appeals_closed: bool, 
     there = set(states)
     if not disclosed or not appeals_closed or appeal_open or there & set(UNFINISHED):
         return True
-    return not round_over(there) and bool(there & set(BEFORE_BALLOT))
+    return not round_over(there, result=result) and bool(there & set(BEFORE_BALLOT))
 
 
-def round_over(states: Iterable[str]) -> bool:
-    """Whether a cycle's vote is counted: some are past the ballot and none is on it."""
+def round_over(states: Iterable[str], *, result: bool = False) -> bool:
+    """Whether a cycle's vote is counted: some are past the ballot, or its `result` is disclosed, and none is on it."""
     there = set(states)
-    return bool(there & set(AFTER_BALLOT)) and "on_ballot" not in there
+    return (result or bool(there & set(AFTER_BALLOT))) and "on_ballot" not in there
 
 
 APPEALS_CLOSED = "proposal.close_appeals"

@@ -23,6 +23,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.desk import MOST
 from micro_projects.kernel.money import Money
+from micro_projects.proposals.due_queries import round_over
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
 from micro_projects.statements import built_once, in_or_below
@@ -185,7 +186,7 @@ def _before_council(place_id: int) -> Select[Proposal, Cycle, bytes]:
             ProposalVersion,
             (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),
         )
-        .where(SubjectRow.place_id == place_id, Cycle.state == "open")
+        .where(SubjectRow.place_id == place_id, Cycle.state == "open", ~round_over(Cycle.id))
         .where(Proposal.state.in_(("deliberating", "deferred")), Proposal.id.not_in(owed))
         .where(~notices.holding("D1", Proposal.id))
         .where(~exists().where(aliased(Proposal).carried_from_id == Proposal.id))
