@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from makers.objecting import Objecting
+from makers.objecting import Objecting, newest
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.proposals.proposal import queries
@@ -76,3 +76,22 @@ def test_the_year_ends_when_all_winners_are_deferred(year: Story) -> None:
     year.pass_days(30)
     assert year.cycle.state == "ended"
     assert all(queries.waits_to_be_carried(queries.by_code(code)) for code in codes)
+
+
+@pytest.mark.parametrize("outcome", ["fact", "substance", "procedure"])
+def test_an_objection_to_a_void_round_leaves_the_next_alone(year: Story, outcome: str) -> None:
+    visits = frozen(year)
+    notice, winner = voted(year, 20), year.codes[0]
+    first, second = (visits.objects(who, notice, winner) for who in ("resident02", "resident03"))
+    visits.decides(visits.takes_up(first), "procedure")
+    assert "本轮投票作废，重新投票。" in visits.sees("", first)
+    year.to(objections.find(second.rpartition("/")[2]).objection.due_at)
+    taken_up_late(year, visits, second)
+    year.cast_many([[winner]] * 20)
+    year.close()
+    year.adopt()
+    in_force = newest(queries.by_code(winner), "D3")
+    visits.decides(second, outcome)
+    assert (queries.by_code(winner).state, year.round.number, year.round.state) == ("selected", 2, "adopted")
+    assert newest(queries.by_code(winner), "D3") == in_force
+    assert "已经作废" in visits.sees("", second)

@@ -39,11 +39,16 @@ def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int
 
 
 def overtaken(notice: Notice, at: datetime) -> bool:
-    """Whether, before an instant, what a notice tells was past changing: an urgent project was born."""
+    """Whether, before an instant, what a notice tells was past changing: an urgent project born, a round void."""
     of_notice = NoticeSubject.notice_id == notice.id
     if notice.kind == "E8":
         return bool(db.session.scalar(select(exists().where(of_notice, NoticeSubject.released_at <= at))))
-    return False
+    if notice.kind != "D3":
+        return False
+    void = select(JournalEntry.id).join(NoticeSubject, NoticeSubject.subject_id == JournalEntry.subject_id)
+    void = void.where(of_notice, JournalEntry.act.in_(("round.void", "proposal.void")))
+    void = void.where(JournalEntry.at >= notice.posted_at, JournalEntry.at < at)
+    return db.session.scalar(void.limit(1)) is not None
 
 
 def _follows_from_upholding(notice_id: int) -> ColumnElement[bool]:

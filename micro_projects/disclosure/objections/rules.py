@@ -102,6 +102,7 @@ EFFECTS = {
 }
 """What follows, in words, for whoever decides and whoever reads it."""
 OVERTAKEN = {
+    "D3": N_("这一轮投票在这以前已经作废；重新投票的结果另行公示，不受这件异议影响。"),
     "E8": N_("公示期满时项目已经立项，不因此停下；要停，须另行终止项目。"),
 }
 """What is said instead, where what the notice tells was past changing when the objection was upheld."""
