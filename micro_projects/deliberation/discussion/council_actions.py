@@ -26,7 +26,7 @@ from micro_projects.kernel.text import line
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
-from micro_projects.proposals.proposal.disclosure_actions import text_facts
+from micro_projects.proposals.proposal.disclosure_actions import text_facts, withheld_words
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
 from micro_projects.web.sentence import say
@@ -135,7 +135,9 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     versions = proposals.versions(ids)
     known = opinion_queries.in_force(ids)
     opinions = _opinions(known)
-    lacking = condition_queries.of(proposals.by_ids(list(ids)))
+    rows = proposals.by_ids(list(ids))
+    lacking = condition_queries.of(rows)
+    withheld = {words for place_id in {p.place_id for p in rows} for words in withheld_words(place_id)}
     counts, said = comment_queries.arguments(ids), comment_queries.shown(ids, COMMENTS_SHOWN)
     cards = calls("arguments_card", "proposal", ids) if calls.knows("arguments_card", "proposal") else {}
     on_card = {one: {reason.text for reason in (*card.for_, *card.against)} for one, card in cards.items()}
@@ -144,7 +146,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
         p.id: {
             "proposal": p.code,
             "version": p.version,
-            "text": text_facts(versions[p.id]),
+            "text": text_facts(versions[p.id], withheld),
             "text_hash": versions[p.id].text_hash.hex(),
             "price": _price(known.get(p.id)),
             "opinions": opinions.get(p.id, []),
@@ -158,7 +160,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
             ],
             **_card(cards.get(p.id)),
         }
-        for p in proposals.by_ids(list(ids))
+        for p in rows
     }
 
 

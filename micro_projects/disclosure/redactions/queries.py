@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from sqlalchemy import Select, and_, exists, func, or_, select
 
@@ -91,6 +92,21 @@ def _of_entry(log_id: int, index: int) -> Select[Redaction, str]:
         .where(Redaction.log_id == log_id, Redaction.index == index, Redaction.state.in_(SHOWN_STATES))
         .order_by(Redaction.id, RedactionPart.name)
     )
+
+
+def withheld_in(place_id: int, kinds: Sequence[str]) -> list[tuple[Any, str]]:
+    """Each part that is withheld of a place's entries of these kinds: the entry's facts, and the part's name."""
+    facts = and_(ContentPart.log_id == Redaction.log_id, ContentPart.index == Redaction.index)
+    query = (
+        select(ContentPart.body, RedactionPart.name)
+        .select_from(Redaction)
+        .join(RedactionPart, RedactionPart.redaction_id == Redaction.id)
+        .join(LogEntry, and_(LogEntry.log_id == Redaction.log_id, LogEntry.index == Redaction.index))
+        .join(ContentPart, and_(facts, ContentPart.name == "facts"))
+        .where(Redaction.place_id == place_id, Redaction.state.in_(("hidden", "destroyed")))
+        .where(LogEntry.kind.in_(kinds))
+    )
+    return [(json.loads(body), name) for body, name in db.session.execute(query) if body is not None]
 
 
 def listed(before: int | None, limit: int) -> Sequence[Case]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -15,6 +15,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import post_notice, require_gate
 from micro_projects.disclosure.objections import queries as objections
+from micro_projects.disclosure.redactions import queries as redactions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -59,6 +60,7 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     passed = [p for p in every if p.state == "screened_in"]
     versions = queries.versions([p.id for p in every])
     screenings = page_queries.screenings([p.id for p in every])
+    withheld = withheld_words(cycle.place_id)
     return post_notice(
         by,
         "D1",
@@ -66,11 +68,13 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
         [p.ref for p in passed],
         say(D1_TEXT, year=cycle.year, submitted=len(every), passed=len(passed)),
         now,
-        facts={"proposals": [_facts(p, versions[p.id], screenings.get(p.id)) for p in every]},
+        facts={"proposals": [_facts(p, versions[p.id], screenings.get(p.id), withheld) for p in every]},
     )
 
 
-def _facts(proposal: Proposal, version: ProposalVersion, screening: Screening | None) -> dict[str, Any]:
+def _facts(
+    proposal: Proposal, version: ProposalVersion, screening: Screening | None, withheld: Collection[str]
+) -> dict[str, Any]:
     return {
         "proposal": proposal.code,
         "outcome": proposal.state,
@@ -78,18 +82,31 @@ def _facts(proposal: Proposal, version: ProposalVersion, screening: Screening | 
         "reason": screening.reason if screening else None,
         "seconds": proposal.seconds,
         "version": version.number,
-        "text": text_facts(version),
+        "text": text_facts(version, withheld),
         "text_hash": version.text_hash.hex(),
     }
 
 
-def text_facts(version: ProposalVersion) -> dict[str, Any]:
+def text_facts(version: ProposalVersion, withheld: Collection[str] = ()) -> dict[str, Any]:
     """A proposal's text as disclosed: what its author wrote in sentences can be withheld field by field."""
     facts = queries.text_of(version).facts()
-    return facts | {name: said(str(facts[name])) for name in OWN_WORDS if name in facts}
+    own = {name: str(facts[name]) for name in OWN_WORDS if name in facts}
+    return facts | {name: WITHHELD if words in withheld else said(words) for name, words in own.items()}
+
+
+def withheld_words(place_id: int) -> set[str]:
+    """The fields of proposals that were withheld from a community's notices: no later one prints them again."""
+    return {
+        getattr(queries.text_of(queries.version(queries.by_code(one["proposal"]).id, one["version"])), field)
+        for facts, part in redactions.withheld_in(place_id, ("notice.D1", "notice.D2"))
+        for one in facts.get("proposals", ())
+        for field in OWN_WORDS
+        if one["text"].get(field) == {"part": part}
+    }
 
 
 OWN_WORDS = tuple(name for name, about in SAID.items() if about.own)
+WITHHELD = "（已遮盖）"  # zh only
 
 
 def supplement(
@@ -117,7 +134,8 @@ def _supplements(
         cycle, ids = queries.cycle_of(some[0]), [one.id for one in some]
         versions, screenings = queries.versions(ids), page_queries.screenings(ids)
         extra = calls("disclosed_facts", "proposal", ids) if _answered(kind) else {}
-        told = [_facts(p, versions[p.id], screenings.get(p.id)) | extra.get(p.id, {}) for p in some]
+        withheld = withheld_words(cycle.place_id)
+        told = [_facts(p, versions[p.id], screenings.get(p.id), withheld) | extra.get(p.id, {}) for p in some]
         notice = post_notice(
             by,
             kind,

@@ -1,0 +1,73 @@
+"""What was withheld of a proposal's text in one notice is not printed by the next."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from makers import conditions
+from makers.objecting import Objecting, newest
+from makers.proposals import TEXT, Story
+from micro_projects import doctor
+from micro_projects.deliberation.discussion.texts import actions as text_actions
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import Log
+from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def withhold(story: Story, proposal: Proposal, words: str) -> None:
+    entry = notices.entry_of(newest(proposal, "D1"))
+    log = db.session.get_one(Log, entry.log_id)
+    names = [part.name for part in notices.parts(entry) if part.body == words.encode()]
+    with act() as now:
+        row = redactions.request(story.as_("officer"), entry, log, names, "personal", "个人信息保护法", now)
+        redactions.confirm(story.as_("district"), row, log, now)
+
+
+def printed(proposal: Proposal, kind: str) -> str:
+    return "".join(
+        (part.body or b"").decode() for part in notices.parts(notices.entry_of(newest(proposal, kind)))
+    )
+
+
+def test_a_supplement_leaves_it_withheld(story: Story) -> None:
+    proposal = story.deliberating()
+    withhold(story, proposal, TEXT.problem)
+    with act() as now:
+        calls(
+            "objection_upheld",
+            "proposal",
+            proposal.id,
+            newest(proposal, "D1"),
+            "fact",
+            story.as_("officer2"),
+            now,
+        )
+    assert TEXT.problem not in printed(proposal, "D1")
+    page = Objecting(story).sees("", f"/notices/{newest(proposal, 'D1').code}")
+    assert "已遮盖" in page
+    assert TEXT.wish in page
+
+
+@pytest.mark.parametrize("problem", [TEXT.problem, "老人等车没有地方坐。"])
+def test_the_next_notice_leaves_it_withheld_until_it_is_written_anew(story: Story, problem: str) -> None:
+    proposal = story.deliberating()
+    withhold(story, proposal, TEXT.problem)
+    story.pass_days(20)  # its bytes are destroyed
+    proposal = queries.by_id(proposal.id)
+    with act() as now:
+        text_actions.amend(
+            story.as_("resident01"), proposal, replace(TEXT, title="座椅", problem=problem), now
+        )
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    story.advance(proposal)
+    assert (problem in printed(proposal, "D2")) == (problem != TEXT.problem)
+    assert [one.what for one in doctor.examine(story.app) if one.check[0].isdigit()] == []
