@@ -5,10 +5,13 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from sqlalchemy import literal, select
 
 from makers.objecting import Objecting, newest
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
+from micro_projects.extensions import db
+from micro_projects.proposals import answers, due_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.voting.rounds import queries as rounds
 from support.voting import Story
@@ -67,14 +70,15 @@ def test_a_letter_found_after_the_cycle_ended_is_no_objection(year: Story) -> No
     assert "请按信访来信登记" in visits.letter(notice, year.codes[0], 409)
 
 
-def test_the_year_ends_when_all_winners_are_deferred(year: Story) -> None:
+def test_winners_that_are_all_deferred_hold_the_year_no_longer(year: Story) -> None:
     visits = frozen(year)
     notice = voted(year, 7, 7, 6)
     visits.decides(visits.takes_up(visits.objects("resident02", notice, "procedure")))
     codes = year.codes
     assert {queries.by_code(code).state for code in codes} <= {"deferred", "lapsed"}
     year.pass_days(30)
-    assert year.cycle.state == "ended"
+    assert not answers.unfinished(year.cycle.id)
+    assert not db.session.scalar(select(due_queries.cycle_waits(literal(year.cycle.id))))
     assert all(queries.waits_to_be_carried(queries.by_code(code)) for code in codes)
 
 
