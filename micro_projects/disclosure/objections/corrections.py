@@ -36,12 +36,15 @@ def corrected_each(notice: Notice, subject_ids: Sequence[int]) -> dict[int, Noti
     return newest
 
 
-def said_before(objection: Objection, notice: Notice, subject_id: int) -> bool:
-    """Whether another objection of fact to the same notice was upheld with the same answer before."""
+def said_before(
+    objection: Objection, notice: Notice, subject_id: int, together: Sequence[Objection] = ()
+) -> bool:
+    """Whether another objection of fact to the same notice was upheld with the same answer before, not `together`."""
     answers = select(Objection.answer).where(
         Objection.notice_id == notice.id,
         upheld(subject_id),
-        Objection.decided_at < objection.decided_at,
+        Objection.decided_at <= objection.decided_at,
+        Objection.id.not_in([one.id for one in (objection, *together)]),
     )
     own = (objection.answer or "").strip()
     return any((answer or "").strip() == own for answer in db.session.scalars(answers))

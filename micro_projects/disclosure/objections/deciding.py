@@ -233,7 +233,7 @@ def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: 
         corrected = corrections.corrected_each(notice, ids) if outcome == "fact" else {}
         borne: dict[Notice, list[int]] = {}
         for one in ids:
-            if one not in corrected or not corrections.said_before(upheld[0], notice, one):
+            if one not in corrected or not corrections.said_before(upheld[0], notice, one, upheld):
                 borne.setdefault(corrected.get(one, notice), []).append(one)
         for bears, some in borne.items():
             if calls.knows("objection_upheld_each", kind):
