@@ -79,6 +79,7 @@ def test_winners_that_are_all_deferred_hold_the_year_no_longer(year: Story) -> N
     year.pass_days(30)
     assert not answers.unfinished(year.cycle.id)
     assert not db.session.scalar(select(due_queries.cycle_waits(literal(year.cycle.id))))
+    assert year.cycle.state == "ended"
     assert all(queries.waits_to_be_carried(queries.by_code(code)) for code in codes)
 
 

@@ -13,6 +13,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.rules import SOURCES
@@ -218,8 +219,16 @@ def _rests() -> Select[int, int, datetime | None]:
         .correlate(LedgerAccount)
         .exists()
     )
+    all_deferred = (  # upheld against the whole notice: none of its gates ever opens
+        select(func.min(Objection.decided_at))
+        .where(Objection.notice_id == Notice.id, Objection.subject_id.is_(None))
+        .where(Objection.outcome == "substance", Notice.posted_at >= Posting.at)
+        .correlate(Notice, Posting)
+        .scalar_subquery()
+    )
+    over = func.coalesce(NoticeSubject.released_at, all_deferred)
     return (
-        select(LedgerAccount.cycle_id, Posting.id, func.max(NoticeSubject.released_at))
+        select(LedgerAccount.cycle_id, Posting.id, func.max(over))
         .select_from(LedgerAccount)
         .join(Posting, Posting.id == last)
         .join(Notice, (Notice.cycle_id == LedgerAccount.cycle_id) & (Notice.kind == "D3"))
@@ -227,7 +236,7 @@ def _rests() -> Select[int, int, datetime | None]:
         .where(
             LedgerAccount.kind == "reserved",
             LedgerAccount.balance > ZERO,
-            NoticeSubject.released_at > Posting.at,
+            over > Posting.at,
             ~waits,
             ~frozen(LedgerAccount.cycle_id),
         )

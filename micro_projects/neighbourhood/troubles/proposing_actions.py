@@ -95,7 +95,9 @@ def expire(by: Actor, matter: Matter, now: datetime) -> None:
 
 def proposal_moved(proposal: Proposal, act: str, now: datetime) -> None:
     """The proposal that a matter became is a project now, or will never be one."""
-    if proposal.state not in PROPOSAL.finals or proposal.state in ("ratified", "not_ratified"):
+    if proposal.state not in PROPOSAL.finals or (
+        proposal.state in ("ratified", "not_ratified") and act != "stop"
+    ):
         return  # what could not wait is built once its notice is over
     for matter in queries.proposed(proposal.id):
         if proposal.state == "merged":  # what it was merged into speaks for both

@@ -187,7 +187,7 @@ def test_an_objection_is_upheld_whatever_the_council_has_said(here: Neighbourhoo
     visits.decides(at)
     here.pass_days(8)
     assert "异议成立，立项作废" in visits.sees("", f"/proposals/{proposal.code}")
-    assert here.read(matter).state != "built"
+    assert here.read(matter).state == "dispatched"
 
 
 def test_no_project_comes_of_what_the_council_has_refused(here: Neighbourhood, client) -> None:
