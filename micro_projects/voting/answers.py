@@ -144,10 +144,10 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
 
 
 def round_void(proposal_id: int, notice: Notice, by: Actor, now: datetime) -> None:
-    """A fault of procedure against D3, heard through one of its proposals: the whole round is void."""
-    row = queries.on_ballot_of(proposal_id)
-    if row is not None:
-        objection_upheld(row[1].id, notice, "procedure", by, now)
+    """A fault of procedure against D3, heard through one of its proposals: that notice's round is void."""
+    round_id = queries.noticed_by(proposal_id, notice.id)
+    if round_id is not None:
+        objection_upheld(round_id, notice, "procedure", by, now)
 
 
 def lot_drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:

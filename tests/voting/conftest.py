@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 
 import pytest
@@ -39,6 +40,19 @@ def sign_in(client) -> Callable[[str], None]:  # type: ignore[no-untyped-def]
         assert answer.status_code == 303
 
     return as_
+
+
+@pytest.fixture
+def sees(client, sign_in) -> Callable[[str, str], str]:  # type: ignore[no-untyped-def]
+    """The words of a page as an account reads them now."""
+
+    def read(login: str, address: str) -> str:
+        sign_in(login)
+        answer = client.get(address)
+        assert answer.status_code == 200, (address, answer.status_code)
+        return re.sub(r"\s+", " ", re.sub(r"<[^>]+>", " ", answer.text))
+
+    return read
 
 
 @pytest.fixture

@@ -299,6 +299,16 @@ def _notice_of(round_id: int) -> Select[Notice]:
     return query.order_by(Notice.id.desc()).limit(1)
 
 
+def noticed_by(proposal_id: int, notice_id: int) -> int | None:
+    """The round that a D3 about a proposal speaks of: the newest whose result was posted by then."""
+    query = (
+        select(func.max(RoundProject.round_id))
+        .join(NoticeSubject, NoticeSubject.subject_id == RoundProject.round_id)
+        .where(RoundProject.proposal_id == proposal_id, NoticeSubject.notice_id <= notice_id)
+    )
+    return db.session.scalar(query)
+
+
 def tie_lot(round_id: int) -> Lot | None:
     """The lot between equals, if one was needed."""
     query = select(Lot).where(Lot.subject_id == round_id, Lot.subject_kind == "round", Lot.purpose == "tie")

@@ -1,0 +1,72 @@
+"""Rounds that are voided, by the council or on an objection, in few lines."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.objections import actions as objections
+from micro_projects.disclosure.objections import deciding
+from micro_projects.disclosure.objections.models import Objection
+from micro_projects.kernel.actor import Actor
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.screening import decision_actions
+from micro_projects.voting import answers
+from micro_projects.voting.results import actions as result_actions
+from micro_projects.voting.rounds import queries
+from micro_projects.web.acting import act
+from support.voting import Story
+
+
+def void(story: Story, ground: str = "channel") -> None:
+    """Moved and carried."""
+    with act() as now:
+        result_actions.ask_void(story.actor("council01"), story.round, ground, "有问题。", now)
+        answers.void_decided(story.round.id, "carry", story.actor("moderator"), now)
+
+
+def adopted(story: Story, ballots: list[list[str]]) -> Notice:
+    """The newest round from its opening to its D3."""
+    story.to(max(story.round.opens_at, story.clock.now()))
+    story.cast_many(ballots)
+    story.close()
+    notice = queries.notice_of(story.adopt().id)
+    assert notice is not None
+    return notice
+
+
+def object_to(story: Story, notice: Notice, code: str = "", who: str = "resident02") -> Objection:
+    """Against one proposal, or else the procedure."""
+    said = objections.Said(proposals.by_code(code).ref if code else None, "不合规定")
+    with act() as now:
+        return objections.file_objection(story.actor(who), notice, said, now)
+
+
+def _handler(story: Story, made: Objection) -> Actor:
+    officers = map(story.actor, ("officer", "officer2", "district"))
+    return next(one for one in officers if one.id == made.handler_id)
+
+
+def take_up_last(story: Story, made: Objection) -> None:
+    """In the last hour, so that it stays open for long."""
+    assert made.due_at is not None
+    story.to(made.due_at - timedelta(hours=1))
+    with act() as now:
+        deciding.acknowledge(_handler(story, made), made, now)
+
+
+def uphold(story: Story, made: Objection, outcome: str = "procedure") -> None:
+    """Taken up if it is not yet, and upheld; the clock has not run."""
+    by = _handler(story, made)
+    with act() as now:
+        if made.state == "received":
+            deciding.acknowledge(by, made, now)
+        deciding.decide(by, made, outcome, "属实。", now)
+
+
+def approve(story: Story, code: str) -> None:
+    """The sub-district approves a winner."""
+    with act() as now:
+        ruling = decision_actions.Ruling(True, "街办〔2026〕1号", now.date(), "同意")
+        decision_actions.decide(story.actor("officer"), proposals.by_code(code), ruling, now)
+    story.to(story.clock.now())
