@@ -33,6 +33,8 @@ from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProj
 TEXT, ONE_BALLOT, RECOUNT, SECRECY = "3 text", "4 one ballot", "5 recount", "6 secrecy"
 IN_A_RECORD = {"choices", "points", "receipt"}
 """All that a cast-vote record may say."""
+OF_GROUPS = ("ballot.group", "ballot.ungroup")
+"""Acts about what stands on the ballot: nobody's vote."""
 
 
 # -- 3 ---------------------------------------------------------------------------------------------------
@@ -216,7 +218,9 @@ def said() -> Iterator[Finding]:
 def _telling() -> Iterator[tuple[str, Select[Any]]]:
     yield (
         "journal row",
-        select(JournalEntry.id).where(JournalEntry.act.like("ballot.%"), JournalEntry.facts != "{}"),
+        select(JournalEntry.id).where(
+            JournalEntry.act.like("ballot.%"), JournalEntry.act.not_in(OF_GROUPS), JournalEntry.facts != "{}"
+        ),
     )
     yield (
         "journal row",
