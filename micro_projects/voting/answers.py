@@ -17,6 +17,7 @@ from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import week
 from micro_projects.voting.entry import desk as paper_desk
 from micro_projects.voting.keepers import actions as keeper_actions
@@ -178,6 +179,10 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
         said = {"title": _("列入居民投票的选票"), "url": url_for("voting.round", code=round_.code)}
         if round_.resolve_by == "council":
             said["title"] = _("由议事会逐项表决")
+        if round_.state == "void" and db.session.get_one(Proposal, proposal_id).state == "not_funded":
+            said["now"] = _(
+                "这一轮作废时，和它互斥的提案已经立项或者还可能经复议立项，所以它不参加重新表决。"
+            )
         return said | {"resolve_by": round_.resolve_by} | _to_vote(round_)
     rank = at.allocation.place if at.allocation else 0
     if at.tally is None:

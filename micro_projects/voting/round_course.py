@@ -18,7 +18,9 @@ from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.rounds import keys as round_keys
+from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round, VoidRequest
+from micro_projects.voting.rounds.rules import UPHELD
 
 ORDER = ("vote", "enter", "reconcile", "count", "adopt", "result")
 AT = {"frozen": -1, "open": 0, "closed": 1, "entering": 1, "reconciled": 3, "counted": 4, "adopted": 5}
@@ -71,6 +73,14 @@ def _waiting(round_id: int) -> Select[VoidRequest, int, bool]:
         .order_by(VoidRequest.id)
     )
     return query.limit(1)
+
+
+def staying(round_: Round) -> list[str]:
+    """Titles of what was approved before the round was voided."""
+    if round_.void_ground != UPHELD:
+        return []
+    approved = [one for one in queries.proposals_of(round_.id) if one.state == "approved"]
+    return [one.title for one in approved if one.state_since <= round_.state_since]
 
 
 def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: datetime) -> list[Step]:

@@ -66,6 +66,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         lines=lines,
         map=ballot_map.on_page(lines),
         held=waiting.held,
+        staying=round_course.staying(round_),
         may_recount=round_.state in rules.COUNTED
         and round_.ballots is not None
         and may(actor, "round.recount", round_.place_id, round_.path),

@@ -2,9 +2,19 @@
 
 from __future__ import annotations
 
+import pytest
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal.machine import MACHINE
+from micro_projects.voting.checks import CHECKS
+from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.rounds import queries
+from micro_projects.web.acting import act
 from support import voids
-from support.voting import Story
+from support.voting import CONDITIONS, Story
 
 
 def test_an_objection_to_a_void_rounds_result_leaves_the_next_round_alone(voting: Story) -> None:
@@ -19,3 +29,57 @@ def test_an_objection_to_a_void_rounds_result_leaves_the_next_round_alone(voting
     voting.pass_days(1)
     assert second.state == "upheld"
     assert [one.state for one in queries.of_cycle(voting.cycle.id)] == ["void", "adopted"]
+
+
+def void_after_approval(story: Story, conditions_of_rival: bool = True) -> list[str]:
+    """The first two exclude each other; the first is approved, then an objection to the third voids the round."""
+    story.open_cycle()
+    made = story.advance({"长者饭堂": 60_000, "健身角": 30_000})
+    rival = story.advance({"夜间照明": 45_000}, CONDITIONS if conditions_of_rival else ())[0]
+    a, b, c = made[0].code, rival.code, made[1].code
+    with act() as now:
+        group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
+    story.freeze()
+    notice = voids.adopted(story, [[a]] * 20)
+    objection = voids.object_to(story, notice, c)
+    voids.take_up_last(story, objection)
+    story.to(notice.gate_unconfirmed_at)
+    voids.approve(story, a)
+    voids.uphold(story, objection)
+    return [a, b, c]
+
+
+def test_what_was_approved_stays_and_keeps_its_group_off_the_next_ballot(story: Story, sees) -> None:
+    a, b, c = codes = void_after_approval(story)
+    story.pass_days(1)
+    assert (story.round.number, story.codes) == (2, [c])
+    assert [proposals.by_code(one).state for one in codes] == ["approved", "not_funded", "on_ballot"]
+    told = sees("resident01", "/letters")
+    assert [f"“{title}”会重新交由" in told for title in ("长者饭堂", "夜间照明", "健身角")] == [
+        False,
+        False,
+        True,
+    ]
+    assert "“夜间照明”不参加重新表决" in told
+    assert "所以它不参加重新表决" in sees("resident01", f"/proposals/{b}")
+    entries = notices.entries_of(queries.round_or_404("FT-LH-2026-R1").ref)
+    voided = next(one for one in entries if one.kind == "round.voided")
+    assert any("已经审定或者顺延的提案不变" in part.body.decode() for part in notices.parts(voided))
+    story.to(voids.adopted(story, [[c]] * 20).gate_unconfirmed_at)
+    voids.approve(story, c)
+    assert "已经立项的不变，不再投票：长者饭堂。" in sees("resident01", "/rounds/FT-LH-2026-R1")
+    assert proposals.by_code(a).state == "approved"
+    assert not [finding.what for check in CHECKS for finding in check()]
+
+
+@pytest.mark.parametrize(("step", "ends"), [("advance", "deferred"), ("void", "not_funded")])
+def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, step: str, ends: str) -> None:
+    """It missed the first ballot and was advanced again; or an earlier release put it back."""
+    _a, b, c = void_after_approval(story, conditions_of_rival=step == "void")
+    with act() as now:
+        journal.move(proposals.by_code(b), MACHINE, step, by=CLOCK_ACTOR, at=now)
+        if step == "advance":
+            story.meet([proposals.by_code(b)], CONDITIONS, now)
+    story.pass_days(1)
+    assert (story.round.number, story.codes, proposals.by_code(b).state) == (2, [c], ends)
+    assert "“夜间照明”不参加重新表决" in sees("resident01", "/letters")

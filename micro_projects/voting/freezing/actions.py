@@ -67,11 +67,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     require(may_freeze(cycle, candidates, now), rules.NOT_ROUND_YET)
     require(not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
     ready = [c.proposal for c in candidates if c.standing.ready]
-    held = [c for c in candidates if c.standing.waits and c.proposal.state == "advanced"]
-    with together():
-        take_each([c.proposal for c in held], "defer", by=by, at=now)
-        for late in held:
-            letters.deferred(late.proposal, late.standing, now)
+    _leave_off(by, [c for c in candidates if not c.standing.ready], now)
     place = db.session.get_one(Place, cycle.place_id)
     number = queries.next_number(place.id, cycle.id)
     subject = journal.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)
@@ -114,6 +110,19 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
         facts={**_loaded(round_), "hash": round_.frozen_hash.hex(), "public_key": as_hex(round_.public_key)},
     )
     return round_
+
+
+def _leave_off(by: Actor, others: Sequence[Candidate], now: datetime) -> None:
+    """What was advanced is deferred; what came back from a void round and is excluded ends. Authors hear why."""
+    held = [c for c in others if c.proposal.state == "advanced"]
+    out = [c.proposal for c in others if c.proposal.state == "on_ballot"]
+    with together():
+        take_each([c.proposal for c in held], "defer", by=by, at=now)
+        for late in held:
+            letters.deferred(late.proposal, late.standing, now)
+        take_each(out, "not_fund", by=by, at=now, holder=rules.COUNT)
+        for proposal in out:
+            letters.excluded(proposal, now)
 
 
 def _line(

@@ -18,6 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.statements import another, built_once
+from micro_projects.voting.groups.queries import place_taken
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import RUNNING, WAITING, Standing
 
@@ -67,22 +68,27 @@ def candidates(cycle_ids: Sequence[int]) -> dict[int, list[Candidate]]:
     conditions = condition_queries.of(proposal for proposal, *_ in rows)
     same = _same_text(ids)
     found: dict[int, list[Candidate]] = defaultdict(list)
-    for proposal, posted_at, released_at, held in rows:
+    for proposal, posted_at, released_at, held, excluded in rows:
         standing = Standing(
             state=proposal.state,
             gate=released_at is not None and not held,
             same_text=proposal.id in same,
             conditions=frozenset(line.kind for line in conditions[proposal.id] if line.met),
             d2_at=posted_at,
+            excluded=bool(excluded),
         )
         assert proposal.cycle_id is not None
         found[proposal.cycle_id].append(Candidate(proposal, standing))
     return found
 
 
-def _with_d2(cycle_ids: Sequence[int]) -> Sequence[tuple[Proposal, datetime | None, datetime | None, int]]:
-    """Proposals with their newest D2: posted when, let go when, how many open objections hold it."""
-    return [(row[0], row[1], row[2], row[3]) for row in db.session.execute(*_select_with_d2(cycle_ids))]
+def _with_d2(
+    cycle_ids: Sequence[int],
+) -> Sequence[tuple[Proposal, datetime | None, datetime | None, int, bool]]:
+    """Proposals with their newest D2: posted when, let go when, how many open objections hold it; whether excluded."""
+    return [
+        (row[0], row[1], row[2], row[3], row[4]) for row in db.session.execute(*_select_with_d2(cycle_ids))
+    ]
 
 
 @built_once
@@ -109,7 +115,7 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
         .scalar_subquery()
     )
     return (
-        select(Proposal, Notice.posted_at, NoticeSubject.released_at, held)
+        select(Proposal, Notice.posted_at, NoticeSubject.released_at, held, place_taken())
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .outerjoin(Notice, Notice.id == newest)
         .outerjoin(

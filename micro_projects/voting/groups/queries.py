@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from sqlalchemy import Select, and_, func, select
+from sqlalchemy import ColumnElement, Select, and_, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 from micro_projects.voting.groups.models import ExclusiveGroup, ExclusiveMember
 from micro_projects.voting.groups.rules import NO_GROUP
 from micro_projects.voting.rounds.models import Round
@@ -19,6 +19,8 @@ from micro_projects.voting.rounds.rules import WAITING
 
 ALIVE = (*WAITING, "advanced", "on_ballot")
 """States from which a proposal may still come on the next ballot."""
+TAKEN = ("approved", "refused", "reconsidering")
+"""States that no void undoes, and in which a proposal is funded or may still be: it has its group's one place."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +49,21 @@ def _standing(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
         .where(ExclusiveGroup.cycle_id == cycle_id, ExclusiveGroup.ended_at.is_(None))
         .order_by(ExclusiveGroup.number, Proposal.id)
     )
+
+
+def place_taken() -> ColumnElement[bool]:
+    """Of a `Proposal`: another of its group has the group's one place."""
+    own, other = another(ExclusiveMember, "own"), another(ExclusiveMember, "other")
+    rival = another(Proposal, "rival")
+    query = select(own.group_id).join(other, other.group_id == own.group_id)
+    query = query.join(rival, rival.id == other.proposal_id).where(rival.state.in_(TAKEN))
+    query = query.where(own.proposal_id == Proposal.id, own.ended_at.is_(None), rival.id != Proposal.id)
+    return query.correlate(Proposal).exists()
+
+
+def excluded(proposal_ids: Sequence[int]) -> set[int]:
+    """Those of these proposals of which that holds."""
+    return set(db.session.scalars(select(Proposal.id).where(Proposal.id.in_(proposal_ids), place_taken())))
 
 
 def free(cycle_id: int) -> Sequence[Proposal]:

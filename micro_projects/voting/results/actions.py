@@ -18,7 +18,9 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
+from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation import rules as reconcile_rules
@@ -35,6 +37,10 @@ from micro_projects.web.sentence import Sentence, say
 ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。")
 RESOLVED = N_("议事会对%(round)s的项目逐项表决完毕：%(winners)d个项目入选，共%(spent)s。")
 VOIDED = N_("%(round)s作废：%(ground)s。有关提案回到待投票状态，30天内重新投票。")
+VOIDED_IN_PART = N_(
+    "%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，被它们排除的互斥提案不再表决；"
+    "其余提案回到待投票状态，30天内重新投票。"
+)
 VOID_ROOTS = N_("%(round)s作废前收到的选票和名册登记的指纹已公布；选票不开启，随即销毁。")
 RESULT = N_(
     "居民投票选出%(winners)d个项目，共%(spent)s，预算%(budget)s；收到选票%(ballots)d张，名册%(roll)d人，投票编号%(round)s。"
@@ -133,6 +139,7 @@ def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None
 def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     """Void a round: its proposals go back on the ballot, nothing sealed is ever opened (P12, or D3 upheld).
 
+    What the sub-district decided stays, and so does what that excludes.
     Where many voted, the clock goes on: `fix_void`, then the sealed ballots and the key go.
     """
     enrolment.finish(round_)
@@ -144,20 +151,30 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     if few:
         drop_sealed(round_)
     proposals = queries.proposals_of(round_.id)
-    standing = [one for one in proposals if PROPOSAL.can(one.state, "void")]
-    with together():
-        take_each(standing, "void", by=by, at=now, round=round_.code)
-        for proposal in proposals:
-            letters.again(proposal, round_, now)
+    again = _put_back(by, round_, proposals, now)
     disclose_step(
         round_,
         "round.voided",
-        VOIDED,
+        VOIDED if again == len(proposals) else VOIDED_IN_PART,
         now,
         {"ground": ground} | (roots(round_) if round_.sealed_root else {}),
         ground=rules.GROUNDS.get(ground, ground),
     )
     calls.emit("round_voided", "round", round_, by, now)
+
+
+def _put_back(by: Actor, round_: Round, proposals: Sequence[Proposal], now: datetime) -> int:
+    """On the ballot again, and their authors told; how many are."""
+    excluded = group_queries.excluded([one.id for one in proposals if one.state == "not_funded"])
+    counted = [one for one in proposals if PROPOSAL.can(one.state, "void") and one.id not in excluded]
+    with together():
+        take_each(counted, "void", by=by, at=now, round=round_.code)
+        for proposal in proposals:
+            if proposal.state == "on_ballot":
+                letters.again(proposal, round_, now)
+            elif proposal.id in excluded:
+                letters.excluded(proposal, now)
+    return sum(one.state == "on_ballot" for one in proposals)
 
 
 def lacks_roots(round_: Round) -> bool:

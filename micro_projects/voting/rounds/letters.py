@@ -30,10 +30,23 @@ DEFERRED = N_(
 )
 HELD = N_("公示还没有结束，或者还有异议没有处理完。")
 NEWER = N_("改过的文本还没有公示。")
+EXCLUDED = N_(
+    "您的提案“%(title)s”不参加重新表决：和它互斥的另一件提案已经立项，或者还可能经复议立项，两件只能办一件。"
+    "下一周期可以重新提出。"
+)
+
+
+def excluded(proposal: Proposal, now: datetime) -> None:
+    """To the author, when another has the one place of its exclusive group."""
+    url = f"/proposals/{proposal.code}"
+    send([proposal.author_id], say(EXCLUDED, title=proposal.title), url, now, at_once=True)
 
 
 def deferred(proposal: Proposal, standing: Standing, now: datetime) -> None:
     """To the author, when the list was fixed without theirs: why."""
+    if standing.excluded:
+        excluded(proposal, now)
+        return
     why = [say(told) for kind, told in LACKS.items() if kind not in standing.conditions]
     if not standing.gate:
         why.append(say(HELD))

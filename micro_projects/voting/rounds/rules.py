@@ -190,7 +190,8 @@ class Standing:
     """What P10 asks of one proposal.
 
     `gate`: D2 let go and no open objection · `same_text`: the version in force is the one D2 disclosed ·
-    `conditions`: risk (high: hearing held), legality, consent, maintainer, each met.
+    `conditions`: risk (high: hearing held), legality, consent, maintainer, each met · `excluded`: another of its
+    exclusive group was approved in a round that is void, or may still be.
     """
 
     state: str
@@ -198,10 +199,13 @@ class Standing:
     same_text: bool
     conditions: frozenset[str]
     d2_at: datetime | None
+    excluded: bool = False
 
     @property
     def ready(self) -> bool:
         """Whether it may go on the ballot; what was on a voided one goes on the next."""
+        if self.excluded:
+            return False
         if self.state == "on_ballot":
             return True
         return self.state == "advanced" and self.gate and self.same_text and self.conditions >= CONDITIONS
@@ -209,7 +213,7 @@ class Standing:
     @property
     def waits(self) -> bool:
         """Whether it may still become ready."""
-        return not self.ready and self.state in ("advanced", *WAITING)
+        return not self.ready and not self.excluded and self.state in ("advanced", *WAITING)
 
 
 CONDITIONS = frozenset(P10)
