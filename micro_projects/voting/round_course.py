@@ -90,7 +90,8 @@ def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: 
     if round_.resolve_by == "council":
         return _by_council(round_)
     if round_.state == "void":
-        return [_vote(round_, "done"), Step(_("本轮作废"), "done", at=round_.state_since)]
+        closed = [_vote(round_, "done")] if round_.closes_at <= round_.state_since else []
+        return [*closed, Step(_("本轮作废"), "done", at=round_.state_since)]
     going = AT[round_.state]
     until, waits = None, False
     if round_.state == "entering" and by_channel.get("paper"):

@@ -79,7 +79,7 @@ def test_the_public_number_is_never_known_when_the_lot_is_prepared() -> None:
         ("open", -1, "round_not_open"),
         ("open", 10, "round_closed"),
         ("closed", 5, "round_closed"),
-        ("void", 5, "round_closed"),
+        ("void", 5, "round_void"),
     ],
 )
 def test_out_of_time(state: str, at: int, code: str) -> None:

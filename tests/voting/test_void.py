@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from micro_projects.community.delivery import paper_queries as slips
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -13,7 +14,7 @@ from micro_projects.voting.checks import CHECKS
 from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
-from support import voids
+from support import papers, voids
 from support.voting import CONDITIONS, Story
 
 
@@ -83,3 +84,31 @@ def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, s
     story.pass_days(1)
     assert (story.round.number, story.codes, proposals.by_code(b).state) == (2, [c], ends)
     assert "“夜间照明”不参加重新表决" in sees("resident01", "/letters")
+
+
+def test_voters_are_told_of_a_void_and_never_that_their_ballot_counts(voting: Story, client, sees) -> None:
+    own, a, first = f"/rounds/{voting.round.code}", voting.codes[0], voting.round
+    voting.cast("resident02", a)
+    voting.pass_days(1)
+    voids.void(voting)
+    voting.to(voting.clock.now())
+    assert slips.announcement(first.place_id, f"{first.id}-began", voting.clock.now()) is None
+    for voted_or_not in ("resident02", "resident03"):
+        assert "第1轮居民投票已经作废，这一轮的选票都不算数" in sees(voted_or_not, "/letters")
+    for address in ("/recorded", "/vote"):
+        page = sees("resident02", own + address)
+        assert "这一轮的选票都不算数" in page
+        assert not [words for words in ("已记录", "投票成功", "已经截止") if words in page]
+    refused = client.post(f"{own}/ballot", data={"choices": a})
+    assert (refused.status_code, "都不算数" in refused.text, "仍然有效" in refused.text) == (409, True, False)
+
+
+def test_nor_do_workers_read_that_it_has_closed(voting: Story, client, sees) -> None:
+    own = f"/rounds/{voting.round.code}"
+    papers.handed_in(voting, ["resident21"])
+    voids.void(voting)
+    for address in ("", "/hand-in", "/entry", "/upload", "/differences", "/finish"):
+        page = sees("worker1", f"{own}/paper{address}")
+        assert ("这一轮已经作废" in page, "截止" in page) == (True, False), address
+    refused = client.post(f"{own}/paper/finish", data={"in_box": "1"})
+    assert (refused.status_code, "这一轮的选票都不算数" in refused.text) == (409, True)

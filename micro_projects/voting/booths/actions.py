@@ -34,6 +34,7 @@ def open_shift(
     """Announce a booth: where, from when, until when."""
     permit(by, "booth.open", round_.place_id, round_.path)
     require("booth" in round_.channels.split(), code_rules.NO_BOOTHS)
+    require(round_.state != "void", rules.ROUND_VOID)
     require(round_.state in ("frozen", "open"), rules.ROUND_CLOSED, closes=round_.closes_at)
     code_rules.require_hours(starts, ends, round_.opens_at, round_.closes_at, now)
     shift = BoothShift(

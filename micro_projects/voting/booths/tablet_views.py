@@ -49,6 +49,7 @@ def _start(shift: BoothShift, form: BoothCode, status: int = 200) -> Response:
         title=pages.title_of(round_),
         form=form,
         open=code_rules.receives(round_.state, shift, now()),
+        void=round_.state == "void",
         over=bool(request.args.get("over")),
         start=_home(shift),
     )

@@ -110,7 +110,7 @@ def _shift(
         refused,
         shift=shift,
         open=code_rules.receives(round_.state, shift, now()),
-        over=shift.closed_at is not None or now() >= shift.ends_at,
+        over=shift.closed_at is not None or now() >= shift.ends_at or round_.state == "void",
         busy=booth_queries.busy(shift.id, now()),
         tablet=readable(tablet),
         square=drawn_code(tablet),

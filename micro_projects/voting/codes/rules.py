@@ -9,6 +9,7 @@ from typing import Literal, Protocol
 
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.voting.rounds.rules import ROUND_VOID
 
 LETTER_LENGTH, LETTER_GROUP = 18, 3
 """Six groups of three; 84.8 random bits and the check: more than anybody can try."""
@@ -136,6 +137,7 @@ def before_closing(state: str, closes_at: datetime, now: datetime) -> bool:
 def require_letters(channels: str, state: str, closes_at: datetime, now: datetime) -> None:
     """Letters are printed for rounds that allow them, from freezing until closing."""
     require("letter_code" in channels.split(), NO_LETTERS)
+    require(state != "void", ROUND_VOID)
     require(before_closing(state, closes_at, now), LETTERS_OVER, closes=closes_at)
 
 

@@ -185,5 +185,6 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
 
 
 def _require_entering(round_: Round) -> None:
+    require(round_.state != "void", paper_rules.VOID)
     require(round_.state == "entering", paper_rules.NOT_ENTERING)
     require(paper_queries.finish(round_.id) is None, paper_rules.FINISHED_ALREADY)

@@ -30,6 +30,7 @@ def hand_out(
 ) -> PaperIssue:
     """A stack of counted sheets goes to somebody of the community's workers, who answers for it."""
     permit(by, "paper.hand_out", round_.place_id, round_.path)
+    require(round_.state != "void", paper_rules.VOID)
     require(round_.state in ("frozen", "open"), paper_rules.TOO_LATE_TO_PRINT)
     require(first <= last, paper_rules.BACKWARDS)
     require(purpose in paper_rules.PURPOSES, paper_rules.NOT_A_HOLDER)
@@ -84,6 +85,7 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
 def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> None:
     """A sheet is spoiled and kept apart; its ballot's `serial`, where typed, is never accepted after."""
     permit(by, "paper.account", round_.place_id, round_.path)
+    require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)
     stub = _stub(round_, number)
     _require_out(stub)
@@ -97,6 +99,7 @@ def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> 
 def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) -> int:
     """Unused sheets come back and are kept apart: those of the range that are still out. How many."""
     permit(by, "paper.account", round_.place_id, round_.path)
+    require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)
     require(first <= last, paper_rules.BACKWARDS)
     out = _between(round_, first, last) & PaperStub.issue_id.is_not(None) & (PaperStub.ended == "")

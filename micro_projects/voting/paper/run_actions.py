@@ -124,4 +124,5 @@ def give_up(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
 
 def _require_before_closing(round_: Round) -> None:
     require("paper" in round_.channels.split() and round_.resolve_by == "residents", paper_rules.NO_PAPER)
+    require(round_.state != "void", paper_rules.VOID)
     require(round_.state in ("frozen", "open"), paper_rules.TOO_LATE_TO_PRINT)

@@ -152,6 +152,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
         drop_sealed(round_)
     proposals = queries.proposals_of(round_.id)
     again = _put_back(by, round_, proposals, now)
+    telling.voided(round_, again > 0, now)
     disclose_step(
         round_,
         "round.voided",

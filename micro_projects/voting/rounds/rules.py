@@ -89,6 +89,11 @@ ROUND_CLOSED = Refusal(
     N_("投票已经截止，这张选票没有计入。"),
     N_("截止时间是%(closes)s；在那之前投出的选票仍然有效。"),
 )
+ROUND_VOID = Refusal(
+    "round_void",
+    N_("这一轮已经作废，这一轮的选票都不算数。"),
+    N_("重新投票开始时会另行通知；投过的，到时也请再投一次。"),
+)
 NOT_VOTER = Refusal(
     "not_voter",
     N_("您不在本轮投票冻结时的名册上，不能投这一轮。"),
@@ -171,6 +176,7 @@ def barred(channels: str, channel: str, marked: str | None) -> Refusal | None:
 
 def require_in_time(state: str, opens_at: datetime, closes_at: datetime, now: datetime) -> None:
     """A ballot is in time from the opening minute until before the closing one, and only while open."""
+    require(state != "void", ROUND_VOID)
     require(state != "frozen" and now >= opens_at, NOT_OPEN_YET, opens=opens_at)
     require(state == "open" and now < closes_at, ROUND_CLOSED, closes=closes_at)
 

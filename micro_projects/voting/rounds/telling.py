@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
+from sqlalchemy import update
+
 from micro_projects.community.delivery import actions as delivery
+from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.delivery.queries import announced
 from micro_projects.community.journal.waiting import NOW
 from micro_projects.community.places.models import Place
@@ -24,6 +27,10 @@ LAST_BEFORE = N_("%(place)s的居民投票到%(closes)s截止，您还没有投�
 """Letters of the first release say so; a slip of paper must not."""
 RESULT = N_("%(place)s的投票结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
 RESOLVED = N_("%(place)s的议事会表决结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
+VOIDED = N_("%(place)s第%(number)d轮居民投票已经作废，这一轮的选票都不算数。")
+VOIDED_AGAIN = N_(
+    "%(place)s第%(number)d轮居民投票已经作废，这一轮的选票都不算数。重新投票开始时会另行通知；投过的，到时也请再投一次。"
+)
 VOTERS = "round.need_not_vote"
 """Who is left out: whoever voted, or cannot."""
 A_DAY = timedelta(days=1)
@@ -49,6 +56,19 @@ def result(round_: Round, winners: int, now: datetime) -> None:
     sentence = say(RESOLVED if round_.resolve_by == "council" else RESULT, place=place.name, winners=winners)
     url = f"/rounds/{round_.code}/result"
     delivery.announce(place, round_.ref, "result", sentence, url, now + RESULT_IS_NEWS, now)
+
+
+def voided(round_: Round, again: bool, now: datetime) -> None:
+    """That it is void: to all alike, whether they voted or not. What was told of it before is told no further."""
+    earlier = update(Announcement).where(Announcement.subject_id == round_.id, Announcement.until > now)
+    db.session.execute(earlier.values(until=now))
+    if round_.without_vote:
+        return
+    place = db.session.get_one(Place, round_.place_id)
+    sentence = say(VOIDED_AGAIN if again else VOIDED, place=place.name, number=round_.number)
+    delivery.announce(
+        place, round_.ref, "void", sentence, f"/rounds/{round_.code}", now + RESULT_IS_NEWS, now
+    )
 
 
 def _ends(round_: Round) -> str:

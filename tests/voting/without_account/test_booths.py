@@ -320,7 +320,7 @@ def test_a_voided_round_takes_no_code(client: Client, voting: Story, shift: Boot
     assert typed(client, shift, code)[0] == 409
     with pytest.raises(Refused) as caught:
         check_in(voting, shift, "resident02")
-    assert caught.value.refusal.code == "round_closed"
+    assert caught.value.refusal.code == "round_void"
     assert not queries.sealed(voting.round.id)
 
 
