@@ -20,6 +20,7 @@ from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import week
 from micro_projects.voting.entry import desk as paper_desk
+from micro_projects.voting.freezing.queries import roll_until
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.opening import actions as count_actions
@@ -31,6 +32,7 @@ from micro_projects.voting.rounds import pages, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import rules as sample_rules
+from micro_projects.web import acting
 from micro_projects.web.sentence import AgendaDue, say
 from micro_projects.web.show import last_minute, moment
 
@@ -203,6 +205,12 @@ def _to_vote(round_: Round) -> dict[str, str]:
     if round_.resolve_by == "residents" and round_.state == "open":
         closes = last_minute(round_.closes_at)
         return {"now": _("已列入居民投票，现在可以投，到%(closes)s截止。", closes=closes)}
+    if (until := roll_until(round_)) and acting.now() < until:
+        return {
+            "now": _(
+                "上一轮因名册有错作废；%(until)s前改正名册，之后重新交付表决。", until=last_minute(until)
+            )
+        }
     return {}
 
 

@@ -37,6 +37,8 @@ def to_freeze(now: datetime) -> Iterator[Due]:
         return
     found = freezing_queries.candidates([due.cycle_id for due in waiting])
     for due in waiting:
+        if due.number > 1 and freezing_queries.waits_for_roll(due.cycle_id, now):
+            continue
         if freeze_actions.may_freeze(cycles.by_id(due.cycle_id), found.get(due.cycle_id, []), now):
             yield Due(f"{due.cycle_id}:{due.number}", now)
 

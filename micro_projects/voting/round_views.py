@@ -12,6 +12,7 @@ from micro_projects.voting import round_course, round_panels
 from micro_projects.voting.ballots import map as ballot_map
 from micro_projects.voting.ballots.forms import VoidForm
 from micro_projects.voting.blueprint import bp
+from micro_projects.voting.freezing.queries import roll_until
 from micro_projects.voting.paper import specimen as printing
 from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.results import actions as result_actions
@@ -66,6 +67,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         lines=lines,
         map=ballot_map.on_page(lines),
         held=waiting.held,
+        roll_until=roll_until(round_),
         staying=round_course.staying(round_),
         may_recount=round_.state in rules.COUNTED
         and round_.ballots is not None

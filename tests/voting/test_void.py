@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
 from micro_projects.community.delivery import paper_queries as slips
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import queries as proposals
@@ -112,3 +115,17 @@ def test_nor_do_workers_read_that_it_has_closed(voting: Story, client, sees) -> 
         assert ("这一轮已经作废" in page, "截止" in page) == (True, False), address
     refused = client.post(f"{own}/paper/finish", data={"in_box": "1"})
     assert (refused.status_code, "这一轮的选票都不算数" in refused.text) == (409, True)
+
+
+def test_after_a_void_for_the_roll_there_is_time_to_put_it_right(voting: Story, sees) -> None:
+    first, until = voting.round, places.due_after(voting.clock.now(), 3)
+    voids.void(voting, "roll")
+    voting.to(until - timedelta(minutes=1))
+    assert voting.round.number == 1
+    assert "24:00前把名册改正" in sees("worker1", "/letters")
+    assert "前改正名册，之后才冻结下一轮" in sees("resident02", f"/rounds/{first.code}")
+    assert "24:00前改正名册" in sees("resident02", f"/proposals/{voting.codes[0]}")
+    with act() as now:
+        papers.entry_of(voting, "resident30").removed_at = now
+    voting.to(until)
+    assert (voting.round.number, voting.round.roll_size) == (2, first.roll_size - 1)

@@ -70,6 +70,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     _leave_off(by, [c for c in candidates if not c.standing.ready], now)
     place = db.session.get_one(Place, cycle.place_id)
     number = queries.next_number(place.id, cycle.id)
+    require(number == 1 or not freezing_queries.waits_for_roll(cycle.id, now), rules.NOT_ROUND_YET)
     subject = journal.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)
     versions = freezing_queries.versions([p.id for p in ready])
     groups = [[member.id for member in group.members] for group in group_queries.standing(cycle.id)]

@@ -11,6 +11,7 @@ from sqlalchemy import Select, and_, exists, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
+from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
@@ -19,8 +20,9 @@ from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.statements import another, built_once
 from micro_projects.voting.groups.queries import place_taken
+from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.rules import RUNNING, WAITING, Standing
+from micro_projects.voting.rounds.rules import ROLL_DAYS, RUNNING, WAITING, Standing
 
 
 class CycleDue(NamedTuple):
@@ -52,6 +54,17 @@ def select_without_round(before: Moment) -> Select[int, datetime, int]:
         .where(Cycle.state == "open", Phase.starts_at <= before, busy == 0)
         .order_by(Cycle.id)
     )
+
+
+def roll_until(round_: Round) -> datetime | None:
+    """Of a round voided for its roll: until when that is put right, and the next is not frozen."""
+    return places.due_after(round_.state_since, ROLL_DAYS) if round_.void_ground == "roll" else None
+
+
+def waits_for_roll(cycle_id: int, now: datetime) -> bool:
+    """Whether that time is running in a cycle."""
+    untils = (roll_until(round_) for round_ in queries.of_cycle(cycle_id))
+    return any(until is not None and now < until for until in untils)
 
 
 class Candidate(NamedTuple):

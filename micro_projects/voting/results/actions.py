@@ -20,6 +20,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
+from micro_projects.voting.freezing.queries import roll_until
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -153,6 +154,8 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     proposals = queries.proposals_of(round_.id)
     again = _put_back(by, round_, proposals, now)
     telling.voided(round_, again > 0, now)
+    if until := roll_until(round_):
+        letters.put_roll_right(round_, until, now)
     disclose_step(
         round_,
         "round.voided",

@@ -6,9 +6,11 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.letters.actions import send
+from micro_projects.community.people import queries as people
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions.rules import LACKS
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import Standing
 from micro_projects.web.sentence import say
@@ -34,6 +36,14 @@ EXCLUDED = N_(
     "您的提案“%(title)s”不参加重新表决：和它互斥的另一件提案已经立项，或者还可能经复议立项，两件只能办一件。"
     "下一周期可以重新提出。"
 )
+ROLL = N_("%(round)s因名册有错作废。请在%(until)s前把名册改正；过了这个时间，下一轮就按那时的名册冻结。")
+
+
+def put_roll_right(round_: Round, until: datetime, now: datetime) -> None:
+    """To the community's workers, when a round is voided for its roll."""
+    workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
+    url = f"/c/{queries.place_of(round_).code}/roll"
+    send(workers, say(ROLL, round=round_.code, until=until), url, now)
 
 
 def excluded(proposal: Proposal, now: datetime) -> None:

@@ -74,6 +74,8 @@ GROUNDS = {
     "objection": N_("经异议认定程序有误"),
 }
 """Procedural grounds on which a round may be voided; liking the result is none."""
+ROLL_DAYS = 3
+"""Working days for putting the roll right, before the round after one that was voided for it is frozen."""
 UPHELD = "objection"
 """The one ground that no motion names: an objection against D3 was upheld."""
 
