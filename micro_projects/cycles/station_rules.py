@@ -58,6 +58,8 @@ class Posted:
     subjects: int
     released: int
     open_objections: int
+    set_aside: int = 0
+    """Upheld objections against the whole of it."""
 
     @property
     def passed(self) -> bool:
@@ -81,6 +83,8 @@ class Vote:
     keepers: bool = False
     """It begins only once they hold its key."""
     by_council: bool = False
+    since: datetime | None = None
+    """When it came to stand as it does: a D3 before that is of a void round."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,13 +112,34 @@ def standing(
         return Standing(BEFORE, state)
     if state == "ended":
         return Standing(AFTER, "ended")
-    first = {n.kind: n for n in reversed(notices)}
+    gating = gates(notices, vote, now)
     if vote is not None and not vote.decided:
         return _voting(vote, now)
     for kind, station, words in (("D3", D3, "decided"), ("D2", D2, "agreed"), ("D1", D1, "shown")):
-        if kind in first:
-            return _behind(first[kind], station, words, now)
-    return _proposing(phases["proposing"], first.get("C1"), now)
+        if kind in gating:
+            return _behind(gating[kind], station, words, now)
+    return _proposing(phases["proposing"], gating.get("C1"), now)
+
+
+def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[str, Posted]:
+    """Of each kind the notice that gates its station: the first that passed, else that runs, else the newest."""
+    found = {}
+    for kind in {n.kind for n in notices}:
+        alike = [n for n in notices if n.kind == kind and (kind != "D3" or _of_round(n, vote))]
+        # what was set aside is posted again; a D2 only once the council has deliberated anew
+        alike = [n for n in alike if not n.set_aside] or ([] if kind == "D2" else alike[-1:])
+        passed = [n for n in alike if n.passed]
+        running = [n for n in alike if n.ends_at is not None and now < n.ends_at]
+        if alike:
+            found[kind] = (passed or running or alike[-1:])[0]
+    return found
+
+
+def _of_round(result: Posted, vote: Vote | None) -> bool:
+    """Whether a D3 is of the round that stands; where all are void, whether something of it went on."""
+    if vote is None:
+        return result.passed and not result.set_aside
+    return vote.decided and (vote.since is None or result.posted_at >= vote.since)
 
 
 def _voting(vote: Vote, now: datetime) -> Standing:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
@@ -76,7 +76,7 @@ def progress(
         place,
         cycle,
         standing,
-        _dates(year, [s.posted for s in own], newest) if dated else [],
+        _dates(year, station_rules.gates([s.posted for s in own], vote, now), newest) if dated else [],
         station_rules.days_left(standing.until, now, ZONE),
         own,
         newest,
@@ -91,22 +91,22 @@ def _vote(one: Round) -> Vote:
         begun=one.state != "frozen",
         keepers=bool(one.keepers),
         by_council=one.resolve_by == "council",
+        since=one.state_since,
     )
 
 
-def _dates(year: Year, notices: Sequence[Posted], round_: Round | None) -> list[str]:
-    first = {n.kind: n for n in reversed(notices)}
+def _dates(year: Year, gates: Mapping[str, Posted], round_: Round | None) -> list[str]:
     proposing, deliberating = year.phases["proposing"], year.phases["deliberating"]
     voting: tuple[datetime, datetime | None] = (year.phases["voting"][0], None)
     if round_ and not round_.without_vote:
         voting = (round_.opens_at, round_.closes_at)
     return [
         _span(*proposing),
-        _notice_span(first.get("D1")),
+        _notice_span(gates.get("D1")),
         _span(*deliberating),
-        _notice_span(first.get("D2")),
+        _notice_span(gates.get("D2")),
         _span(*voting),
-        _notice_span(first.get("D3")),
+        _notice_span(gates.get("D3")),
         _span(*year.phases["executing"]),
     ]
 

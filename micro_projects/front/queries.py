@@ -120,13 +120,16 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
 
 
 @built_once
-def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notice, int, int, int]:
+def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notice, int, int, int, int]:
     subjects, released = (
         _of_notice(what, NoticeSubject.notice_id)
         for what in (func.count(), func.count(NoticeSubject.released_at))
     )
     objections = _of_notice(func.count(), Objection.notice_id).where(Objection.state.in_(OPEN_STATES))
-    counted = (one.correlate(Notice).scalar_subquery() for one in (subjects, released, objections))
+    upheld = _of_notice(func.count(), Objection.notice_id).where(
+        Objection.state == "upheld", Objection.subject_id.is_(None)
+    )
+    counted = (one.correlate(Notice).scalar_subquery() for one in (subjects, released, objections, upheld))
     gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
     soonest = select(Notice.id).where(running).order_by(Notice.ends_at, Notice.id).limit(RUNNING).subquery()

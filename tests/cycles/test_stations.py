@@ -40,8 +40,8 @@ PHASES = {
 }
 
 
-def notice(kind, posted, *, released=0, objections=0, subjects=3):
-    return Posted(kind, day(posted), day(posted + 7), subjects, released, objections)
+def notice(kind, posted, *, released=0, objections=0, subjects=3, set_aside=0):
+    return Posted(kind, day(posted), day(posted + 7), subjects, released, objections, set_aside)
 
 
 PACK = notice("C1", 0, released=1, subjects=1)
@@ -106,6 +106,27 @@ def test_until_when():
     assert standing("open", PHASES, [PACK, notice("D1", 45)], None, day(46)).until == day(52)
     assert standing("open", PHASES, [PACK, PASSED_1, PASSED_2], OPEN, day(96)).until == day(105)
     assert standing("open", PHASES, [PACK], None, day(41)).until is None
+
+
+RETURNED = notice("D2", 70, released=3, set_aside=1)
+
+
+@pytest.mark.parametrize(
+    ("notices", "at", "expected"),
+    [
+        ([notice("C1", 0, set_aside=1), notice("C1", 3, released=1)], 20, (PROPOSE, "proposing", day(40))),
+        ([PACK, notice("D1", 45, set_aside=1), notice("D1", 47)], 48, (D1, "shown", day(54))),
+        ([PACK, notice("D1", 45), notice("D1", 47, subjects=1)], 48, (D1, "shown", day(52))),
+        ([PACK, notice("D1", 45), notice("D1", 55)], 56, (D1, "shown", day(62))),
+        ([PACK, notice("D1", 45), notice("D1", 55, released=3)], 65, (DELIBERATE, "deliberating", None)),
+        ([PACK, PASSED_1, RETURNED], 80, (DELIBERATE, "deliberating", None)),
+        ([PACK, PASSED_1, RETURNED, notice("D2", 85)], 86, (D2, "agreed", day(92))),
+        ([PACK, PASSED_1, PASSED_2, notice("D3", 110, set_aside=1)], 112, (RESOLVE, "preparing", None)),
+    ],
+)
+def test_what_is_run_again_gates_in_place_of_the_first(notices, at, expected):
+    found = standing("open", PHASES, notices, None, day(at))
+    assert (found.at, found.why, found.until) == expected
 
 
 def test_days_left_count_local_days_and_the_last_is_nought():

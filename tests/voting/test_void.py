@@ -17,6 +17,7 @@ from micro_projects.voting.checks import CHECKS
 from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
+from micro_projects.web.show import short_day
 from support import papers, voids
 from support.voting import CONDITIONS, Story
 
@@ -129,3 +130,25 @@ def test_after_a_void_for_the_roll_there_is_time_to_put_it_right(voting: Story, 
         papers.entry_of(voting, "resident30").removed_at = now
     voting.to(until)
     assert (voting.round.number, voting.round.roll_size) == (2, first.roll_size - 1)
+
+
+def test_the_cycles_page_follows_the_second_round(voting: Story, sees) -> None:
+    a = voting.codes[0]
+    first = voids.adopted(voting, [[a]] * 20)
+    voids.uphold(voting, voids.object_to(voting, first))
+    voting.pass_days(1)
+    assert f"{short_day(first.posted_at)}–" not in sees("resident02", "/c/FT-LH/2026")
+    second = voids.adopted(voting, [[a]] * 20)
+    page = sees("resident02", "/c/FT-LH/2026")
+    assert "投票结果正在公示" in page
+    assert f"{short_day(second.posted_at)}–" in page
+    voting.to(second.gate_unconfirmed_at)
+    assert "入选的项目正在审定和实施" in sees("resident02", "/c/FT-LH/2026")
+
+
+def test_and_goes_back_to_deliberating_when_the_councils_vote_is_void(story: Story, sees) -> None:
+    story.open_cycle()
+    (one,) = story.advance({"长者饭堂": 60_000})
+    voids.uphold(story, voids.object_to(story, notices.newest(one.id, "D2")[0]))
+    story.pass_days(14)
+    assert "正在商量" in sees("resident02", "/c/FT-LH/2026")
