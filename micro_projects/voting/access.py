@@ -21,6 +21,7 @@ ACTS = {
     "paper.hand_in": role("worker"),
     "paper.enter": role("worker"),
     "paper.settle": role("worker", "officer", "moderator"),
+    "paper.close_pass": role("worker", "moderator"),
     "paper.finish": role("worker", "moderator"),
     "round.explain": role("worker", "moderator"),
     "round.recount": role("auditor", "affairs"),

@@ -5,8 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import partial
 
+from sqlalchemy import select
+
+from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.models import RoleHolding, RollEntry
+from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.voting.entry import actions as paper_entry_actions
 from micro_projects.voting.entry import queries as paper_entry_queries
@@ -110,3 +114,13 @@ def to_entering(story: Story) -> None:
     story.to(story.round.closes_at)
     db.session.expire_all()
     assert story.round.state == "entering", story.round.state
+
+
+def leave_office(story: Story, login: str, role: str) -> None:
+    """Somebody's term ends today, and two days pass."""
+    query = select(RoleHolding).filter_by(person_id=story.actor(login).id, role=role)
+    with act() as now:
+        holding = db.session.scalars(query).one()
+        place = db.session.get_one(Place, holding.place_id)
+        people_actions.end_role(story.actor("admin"), place, holding, now.date(), now)
+    story.pass_days(2)

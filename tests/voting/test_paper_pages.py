@@ -10,6 +10,7 @@ import pytest
 import zxingcpp
 from sqlalchemy import text
 
+from micro_projects.community.journal import queries as journal
 from micro_projects.extensions import db
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import queries as paper_queries
@@ -164,3 +165,40 @@ def test_it_waits_on_the_desk_until_when_and_then_late(open_round: Story, client
     assert "已逾期" in late
     sign_in("resident01")
     assert item not in client.get("/desk").text
+
+
+def test_the_sitting_of_who_left_office_is_ended_by_another(voting: Story, client, sign_in, sees) -> None:  # type: ignore[no-untyped-def]
+    own, gone = f"/rounds/{voting.round.code}/paper", voting.actor("worker2").id
+    voting.cast_many([[voting.codes[0]]] * 20)
+    serials = papers.handed_in(voting, ["resident21", "resident22"], spare=0)
+    papers.to_entering(voting)
+    papers.read_by(voting, "worker1", {serials[0]: "1"})
+    for serial in serials:
+        papers.enter(voting, "worker2", serial, "1")
+    papers.leave_office(voting, "worker2", "worker")
+    assert "还没有结束的录入" not in sees("officer", f"{own}/differences")
+    assert client.post(f"{own}/entry/close", data={"whose": gone}).status_code == 403
+    sign_in("moderator")
+    assert f'name="whose" value="{gone}"' in client.get(f"{own}/differences").text
+    sent = [client.post(f"{own}/entry/close", data={"whose": one}) for one in ("x", 10**30, gone, gone)]
+    assert [one.status_code for one in sent] == [409, 409, 303, 409]
+    noted = [one for one in journal.history(voting.round.ref) if one.act == "paper.close_pass"]
+    assert [one.person_id for one in noted] == [voting.actor("moderator").id]
+    assert "还有 1 张选票只有一个人录过" in client.post(f"{own}/finish", data={"in_box": "2"}).text
+    papers.read_by(voting, "worker1", {serials[1]: "1"})
+    papers.finish(voting, 2, "有人离任。")
+    voting.to(voting.clock.now())
+    assert (voting.round.state, voting.round.ballots) == ("counted", 22)
+
+
+def test_a_sitting_whose_only_line_was_undone_can_be_ended(voting: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+    entry = f"/rounds/{voting.round.code}/paper/entry"
+    voting.cast_many([[voting.codes[0]]] * 20)
+    (serial,) = papers.handed_in(voting, ["resident21"], spare=0)
+    papers.to_entering(voting)
+    papers.enter(voting, "worker1", serial, "2")
+    sign_in("worker1")
+    client.post(f"{entry}/undo")
+    assert f"{entry}/finish" in client.get(entry).text
+    assert client.post(f"{entry}/finish").status_code == 303
+    assert f"{entry}/finish" not in client.get(entry).text

@@ -125,6 +125,19 @@ def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
     return ballots
 
 
+def close_pass(by: Actor, round_: Round, person_id: int, now: datetime) -> None:
+    """End the sitting of somebody who cannot: its lines stay their reading, and each still needs another's."""
+    permit(by, "paper.close_pass", round_.place_id, round_.path)
+    _require_entering(round_)
+    readers = {one.person_id for one in paper_entry_queries.progress(round_.id)}
+    require(person_id in readers, paper_rules.NO_OPEN_PASS)
+    sitting = found(paper_entry_queries.open_pass(round_.id, person_id), paper_rules.NO_OPEN_PASS)
+    ballots = paper_entry_queries.count_of(sitting.id)
+    sitting.finished_at = now
+    db.session.flush()
+    journal.write(by, "paper.close_pass", round_.ref, now, person=person_id, ballots=ballots)
+
+
 def settle(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) -> None:
     """A third person says what a ballot says, with it in hand, where two read it differently."""
     permit(by, "paper.settle", round_.place_id, round_.path)

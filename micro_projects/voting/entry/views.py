@@ -87,6 +87,7 @@ def _entry(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
         at_marks=at_marks,
         newest=list(zip(newest, _said(round_, newest), strict=True)),
         ballots=paper_entry_queries.count_of(sitting.id) if sitting else 0,
+        going_on=sitting is not None,
         used=paper_queries.account(round_.id).used,
         until=paper_entry_queries.deadline(round_),
         finish=paper_queries.finish(round_.id),
@@ -119,6 +120,16 @@ def paper_finish_pass(code: str) -> Any:
     round_ = round_for(code, "paper.enter")
     with act() as at:
         paper_entry_actions.finish_pass(me(), round_, at)
+    return redirect(url_for("voting.paper_differences", code=code), 303)
+
+
+@bp.post("/rounds/<code>/paper/entry/close")
+@allow("paper.close_pass")
+def paper_close_pass(code: str) -> Any:
+    """Somebody else's is."""
+    round_, whose = round_for(code, "paper.close_pass"), request.form.get("whose", 0, type=int)
+    with act() as at:
+        paper_entry_actions.close_pass(me(), round_, whose, at)
     return redirect(url_for("voting.paper_differences", code=code), 303)
 
 

@@ -195,8 +195,9 @@ NOT_A_THIRD = Refusal(
 PASSES_OPEN = Refusal(
     "passes_open",
     N_("还有 %(count)s 个人的录入没有结束。"),
-    N_("请他们在录入页面按“这一次录完了”。"),
+    N_("请他们在录入页面按“这一次录完了”；本人来不了的，可以在“录入进度和差异”页面替他结束。"),
 )
+NO_OPEN_PASS = Refusal("no_open_pass", N_("这个人没有还在进行的录入。"), N_("请刷新页面，查看最新情况。"))
 ENTERED_ONCE = Refusal(
     "entered_once",
     N_("还有 %(count)s 张选票只有一个人录过。"),

@@ -123,6 +123,7 @@ WORDS = talking_acts.WORDS | {
     "objection.uphold": N_("异议成立"),
     "objection.vote": N_("异议小组表决"),
     "objection.withdraw": N_("撤回异议"),
+    "paper.close_pass": N_("替别人结束一次录入"),
     "paper.count": N_("纸质选票点数"),
     "paper.enter": N_("录入一张纸质选票"),
     "paper.enter_file": N_("上传录好的纸质选票"),
