@@ -245,6 +245,46 @@ def test_a_sheet_found_again_ends_the_difference(voting: Story) -> None:
     assert reconcile_queries.in_force(voting.round.id) == []
 
 
+def overdue_for_a_sheet(story: Story) -> None:
+    story.cast_many([[story.codes[0]]] * 20)
+    serials = papers.handed_in(story, ["resident21"], spare=1)
+    papers.to_entering(story)
+    for worker in ("worker1", "worker2"):
+        papers.read_by(story, worker, {serials[0]: "1"})
+    papers.finish(story, 1)
+    story.to(story.clock.now())
+    story.to(reconcile_queries.in_force(story.round.id)[0].due_at)
+
+
+def test_a_sheet_found_too_late_opens_nothing(voting: Story, sees) -> None:
+    overdue_for_a_sheet(voting)
+    papers.take_back(voting, 2, 2)
+    with act() as now:
+        answers.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
+    voting.pass_days(2)
+    round_, now = voting.round, voting.clock.now()
+    assert (round_.state, round_.opened_at) == ("entering", None)
+    assert "选票不开启，这一轮只能作废" in sees("resident01", f"/rounds/{round_.code}")
+    assert len(answers.voids_due(round_.place_id, now)) == 1
+
+
+def test_nor_is_a_round_adopted_that_an_earlier_release_opened_then(voting: Story) -> None:
+    overdue_for_a_sheet(voting)
+    papers.take_back(voting, 2, 2)
+    with act() as now:
+        reconcile_queries.in_force(voting.round.id)[0].superseded_at = now
+        answers.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
+    voting.pass_days(1)
+    round_, now = voting.round, voting.clock.now()
+    assert round_.state == "counted"
+    assert (answers.results_due(round_.place_id, now), len(answers.voids_due(round_.place_id, now))) == (
+        [],
+        1,
+    )
+    with pytest.raises(Refused, match="difference_overdue"):
+        voting.adopt()
+
+
 def test_too_few_twice_opens_nothing_not_even_the_box(voting: Story) -> None:
     voting.cast_many([[voting.codes[0]]] * 3)
     papers.handed_in(voting, ["resident04"])

@@ -94,6 +94,7 @@ def note_difference(by: Actor, round_: Round, now: datetime) -> None:
     permit(by, "round.run", round_.place_id, round_.path)
     lines, known = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
     require(round_.state == "entering" and not reconcile_queries.same(known, lines), rules.BALLOTS_DIFFER)
+    require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
     until = reconcile_queries.first_due(round_.id) or reconcile_queries.explaining_until(now)
     for row in known:
         row.superseded_at = now

@@ -39,12 +39,14 @@ def _settled(round_: Round, known: Sequence[RoundDifference]) -> bool:
 
 
 def differing(now: datetime) -> Iterator[Due]:
-    """Rounds whose counts differ otherwise than is known."""
+    """Rounds whose counts differ otherwise than is known; what was disclosed as overdue stays as it was."""
     ready = [one.round for one in reconcile_queries.entering() if one.ready and not one.too_few]
     known = reconcile_queries.known([round_.id for round_ in ready])
     for round_ in ready:
         rows = known[round_.id]
-        if not reconcile_queries.same(rows, reconcile_queries.lines(round_)):
+        if reconcile_queries.same(rows, reconcile_queries.lines(round_)):
+            continue
+        if not reconcile_queries.was_overdue(round_.id):
             yield Due(f"{round_.id}:{max((row.id for row in rows), default=0)}", round_.state_since)
 
 

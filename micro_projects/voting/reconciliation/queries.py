@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from sqlalchemy import Exists, Select, and_, case, exists, func, or_, select
+from sqlalchemy import Exists, Select, case, exists, func, or_, select
 
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar, take_working_days
@@ -70,6 +70,15 @@ def first_due(round_id: int) -> datetime | None:
     )
 
 
+def was_overdue(round_id: int) -> bool:
+    """Whether it was disclosed that a difference went unexplained: then the round may only be voided."""
+    return bool(db.session.scalar(select(_overdue(round_id))))
+
+
+def _overdue(round_id: object) -> Exists:
+    return exists().where(RoundDifference.round_id == round_id, RoundDifference.overdue_at.is_not(None))
+
+
 def same(rows: Sequence[RoundDifference], found: Sequence[Line]) -> bool:
     """Whether the differences in force are those found now."""
     kept = {(row.pile, row.expected, row.actual) for row in rows}
@@ -93,7 +102,9 @@ def could_change(round_: Round) -> bool:
 
 
 def may_be_adopted(round_: Round) -> bool:
-    """No difference, or one that is proven to change no winner."""
+    """No difference, or one that is proven to change no winner; and none that went unexplained."""
+    if was_overdue(round_.id):
+        return False
     if not differing(account(round_.id)):
         return True
     judged = proof(round_.id)
@@ -167,15 +178,10 @@ def unproven() -> Sequence[Round]:
 def held() -> Sequence[tuple[Round, int]]:
     """Rounds that may only be voided and whose motion does not wait, with how many were moved before."""
     could = exists().where(RoundProof.round_id == Round.id, RoundProof.could)
-    late = exists().where(
-        RoundDifference.round_id == Round.id,
-        RoundDifference.overdue_at.is_not(None),
-        RoundDifference.superseded_at.is_(None),
-    )
     moved = select(func.count()).select_from(VoidRequest).where(VoidRequest.round_id == Round.id)
     waits = exists().where(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None))
     query = select(Round, moved.correlate(Round).scalar_subquery()).where(
-        (and_(Round.state == "counted", could)) | (and_(Round.state == "entering", late)), ~waits
+        Round.state.in_(("entering", "counted")), or_(could, _overdue(Round.id)), ~waits
     )
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(Round.id))]
 

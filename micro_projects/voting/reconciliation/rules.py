@@ -36,6 +36,11 @@ TOO_LATE = Refusal(
     N_("说明差异的时限是%(until)s，已经过了，这一轮只能作废。"),
     N_("是否作废由议事会表决；动议已经由系统列入议程。"),
 )
+ONLY_VOID = Refusal(
+    "difference_overdue",
+    N_("这一轮的票数差异逾期没有说明，只能作废。"),
+    N_("是否作废由议事会表决；动议已经由系统列入议程。"),
+)
 NOTHING_TO_EXPLAIN = Refusal(
     "nothing_to_explain", N_("这一轮没有等待说明的差异。"), N_("请刷新页面，查看最新进展。")
 )

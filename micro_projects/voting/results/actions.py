@@ -56,6 +56,7 @@ RESULT_COUNCIL = N_(
 def adopt(by: Actor, round_: Round, now: datetime) -> None:
     """The council's motion to adopt was carried (P12); never while a difference could change a winner."""
     require(not reconcile_queries.could_change(round_), reconcile_rules.COULD_CHANGE)
+    require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
     require(reconcile_queries.may_be_adopted(round_), reconcile_rules.NOT_SETTLED)
     journal.move(round_, MACHINE, "adopt", by=by, at=now)
     _adopted(by, round_, ADOPTED, now)
