@@ -304,3 +304,15 @@ def test_doctor_sees_a_key_that_the_server_should_not_have(kept: Story, shares: 
     db.session.rollback()
     db.session.expire_all()
     assert "it opened while the server had" in next(keeper_checks.keepers()).what
+
+
+def test_where_too_few_voted_nobody_is_asked_for_a_share(kept: Story, shares: dict[str, Share], sees) -> None:  # type: ignore[no-untyped-def]
+    own = f"/rounds/{kept.round.code}"
+    kept.cast("resident01", kept.codes[0])
+    kept.close()
+    assert kept.close().resolve_by == "council"
+    assert "才能开票" not in sees("auditor", own)
+    page = sees("auditor", f"{own}/key")
+    assert ("不用交回" in page, "之前交回" in page) == (True, False)
+    with refused("never_opened"):
+        give_back(kept, "auditor", spelled(shares["auditor"]))

@@ -13,7 +13,7 @@ from micro_projects.extensions import TRIGGERS, db
 from micro_projects.voting.commands import round_group
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.rounds import queries
-from support import papers
+from support import papers, voids
 from support.client import Client
 from support.statements import counted
 from support.voting import Story
@@ -86,6 +86,18 @@ def test_a_worker_explains_on_the_page(client: Client, voting: Story, sign_in: S
     assert "第二张没有投进票箱。" in page
     sign_in("moderator")
     assert "无论怎样算，入选项目都不变" in read(client, address, SIGNED_IN)
+
+
+def test_a_void_round_asks_for_no_explanation(client: Client, voting: Story, sign_in: SignIn) -> None:
+    entering(voting, 1)
+    address = f"/rounds/{voting.round.code}"
+    voids.void(voting)
+    sign_in("worker1")
+    late = client.post(f"{address}/reconciliation", data={"paper": "找不到了。"})
+    assert (late.status_code, "没有等待说明的差异" in late.text) == (409, True)
+    for page in (client.get(address).text, client.get(f"{address}/reconciliation").text, late.text):
+        assert "差异不用再处理" in page
+        assert not [words for words in ("才能开票", "去书面说明", "提交书面说明") if words in page]
 
 
 def test_a_witness_is_told(client: Client, voting: Story, sign_in: SignIn) -> None:

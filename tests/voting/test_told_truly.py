@@ -219,3 +219,10 @@ def test_who_handed_in_paper_is_not_asked_to_vote_again(voting: Story, client, s
     assert said_on(client, "纸质选票已经交来", pages) == list(pages[3:])
     for words in ("改投", "重新投", "再投一次"):
         assert said_on(client, words, pages) == []
+
+
+def test_a_ballot_is_still_recorded_where_too_few_voted(voting: Story, sees) -> None:
+    voting.cast("resident01", voting.codes[0])
+    voting.close()
+    assert voting.close().resolve_by == "council"
+    assert "其中 1 轮登记了您的选票" in sees("resident01", "/rounds/mine")

@@ -155,6 +155,8 @@ def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
     """On the round's page: where the key is."""
     if not keeper_queries.has_keepers(round_) or round_.state in ("counted", "adopted", "void"):
         return None
+    if round_.resolve_by == "council":
+        return None
     shares = keeper_queries.shares(round_.id)
     split = keeper_queries.split_of(round_.id) if shares else None
     return Markup(  # nosec B704 - a template of ours, escaped there

@@ -62,6 +62,9 @@ RETURN_LATER = Refusal(
     N_("投票还没有截止，不能交回钥匙份额。"),
     N_("截止并公布指纹以后才能交回，早交了就等于能提前开票。"),
 )
+NEVER_OPENED = Refusal(
+    "never_opened", N_("这一轮的选票不再开启，钥匙份额不用交回。"), N_("纸上的词不再有用，可以销毁。")
+)
 NOT_YOURS = Refusal(
     "another_share",
     N_("这是一份完整的钥匙词，但不是这一轮里您保管的那一份。"),

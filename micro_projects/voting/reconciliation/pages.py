@@ -43,6 +43,7 @@ class Page:
     until: datetime | None
     """Until when the step that is due now must be done."""
     finish: PaperFinish | None
+    void: bool = False
 
     @property
     def differs(self) -> list[Line]:
@@ -52,7 +53,8 @@ class Page:
     @property
     def open(self) -> bool:
         """Whether an explanation is waited for, and still in time."""
-        return bool(self.known) and not any(row.explained_at or row.overdue_at for row in self.known)
+        ended = self.void or any(row.explained_at or row.overdue_at for row in self.known)
+        return bool(self.known) and not ended
 
 
 def page(round_: Round) -> Page:
@@ -79,6 +81,7 @@ def page(round_: Round) -> Page:
         waits_for_paper=waits,
         until=until,
         finish=finish,
+        void=round_.state == "void",
     )
 
 
@@ -134,7 +137,7 @@ def difference(round_: Round, actor: Actor | None) -> Markup:
             overdue=any(row.overdue_at for row in known),
             until=min(row.due_at for row in known),
             proof=proof,
-            may=may and not explained,
+            may=may and not explained and round_.state == "entering",
         )
     )
 

@@ -31,6 +31,8 @@ def reconciliation(code: str) -> Any:
 
 def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> Any:
     page = reconcile_pages.page(round_)
+    if not page.open:
+        form = None
     if form is None and page.open and may(me_or_none(), "round.explain", round_.place_id, round_.path):
         form = ExplainForm.asking(
             [row.pile for row in page.known], page.finish.because if page.finish else ""

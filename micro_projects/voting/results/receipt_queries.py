@@ -38,7 +38,7 @@ def recorded(person_id: int) -> Sequence[Recorded]:
         .join(RoundVoter, RoundVoter.round_id == Round.id)
         .join(RollEntry, row_of(Round.id, RollEntry.id) == RoundVoter.entry_id)
         .join(Place, Place.id == RollEntry.place_id)
-        .where(RollEntry.person_id == person_id, Round.resolve_by == "residents")
+        .where(RollEntry.person_id == person_id, Round.public_key.is_not(None))
         .order_by(Round.id.desc())
         .limit(100)
     )
