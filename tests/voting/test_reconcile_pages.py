@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import timedelta
 
 import pytest
 from click.testing import Result
@@ -98,6 +99,33 @@ def test_a_void_round_asks_for_no_explanation(client: Client, voting: Story, sig
     for page in (client.get(address).text, client.get(f"{address}/reconciliation").text, late.text):
         assert "差异不用再处理" in page
         assert not [words for words in ("才能开票", "去书面说明", "提交书面说明") if words in page]
+
+
+def blanks_out(story: Story) -> str:
+    """Closed with three sheets at the counter and none handed in; the round's address."""
+    story.cast_many([[story.codes[0]]] * 20)
+    papers.handed_in(story, [], spare=3)
+    story.close()
+    return f"/rounds/{story.round.code}"
+
+
+def test_blank_sheets_may_come_back_before_they_are_called_missing(voting: Story, sees) -> None:
+    address = blanks_out(voting)
+    voting.to(reconcile_queries.entering_until(voting.round) - timedelta(minutes=1))
+    assert "票数有差异" not in sees("resident01", address)
+    assert "等发出的空白选票登记退回" in sees("resident01", f"{address}/reconciliation")
+    assert "没用的空白选票" in sees("worker1", "/desk")
+    papers.take_back(voting, 1, 3)
+    voting.to(voting.clock.now())
+    assert (voting.round.state, reconcile_queries.first_due(voting.round.id)) == ("counted", None)
+
+
+def test_those_that_do_not_are_a_difference_when_the_time_is_over(voting: Story, sees) -> None:
+    address = blanks_out(voting)
+    voting.to(reconcile_queries.entering_until(voting.round))
+    assert "少 3 张" in sees("resident01", address)
+    desk = sees("worker1", "/desk")
+    assert ("书面说明" in desk, "没用的空白选票" in desk) == (True, False)
 
 
 def test_a_witness_is_told(client: Client, voting: Story, sign_in: SignIn) -> None:

@@ -13,10 +13,12 @@ from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.statements import built_once, in_or_below
 from micro_projects.voting.entry import queries as paper_entry_queries
-from micro_projects.voting.paper.models import PaperFinish, PaperRun
+from micro_projects.voting.paper.models import PaperFinish, PaperRun, PaperStub
+from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.rounds.models import RollMark, Round
 
 _ROLES = frozenset({"worker"})
+TAKE_BACK = N_("登记退回%(round)s没用的空白选票")
 
 
 def items(actor: Actor, now: datetime) -> list[DeskItem]:
@@ -24,9 +26,12 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
     if not actor.roles & _ROLES:
         return []
     found: list[DeskItem] = []
-    for round_, run in db.session.execute(*_with_paper(actor)):
+    for round_, run, handed_in in db.session.execute(*_with_paper(actor)):
         facts = {"round": round_.code}
-        if round_.state == "entering":
+        if round_.state == "entering" and not handed_in:
+            until = paper_entry_queries.deadline(round_)
+            found.append(DeskItem(TAKE_BACK, "voting.paper_stacks", {"code": round_.code}, until, facts))
+        elif round_.state == "entering":
             found.append(
                 DeskItem(
                     N_("录入%(round)s的纸质选票：每张由两个人各录一遍"),
@@ -45,9 +50,13 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
 @built_once
 def _with_paper(actor: Actor) -> Executable:
     handed_in = exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper")
+    out = exists().where(
+        PaperStub.round_id == Round.id, PaperStub.issue_id.is_not(None), PaperStub.ended == ""
+    )
+    awaited = out & ~exists().where(RoundDifference.round_id == Round.id)
     finished = select(PaperFinish.round_id)
     return (
-        select(Round, PaperRun.number)
+        select(Round, PaperRun.number, handed_in)
         .join(SubjectRow, SubjectRow.id == Round.id)
         .outerjoin(
             PaperRun,
@@ -59,7 +68,7 @@ def _with_paper(actor: Actor) -> Executable:
         .where(in_or_below(SubjectRow.path, actor.paths(*_ROLES)))
         .where(
             (Round.state.in_(("frozen", "open")) & PaperRun.id.is_not(None))
-            | ((Round.state == "entering") & handed_in & Round.id.not_in(finished))
+            | ((Round.state == "entering") & (handed_in | awaited) & Round.id.not_in(finished))
         )
         .order_by(Round.id, PaperRun.number)
     )

@@ -46,7 +46,7 @@ def differing(now: datetime) -> Iterator[Due]:
         rows = known[round_.id]
         if reconcile_queries.same(rows, reconcile_queries.lines(round_)):
             continue
-        if not reconcile_queries.was_overdue(round_.id):
+        if not reconcile_queries.was_overdue(round_.id) and not reconcile_queries.sheets_awaited(round_, now):
             yield Due(f"{round_.id}:{max((row.id for row in rows), default=0)}", round_.state_since)
 
 

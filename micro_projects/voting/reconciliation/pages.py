@@ -44,6 +44,8 @@ class Page:
     """Until when the step that is due now must be done."""
     finish: PaperFinish | None
     void: bool = False
+    waits_for_sheets: bool = False
+    """None was handed in, and blank ones are still out."""
 
     @property
     def differs(self) -> list[Line]:
@@ -67,9 +69,10 @@ def page(round_: Round) -> Page:
     if not lines and known:
         lines = [Line(row.pile, row.expected, row.actual) for row in known]
     proof = reconcile_queries.proof(round_.id) if differing(lines) and round_.opened_at else None
-    until = (
-        reconcile_queries.entering_until(round_) if waits else min((r.due_at for r in known), default=None)
-    )
+    out = entering and not (waits or finish or known) and paper_queries.account(round_.id).missing > 0
+    until = min((row.due_at for row in known), default=None)
+    if waits or out:
+        until = reconcile_queries.entering_until(round_)
     said_by = [row.explained_by for row in known if row.explained_by]
     return Page(
         lines=lines,
@@ -81,6 +84,7 @@ def page(round_: Round) -> Page:
         waits_for_paper=waits,
         until=until,
         finish=finish,
+        waits_for_sheets=out,
         void=round_.state == "void",
     )
 

@@ -119,6 +119,16 @@ def entering_until(round_: Round) -> datetime:
     return paper_entry_queries.deadline(round_)
 
 
+def sheets_awaited(round_: Round, now: datetime) -> bool:
+    """Whether blank sheets that are out still have time to come back: that for entering, unless it was ended."""
+    return (
+        paper_queries.account(round_.id).missing > 0
+        and paper_queries.finish(round_.id) is None
+        and first_due(round_.id) is None
+        and now < entering_until(round_)
+    )
+
+
 def explaining_until(now: datetime) -> datetime:
     """Until when a difference found now is explained."""
     return places.due_after(now, EXPLAIN_DAYS)
