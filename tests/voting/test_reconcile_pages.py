@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from datetime import timedelta
 
@@ -126,6 +127,24 @@ def test_those_that_do_not_are_a_difference_when_the_time_is_over(voting: Story,
     assert "少 3 张" in sees("resident01", address)
     desk = sees("worker1", "/desk")
     assert ("书面说明" in desk, "没用的空白选票" in desk) == (True, False)
+
+
+def test_what_is_explained_is_the_difference_that_was_shown(
+    client: Client, voting: Story, sign_in: SignIn
+) -> None:
+    address = f"{blanks_out(voting)}/reconciliation"
+    voting.to(reconcile_queries.entering_until(voting.round))
+    sign_in("worker1")
+
+    def hidden(page: str) -> dict[str, str]:
+        return dict(re.findall(r'name="(page-shown)" value="([^"]*)"', page))
+
+    shown = hidden(client.get(address).text)
+    papers.take_back(voting, 1, 2)
+    voting.to(voting.clock.now())
+    stale = client.post(address, data={"sheets": "三张都丢了。", **shown})
+    assert (stale.status_code, "少 1 张" in stale.text, "三张都丢了。" in stale.text) == (409, True, True)
+    assert client.post(address, data={"sheets": "丢了一张。", **hidden(stale.text)}).status_code == 303
 
 
 def test_a_witness_is_told(client: Client, voting: Story, sign_in: SignIn) -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
@@ -11,7 +13,9 @@ from micro_projects.voting.blueprint import bp
 from micro_projects.voting.opening import recounting
 from micro_projects.voting.reconciliation import actions as reconcile_actions
 from micro_projects.voting.reconciliation import pages as reconcile_pages
+from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation.forms import ExplainForm
+from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.reconciliation.rules import PILES
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
@@ -20,6 +24,7 @@ from micro_projects.web.acting import me, me_or_none
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import words
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/rounds/<code>/reconciliation")
@@ -31,6 +36,7 @@ def reconciliation(code: str) -> Any:
 
 def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> Any:
     page = reconcile_pages.page(round_)
+    shows(_figures(page.known))
     if not page.open:
         form = None
     if form is None and page.open and may(me_or_none(), "round.explain", round_.place_id, round_.path):
@@ -49,15 +55,25 @@ def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> A
     )
 
 
+def _figures(known: Sequence[RoundDifference]) -> str:
+    return " ".join(f"{row.pile}:{row.expected}:{row.actual}" for row in known)
+
+
 @bp.post("/rounds/<code>/reconciliation")
 @allow("round.explain")
 def explain(code: str) -> Any:
     """Explain every difference in writing."""
     round_, by = queries.round_or_404(code), me()
     form = ExplainForm.asking([row.pile for row in reconcile_pages.page(round_).known])
+
+    def do(at: datetime) -> None:
+        permit(by, "round.explain", round_.place_id, round_.path)
+        require_unchanged(_figures(reconcile_queries.in_force(round_.id)))
+        reconcile_actions.explain(by, round_, form.words(), at)
+
     return handle_form(
         form,
-        lambda at: reconcile_actions.explain(by, round_, form.words(), at),
+        do,
         lambda refused: _page(round_, form, refused),
         url_for("voting.reconciliation", code=code),
         within=publish,
