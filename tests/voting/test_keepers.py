@@ -230,6 +230,10 @@ def test_the_database_takes_no_share_back_before_the_roots(kept: Story, shares: 
             "UPDATE key_share SET returned_at = taken_at, returned_by = person_id WHERE seat = 'auditor'",
         ),
         ("key_share_fixed", "UPDATE key_share SET confirmed_at = NULL"),
+        (
+            "key_share_fixed",
+            "UPDATE key_share SET person_id = (SELECT max(id) FROM person) WHERE seat = 'auditor'",
+        ),
         ("key_split_given_up", "UPDATE key_split SET given_up_at = NULL"),
         ("key_split_given_up", "UPDATE key_split SET restored_at = made_at"),
         ("key_share_no_delete", "DELETE FROM key_share"),

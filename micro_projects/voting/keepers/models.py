@@ -73,13 +73,14 @@ guard(
         "(SELECT count(*) FROM key_share WHERE round_id = NEW.round_id AND returned_at IS NOT NULL) < 2)"
     ),
 )
+# A share changes hands only until it is on its keeper's paper.
 guard(
     "key_share_fixed",
     "key_share",
     when="UPDATE",
     sqlite_if=(
-        "NEW.round_id <> OLD.round_id OR NEW.seat <> OLD.seat OR NEW.person_id <> OLD.person_id "
-        "OR NEW.fingerprint <> OLD.fingerprint OR NEW.taken_at <> OLD.taken_at "
+        "NEW.round_id <> OLD.round_id OR NEW.seat <> OLD.seat OR NEW.fingerprint <> OLD.fingerprint "
+        "OR (NEW.confirmed_at IS NOT NULL AND (NEW.person_id <> OLD.person_id OR NEW.taken_at <> OLD.taken_at)) "
         "OR (OLD.confirmed_at IS NOT NULL AND NEW.confirmed_at IS NULL) "
         "OR (OLD.returned_at IS NOT NULL AND NEW.returned_at IS NULL)"
     ),
