@@ -18,11 +18,11 @@ def take(story: Story, seat: str, login: str = "") -> Share:
         return keeper_actions.take(by, story.round, seat, now)
 
 
-def confirm(story: Story, seat: str, share: Share) -> None:
+def confirm(story: Story, seat: str, share: Share, login: str = "") -> None:
     with act() as now:
         mine = db.session.get_one(KeyShare, (story.round.id, seat))
         typed = [str(share[int(at) - 1] + 1) for at in mine.asked.split()]
-        keeper_actions.confirm(story.actor(LOGINS[seat]), story.round, typed, now)
+        keeper_actions.confirm(story.actor(login or LOGINS[seat]), story.round, typed, now)
     keeper_actions.forget(story.round, seat)
     db.session.rollback()
 

@@ -26,6 +26,7 @@ from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
 from support.keepers import LOGINS, confirm, frozen, opened, take
+from support.papers import leave_office
 from support.voting import Story
 
 
@@ -320,3 +321,32 @@ def test_where_too_few_voted_nobody_is_asked_for_a_share(kept: Story, shares: di
     assert ("不用交回" in page, "之前交回" in page) == (True, False)
     with refused("never_opened"):
         give_back(kept, "auditor", spelled(shares["auditor"]))
+
+
+def test_a_share_left_unconfirmed_goes_to_the_next_in_office(kept: Story, sees) -> None:  # type: ignore[no-untyped-def]
+    def appoint(login: str, role: str) -> None:
+        with act() as now:
+            give_role(
+                kept.actor("admin"), kept.founded.place(), kept.actor(login).id, role, now.date(), None, now
+            )
+
+    key = f"/rounds/{kept.round.code}/key"
+    confirm(kept, "moderator", take(kept, "moderator"))
+    take(kept, "affairs")
+    appoint("resident30", "affairs")
+    with refused("seat_taken"):
+        take(kept, "affairs", "resident30")
+    leave_office(kept, "affairs", "affairs")
+    assert "请核对" not in sees("affairs", key)
+    assert f"领取{kept.round.code}的开票钥匙份额" in sees("resident30", "/desk")
+    assert "显示我的份额" in sees("resident30", key)
+    share = take(kept, "affairs", "resident30")
+    appoint("affairs", "auditor")  # who has seen one share is shown no second
+    assert "显示我的份额" not in sees("affairs", key)
+    with refused("one_share"):
+        take(kept, "auditor", "affairs")
+    confirm(kept, "affairs", share, "resident30")
+    confirm(kept, "auditor", take(kept, "auditor"))
+    kept.to(max(kept.round.opens_at, kept.clock.now()))
+    assert kept.round.state == "open"
+    assert db.session.get_one(KeyShare, (kept.round.id, "affairs")).person_id == kept.actor("resident30").id

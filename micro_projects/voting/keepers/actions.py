@@ -54,23 +54,27 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
     require(keeper_queries.has_keepers(round_), rules.NO_KEEPERS)
     require(seat in rules.SEATS and by.holds(frozenset({seat}), round_.path), rules.NOT_A_KEEPER)
     require(round_.state == "frozen", rules.TAKE_LATER)
-    taken = {share.seat: share for share in keeper_queries.shares(round_.id)}
-    mine = taken.get(seat)
+    mine = _standing(round_, now).get(seat)
     if mine is not None:
         other = people.names([mine.person_id]).get(mine.person_id, "")
         require(mine.person_id == by.id, rules.SEAT_TAKEN, name=other)
         require(mine.confirmed_at is None, rules.CONFIRMED)
         journal.write(by, "round.show_share", round_.ref, now, seat=seat)
         return keeper_files.waiting(round_.code, seat)
-    require(all(share.person_id != by.id for share in taken.values()), rules.ONE_SHARE)
+    require(keeper_queries.seen_by(round_.id, by.id) <= {seat}, rules.ONE_SHARE)
     if keeper_queries.split_of(round_.id) is None:
         keeper_files.split(round_.code)
         db.session.add(KeySplit(round_id=round_.id, made_at=now, given_up_at=None, restored_at=None))
         db.session.flush()
     share = keeper_files.waiting(round_.code, seat)
-    db.session.add(_taken(by, round_, seat, share, now))
+    db.session.merge(_taken(by, round_, seat, share, now))
     journal.write(by, "round.take_share", round_.ref, now, seat=seat)
     return share
+
+
+def _standing(round_: Round, now: datetime) -> dict[str, KeyShare]:
+    taken = keeper_queries.standing(round_, keeper_queries.shares(round_.id), now)
+    return {share.seat: share for share in taken}
 
 
 def _taken(by: Actor, round_: Round, seat: str, share: Share, now: datetime) -> KeyShare:
@@ -225,7 +229,7 @@ def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
 
 def _missing(round_: Round, step: str, now: datetime) -> dict[str, list[int]]:
     """Seats whose share is not on paper, or not back, with whom to ask for it."""
-    shares = {share.seat: share for share in keeper_queries.shares(round_.id)}
+    shares = _standing(round_, now)
     found: dict[str, list[int]] = {}
     for seat in rules.SEATS:
         share = shares.get(seat)

@@ -82,10 +82,9 @@ def _row(seat: Seat) -> dict[str, Any]:
 def _may_take(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tuple[str, str]]:
     if actor is None or round_.state != "frozen":
         return []
-    free = [seat.seat for seat in seats if seat.share is None]
-    return [
-        (seat, _(keeper_rules.SEATS[seat])) for seat in free if actor.holds(frozenset({seat}), round_.path)
-    ]
+    free = [s.seat for s in seats if s.share is None and actor.holds(frozenset({s.seat}), round_.path)]
+    seen = keeper_queries.seen_by(round_.id, actor.id) if free else set()
+    return [(seat, _(keeper_rules.SEATS[seat])) for seat in free if seen <= {seat}]
 
 
 def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> bool:
@@ -99,12 +98,12 @@ def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> b
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """For a keeper: take, check, give back. At most three statements, none for who keeps nothing."""
+    """For a keeper: take, check, give back. At most three statements, and one for a round with a share unchecked."""
     if not actor.roles & keeper_rules.ROLES:
         return []
-    return [
-        item for round_, shares in keeper_queries.for_desk(actor) if (item := _item(actor, round_, shares))
-    ]
+    waiting = keeper_queries.for_desk(actor)
+    items = (_item(actor, one, keeper_queries.standing(one, shares, now)) for one, shares in waiting)
+    return [item for item in items if item]
 
 
 def _item(actor: Actor, round_: Round, shares: list[KeyShare]) -> DeskItem | None:

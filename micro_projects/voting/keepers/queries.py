@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
@@ -34,6 +35,28 @@ def shares(round_id: int) -> Sequence[KeyShare]:
     return db.session.scalars(select(KeyShare).where(KeyShare.round_id == round_id)).all()
 
 
+def standing(round_: Round, taken: Sequence[KeyShare], now: datetime) -> list[KeyShare]:
+    """Without those whose keeper left office before confirming: such a seat is free again."""
+    if round_.state != "frozen" or all(share.confirmed_at for share in taken):
+        return list(taken)
+    return _in_office(taken, people.holders(round_.path, now, tuple(SEATS)))
+
+
+def _in_office(taken: Sequence[KeyShare], holders: Sequence[people.Holder]) -> list[KeyShare]:
+    offices = {(holder.person_id, holder.role) for holder in holders}
+    return [share for share in taken if share.confirmed_at or (share.person_id, share.seat) in offices]
+
+
+def seen_by(round_id: int, person_id: int) -> set[str]:
+    """The seats whose share somebody was shown, also where it has gone to another since."""
+    query = select(JournalEntry.facts).where(
+        JournalEntry.subject_id == round_id,
+        JournalEntry.act == "round.take_share",
+        JournalEntry.person_id == person_id,
+    )
+    return {json.loads(facts)["seat"] for facts in db.session.scalars(query)}
+
+
 class Seat(NamedTuple):
     """One of the three, with its keeper's share and name once taken."""
 
@@ -49,7 +72,11 @@ def seats(round_: Round, now: datetime) -> list[Seat]:
     query = select(KeyShare, Person.public_name).join(Person, Person.id == KeyShare.person_id)
     taken = {row[0].seat: (row[0], row[1]) for row in db.session.execute(query.filter_by(round_id=round_.id))}
     able: dict[str, list[str]] = {}
-    for holder in people.holders(round_.path, now, tuple(SEATS)) if len(taken) < SHARES else ():
+    confirmed = sum(share.confirmed_at is not None for share, _name in taken.values())
+    holders = people.holders(round_.path, now, tuple(SEATS)) if confirmed < SHARES else ()
+    if round_.state == "frozen":
+        taken = {one.seat: taken[one.seat] for one in _in_office([row[0] for row in taken.values()], holders)}
+    for holder in holders:
         able.setdefault(holder.role, []).append(holder.name)
     return [
         Seat(seat, *taken[seat], ()) if seat in taken else Seat(seat, None, "", tuple(able.get(seat, ())))
