@@ -59,13 +59,13 @@ KINDS = (
     DisclosureKind(
         "finding.closed",
         N_("发现事项了结"),
-        N_("提出人认可答复时公开。"),
+        N_("提出人或接手的人认可答复时公开。"),
         "finding.review",
     ),
     DisclosureKind(
         "finding.sent_back",
         N_("发现事项退回"),
-        N_("提出人不认可答复、要求重新答复时公开。"),
+        N_("提出人或接手的人不认可答复、要求重新答复时公开。"),
         "finding.review",
     ),
     DisclosureKind(
