@@ -13,7 +13,6 @@ from flask_babel import gettext as _
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.acceptance.rules import HEARD
 from micro_projects.execution.contracts.variation_actions import VARIABLE
-from micro_projects.execution.milestones import verifying
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import PaymentRequest, Variation
@@ -190,8 +189,6 @@ def _to_ask_acceptance(seen: Seen) -> Offer:
     blocked = [_("还有%(n)d个节点没有核实。", n=left)] if left else []
     if seen.variation:
         blocked.append(_("已有一项变更正在办理。"))
-    if parties.is_being_replaced(seen.whole.termination):
-        blocked.append(_("有人提请更换承接单位，财务还没有决定。"))
     return Offer(_("申请验收"), _at(seen, "request_acceptance"), tuple(blocked[:1]))
 
 
@@ -252,12 +249,11 @@ def _to_verify(seen: Seen) -> list[Offer]:
 def _worker(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if not can("project.verify"):
         return []
-    state, held = seen.whole.project.state, (_("这个节点的金额正在变更，办完以前不能核实。"),)
+    state = seen.whole.project.state
     made = [
         Offer(
             _("核实节点“%(title)s”", title=line.milestone.title),
             _at(seen, "verify", number=line.milestone.number),
-            held if verifying.holds(seen.variation, line.milestone.id, seen.whole.termination) else (),
         )
         for line in seen.milestones
         if line.milestone.state == "inspected"

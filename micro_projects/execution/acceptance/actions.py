@@ -57,7 +57,6 @@ def request_acceptance(
     unverified = sum(m.state != "verified" for m in queries.milestones(contract.id))
     require(unverified == 0, refusals.ACCEPTANCE_EARLY, open=unverified)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
-    require(not parties.is_being_replaced(queries.termination(project.id)), refusals.REPLACEMENT_OPEN)
     move(project, MACHINE, "request_acceptance", by=by, at=now)
     acceptance = _begin(project, by.id, text, (before_file_id, after_file_id), now)
     _draw_up_list(project, acceptance, now)

@@ -12,7 +12,6 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contracts.queries import on_notice_elsewhere
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.milestones import verifying
 from micro_projects.execution.payments.conditions import payable
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
@@ -63,6 +62,8 @@ def propose_variation(
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     require(amount or days or scope, refusals.NOTHING_VARIED)
     require(reason.strip(), refusals.REASON_NEEDED)
+    earned = milestone.state == "verified" and amount < ZERO
+    require(not earned, refusals.VERIFIED_ALREADY, milestone=milestone.title)
     require_within(project, milestone, amount)
     before = [v.amount for v in queries.effective(contract.id)]
     council = rules.passes_council(before, amount, contract.amount, pack_of(project).variation, scope)
@@ -95,8 +96,6 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
     journal.write(by, "project.propose_variation", project.ref, now, number=number, fen=fen)
     what, holder = ("vary_council", "council") if variation.council else ("vary_officer", "officer")
     waiting.begin(project, what, holder, now)
-    if variation.milestone_id is not None:
-        verifying.hold(project, variation.milestone_id)
     words = say(PROPOSED, **_known(project, variation), reason=variation.reason)
     disclose(project, "variation_proposed", words, now, _facts(variation))
     return variation
@@ -105,13 +104,12 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
 def require_within(
     project: Project, milestone: Milestone | None, amount: Money, *, noticed: bool = False
 ) -> None:
-    """Refuse what passes the kind's cap or the reserve, or changes what is verified, paid or requested.
+    """Refuse what passes cap or reserve, adds to verified work, or takes away what is paid or requested.
 
     Without a milestone it is before the contract (`procurement.rescope_actions`), when nothing is taken away.
     What is `noticed` has the reserve before all that is not.
     """
-    if milestone is not None and amount:
-        # what is added to verified work would be paid without anybody having seen it, what is taken away is earned
+    if milestone is not None and amount > ZERO:  # it would be paid without anybody having seen it
         require(milestone.state != "verified", refusals.VERIFIED_ALREADY, milestone=milestone.title)
     if amount > ZERO:
         total = project.approved + ledger.total(project.id, "supplement") + amount
@@ -246,7 +244,6 @@ def lapse(by: Actor, project: Project, variation: Variation, why: str, now: date
     """It ends in public with the reason, a key of `LAPSES`; whoever proposed, confirmed or works by it is told."""
     variation.decided_reason = why
     move(variation, VARIATION, "lapse", by=by, at=now, project=project.id, why=why)
-    verifying.go_on(project, variation, _milestone_of(variation), now)
     known = {"title": project.title, "number": variation.number, "why": say(LAPSES[why])}
     told = parties.with_firm(project, variation.proposed_by) | {variation.decided_by}
     inbox.send(told, say(NOT_POSSIBLE, **known), f"{url(project)}/plan", now)
@@ -258,7 +255,6 @@ def _ended(project: Project, variation: Variation, now: datetime) -> None:
     known = {"code": project.code, "title": project.title, "number": variation.number}
     reason = variation.decided_reason
     words = say(REFUSED, **known, reason=reason) if reason else say(ENDED, **known)
-    verifying.go_on(project, variation, _milestone_of(variation), now)
     _tell(project, variation, NOT_VARIED, now)
     disclose(project, "variation_ended", words, now, {**_facts(variation), "state": variation.state})
 
@@ -271,7 +267,6 @@ def _tell(project: Project, variation: Variation, letter: str, now: datetime) ->
 
 def _take_effect(by: Actor, project: Project, variation: Variation, now: datetime) -> None:
     words = say(EFFECTIVE, **_known(project, variation))
-    verifying.go_on(project, variation, _milestone_of(variation), now)
     _tell(project, variation, VARIED, now)
     if variation.milestone_id is None:
         _rescope(project, variation, now)

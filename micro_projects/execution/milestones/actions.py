@@ -6,20 +6,20 @@ from datetime import datetime
 
 from micro_projects.community.journal.actions import move
 from micro_projects.community.letters import actions as inbox
+from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
 from micro_projects.execution.milestones import queries as evidence_queries
-from micro_projects.execution.milestones import verifying
 from micro_projects.execution.milestones.report import Month, report
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import DELIVERED, MAY_ASK, RETURNED, url
+from micro_projects.execution.project.letters import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
 from micro_projects.execution.project.machine import MILESTONE
 from micro_projects.execution.project.models import Contract, Evidence, Milestone, MilestoneCheck, Project
 from micro_projects.execution.project.waiting import end_of
@@ -82,7 +82,11 @@ def inspect(
         return
     milestone.inspected_at, milestone.inspected_by = now, by.id
     move(milestone, MILESTONE, "inspect", by=by, at=now, project=project.id)
-    verifying.begin(project, milestone, now)
+    due = places.due_after(now, pack_of(project).verify_days)
+    waiting.begin(project, "verify", "worker", now, due=due, ref_id=milestone.id, title=milestone.title)
+    workers = [h.person_id for h in people.holders(project.path, now, ("worker",))]
+    words = say(INSPECTED, title=project.title, milestone=milestone.title, at=due)
+    inbox.send(workers, words, url(project), now)
 
 
 def verify(
@@ -101,7 +105,6 @@ def verify(
     parties.require_apart(by, project)
     require(passed or text.strip(), refusals.REASON_NEEDED)
     MILESTONE.target(milestone.state, "verify")
-    require(not (passed and verifying.is_held(project, milestone.id)), refusals.PRICE_OPEN)
     _check(by, milestone, "verification", passed, text, None, now)
     waiting.meet(project, "verify", now, milestone.id)
     if not passed:

@@ -17,7 +17,6 @@ from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones import plan as milestone_plan
 from micro_projects.execution.milestones import queries as evidence_queries
-from micro_projects.execution.milestones import verifying
 from micro_projects.execution.milestones.queries import Attached
 from micro_projects.execution.project import page_queries, queries, refusals, rules
 from micro_projects.execution.project.actions import pack_of
@@ -115,9 +114,6 @@ def _check(code: str, number: int, name: str) -> Any:
     one = queries.milestone(project.id, number)
     shows(evidence_queries.handed_in(one.id))
     shown = evidence_queries.shown(one.id)
-    held = name == "verify" and verifying.is_held(project, one.id)
-    if held and not form.is_submitted():
-        form.passed.choices = [SelectChoice("no", _("不合格，退回"))]
 
     def do(at: Any) -> None:
         require_unchanged(evidence_queries.handed_in(one.id))
@@ -137,7 +133,6 @@ def _check(code: str, number: int, name: str) -> Any:
         title=title % {"title": one.title},
         template="execution/milestones/check.html",
         files=name == "inspect",
-        held=held,
         milestone=one,
         shown=shown,
         used=evidence_queries.used_before(file for row in shown for file in row.files),

@@ -49,7 +49,7 @@ def to_request(
     return [
         *last,
         payment_rules.work_verified(milestone.title, milestone.state),
-        payment_rules.within_plan(amount, payable(milestone)),
+        payment_rules.within_plan(amount, payable(milestone) - in_question(milestone)),
         there,
     ]
 
@@ -135,7 +135,7 @@ def payable_now(project: Project, milestone: Milestone, now: datetime) -> Money:
     """What a firm may ask for a verified milestone today: its last part may have to wait for the acceptance."""
     contract = db.session.get_one(Contract, milestone.contract_id)
     kept = settlement_queries.kept_for_penalty(project, contract, now)
-    return min(payable(milestone), settlement_queries.plan(contract.id).left - kept)
+    return min(payable(milestone) - in_question(milestone), settlement_queries.plan(contract.id).left - kept)
 
 
 def payable(milestone: Milestone) -> Money:
@@ -144,6 +144,12 @@ def payable(milestone: Milestone) -> Money:
         v.amount for v in queries.effective(milestone.contract_id) if v.milestone_id == milestone.id
     )
     return milestone.amount + varied - queries.requested(milestone.contract_id, "milestone", milestone.id)
+
+
+def in_question(milestone: Milestone) -> Money:
+    """What an open variation would take from a milestone: that much is not asked for until it is decided."""
+    variation = queries.open_variation(milestone.project_id)
+    return max(-variation.amount, ZERO) if variation and variation.milestone_id == milestone.id else ZERO
 
 
 def shown(condition: Condition) -> str:

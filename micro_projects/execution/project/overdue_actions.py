@@ -7,7 +7,6 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
-from micro_projects.execution.milestones import verifying
 from micro_projects.execution.project import parties, queries, rules, waiting
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import OVERDUE, STILL_YOURS, url
@@ -48,8 +47,6 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     """Once per limit; a supervisor's silence also calls the next in the lot (oversight listens)."""
     permit(by, "project.disclose_overdue", project.place_id, project.path)
     if wait.met_at is not None or wait.due_at is None or wait.due_at > now:
-        return
-    if wait.what == "verify" and verifying.hold(project, wait.ref_id):
         return
     if wait.what in waiting.ASKS:
         _leave_open(by, project, wait, now)

@@ -173,11 +173,6 @@ ENOUGH_FILES = Refusal(
 NOT_RUNNING = Refusal(
     "not_running", N_("项目现在不在实施中，不能办理这一步。"), N_("请查看项目页上的最新进展。")
 )
-PRICE_OPEN = Refusal(
-    "price_open",
-    N_("这个节点的金额正在变更，办完以前不能核实。"),
-    N_("变更办完会通知您，期限重新计算；不合格的现在就可以退回。"),
-)
 RESUMES_TOO_SOON = Refusal(
     "resumes_too_soon", N_("预计恢复的日期要晚于今天。"), N_("请填写预计哪天恢复；到期没有恢复会公开。"), 422
 )
@@ -265,11 +260,6 @@ ACCEPTANCE_EARLY = Refusal(
     "acceptance_early",
     N_("还有%(open)d个节点没有核实，不能申请验收。"),
     N_("请先完成并核实全部节点。"),
-)
-REPLACEMENT_OPEN = Refusal(
-    "replacement_open",
-    N_("有人提请更换承接单位，财务还没有决定，不能申请验收。"),
-    N_("工作已经做完的，请在说明情况时写明；决定不更换以后就可以申请。"),
 )
 NOT_COSIGNED = Refusal(
     "not_cosigned",

@@ -100,15 +100,6 @@ def meet_all(project: Project, now: datetime) -> None:
     db.session.execute(update(Wait).where(*open_).values(met_at=now))
 
 
-def limit(project: Project, what: str, ref_id: int, due: datetime | None) -> None:
-    """What is waited for has another limit, or none."""
-    db.session.execute(
-        update(Wait)
-        .where(Wait.project_id == project.id, Wait.what == what, Wait.ref_id == ref_id, Wait.met_at.is_(None))
-        .values(due_at=due, overdue_at=None)
-    )
-
-
 def pause(project: Project) -> None:
     """Work stands still: what is asked of the contractor has no limit until it goes on."""
     db.session.execute(

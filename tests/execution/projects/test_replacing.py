@@ -11,7 +11,7 @@ from makers.projects import Works
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.project import parties, queries
+from micro_projects.execution.project import queries
 from micro_projects.execution.project.models import Contract
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.kernel.money import Money
@@ -20,25 +20,12 @@ from micro_projects.web.acting import act
 pytestmark = pytest.mark.founded
 
 
-def test_acceptance_waits_until_finance_has_kept_the_firm(works: Works, pages: ProjectPages) -> None:
-    works.to_execution().verified(1, 2)
-    pages.press("officer", "/replace", reason="停工四十天", fault="contractor")
-    assert "还不能办：有人提请更换承接单位" in pages.read("contractor1")
-    assert "不能申请验收" in pages.press("contractor1", "/acceptance/request", 409, text="全部完成")
-    pages.press("contractor1", "/termination/side", text="已经做完")
-    pages.press("finance", "/replace/decision", replace="no", reason="已经做完")
-    assert "正在验收" in pages.press("contractor1", "/acceptance/request", text="全部完成")
-
-
-def test_a_firm_whose_work_is_being_accepted_can_still_be_kept(
-    works: Works, pages: ProjectPages, monkeypatch: pytest.MonkeyPatch
+def test_a_firm_that_finishes_while_its_replacement_is_proposed_is_kept(
+    works: Works, pages: ProjectPages
 ) -> None:
     works.to_execution().verified(1, 2)
     pages.press("officer", "/replace", reason="停工四十天", fault="contractor")
-    with monkeypatch.context() as earlier_release:
-        earlier_release.setattr(parties, "is_being_replaced", lambda ending: False)
-        works.asked_to_accept()
-    works.looked_at().pass_days(20)
+    works.asked_to_accept().looked_at().pass_days(20)
     assert "还不能办：已有一项终止提议" in pages.read("officer")
     assert "更换：原合同终止" not in pages.read("finance", "/replace/decision")
     pages.press("finance", "/replace/decision", replace="no", reason="已经做完")

@@ -12,7 +12,6 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.milestones import verifying
 from micro_projects.execution.procurement import rescope_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
@@ -90,55 +89,22 @@ def test_what_is_on_notice_and_cannot_be_posted_ends_with_its_reason(
     assert works.verified(1, 2).accepted().project.state == "accepted"
 
 
-@pytest.mark.parametrize("inspected_first", [True, False])
-def test_a_milestone_waits_for_its_price_and_nobody_is_late_by_that(
-    works: Works, pages: ProjectPages, inspected_first: bool
-) -> None:
-    works.to_execution().verified(1).delivered(2)
-    if inspected_first:
-        works.inspected(2)
-    pages.vary(-1_500)
-    if not inspected_first:
-        works.inspected(2)
-    works.pass_days(30)
-    assert "还不能办：这个节点的金额正在变更" in pages.read("worker1")
-    assert 'value="yes"' not in pages.opens("worker1", "/milestones/2/verify").html
-    assert "不能核实" in pages.press("worker1", "/milestones/2/verify", 409, passed="yes")
-    assert not any("核实节点" in one for one in published("project.overdue"))
-    pages.press("officer", "/variation")
-    (wait,) = (one for one in queries.waits(works.project.id) if one.what == "verify")
-    assert wait.due_at is not None
-    assert wait.due_at > works.now
-    pages.press("worker1", "/milestones/2/verify", passed="yes")
-    assert "天完成" not in pages.read("", "/plan")
-    assert "还可请¥5,500.00" in pages.read("contractor1", "/payments/new")
+def test_a_reduction_that_is_open_is_not_outrun_by_a_payment(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().paid("advance", 4_000)
+    on_notice(pages, -2_500, 1)
+    works.verified(1)
+    assert "还可请¥500.00" in pages.read("contractor1", "/payments/new")
+    with pytest.raises(Refused, match="not_payable"):
+        works.paid("milestone", 3_000, 1)
+    works.paid("milestone", 500, 1).pass_days(14)
+    assert states(works) == ["effective"]
+    assert works.verified(2).accepted().paid("milestone", 7_000, 2).settled().project.state == "settled"
 
 
-def test_other_work_is_verified_meanwhile_and_bad_work_goes_back(works: Works, pages: ProjectPages) -> None:
+def test_nothing_is_added_to_work_that_was_verified_meanwhile(works: Works, pages: ProjectPages) -> None:
     works.to_execution()
-    pages.vary(-1_500)
-    works.verified(1).delivered(2).inspected(2)
-    pages.press("worker1", "/milestones/2/verify", passed="no", text="少一张")
-    assert queries.milestone(works.project.id, 2).state == "planned"
-
-
-def test_work_is_verified_for_a_project_that_is_to_end(works: Works, pages: ProjectPages) -> None:
-    works.to_execution()
-    pages.vary(-1_500)
-    works.terminating().verified(2)
+    pages.vary(1_000)
+    works.verified(1, 2)
     assert "不能确认：“第2步”已经核实" in pages.read("officer", "/variation")
     with pytest.raises(Refused, match="verified_already"), act() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
-
-
-def test_a_reduction_of_what_was_verified_and_paid_meanwhile_lapses(
-    works: Works, pages: ProjectPages
-) -> None:
-    works.to_execution().paid("advance", 4_000)
-    on_notice(pages, -2_500, 1)
-    with unchecked(verifying, "is_held"):
-        works.verified(1)
-    works.paid("milestone", 3_000, 1).pass_days(14)
-    assert states(works) == ["lapsed"]
-    assert "节点已经核实，金额不能再变" in pages.letters("contractor1")
-    assert works.verified(2).accepted().paid("milestone", 7_000, 2).settled().project.state == "settled"
