@@ -141,7 +141,7 @@ def unfinished(cycle_id: int) -> bool:
         disclosed=queries.first_notice(cycle_id, "D1") is not None,
         appeals_closed=str(cycle_id) in queries.done_keys(rules.APPEALS_CLOSED),
         appeal_open=queries.appeal_open(cycle_id),
-        result=queries.first_notice(cycle_id, "D3") is not None,
+        result=due_queries.has_result(cycle_id),
     )
 
 

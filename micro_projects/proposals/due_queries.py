@@ -15,11 +15,12 @@ from sqlalchemy import (
     cast,
     exists,
     func,
+    literal,
     select,
 )
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import DueWork, SubjectRow
+from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
@@ -105,8 +106,21 @@ def appeals() -> list[Waiting]:
 
 def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """`rules.round_over` as a condition."""
-    result = exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D3")
-    return (result | _some(cycle_id, rules.AFTER_BALLOT)) & ~_some(cycle_id, ("on_ballot",))
+    return (_result(cycle_id) | _some(cycle_id, rules.AFTER_BALLOT)) & ~_some(cycle_id, ("on_ballot",))
+
+
+def has_result(cycle_id: int) -> bool:
+    """Whether the result of a round that is not void was disclosed."""
+    return bool(db.session.scalar(select(_result(literal(cycle_id)))))
+
+
+def _result(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    void = exists().where(
+        NoticeSubject.notice_id == Notice.id,
+        JournalEntry.subject_id == NoticeSubject.subject_id,
+        JournalEntry.act == "round.void",
+    )
+    return exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D3", ~void.correlate(Notice))
 
 
 def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:

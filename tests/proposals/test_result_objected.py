@@ -7,13 +7,19 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import literal, select
 
+from makers import conditions
 from makers.objecting import Objecting, newest
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import answers, due_queries
-from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal import actions, queries
+from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.rounds import queries as rounds
+from micro_projects.web.acting import act
+from support import voids
 from support.voting import Story
 
 pytestmark = pytest.mark.founded
@@ -100,3 +106,39 @@ def test_an_objection_to_a_void_round_leaves_the_next_alone(year: Story, outcome
     assert (queries.by_code(winner).state, year.round.number, year.round.state) == ("selected", 2, "adopted")
     assert newest(queries.by_code(winner), "D3") == in_force
     assert "已经作废" in visits.sees("", second)
+
+
+def test_a_round_that_is_void_ends_no_year_though_its_winners_were_deferred(year: Story) -> None:
+    frozen(year)
+    codes, notice = year.codes, voted(year, 7, 7, 7)
+    one, other = voids.object_to(year, notice), voids.object_to(year, notice, "", "resident03")
+    voids.uphold(year, one, "substance")
+    voids.uphold(year, other, "procedure")
+    for proposal in map(queries.by_code, codes):
+        with act() as now:
+            conditions.opine(year.actor("officer"), proposal, proposal.estimate, now)
+    year.pass_days(3)
+    due = calls("agenda_due", "proposal.advance", year.founded.community, year.clock.now())
+    assert (sorted(one.code for one in due), year.cycle.state) == (sorted(codes), "open")
+
+
+def test_a_text_that_was_rightly_objected_to_is_not_approved_for_being_on_the_ballot(year: Story) -> None:
+    year.open_cycle()
+    stays, goes = year.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
+    visits, d2 = Objecting(year), newest(stays, "D2")
+    with act() as now:
+        residents = (year.actor(f"resident{n:02d}") for n in range(1, 30))
+        actions.withdraw(next(one for one in residents if one.id == goes.author_id), goes, now)
+    year.freeze()
+    [code] = year.codes
+    visits.decides(visits.takes_up(visits.letter(d2, "procedure")), "substance")
+    year.to(voted(year, 20).gate_unconfirmed_at)
+    year.pass_days(12)
+    with pytest.raises(Refused, match="never_rewritten"):
+        voids.approve(year, code)
+    refusal = decision_actions.Ruling(
+        False, "街办〔2026〕1号", year.clock.now().date(), "异议成立", ground="procedure"
+    )
+    with act() as now:
+        decision_actions.decide(year.actor("officer"), queries.by_code(code), refusal, now)
+    assert queries.by_code(code).state == "refused"

@@ -8,7 +8,7 @@ import pytest
 
 from makers import conditions
 from makers.objecting import Objecting, newest
-from makers.proposals import TEXT, Story
+from makers.proposals import OTHER, TEXT, Story
 from micro_projects import doctor
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries as notices
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.founded
 def withhold(story: Story, proposal: Proposal, words: str) -> None:
     entry = notices.entry_of(newest(proposal, "D1"))
     log = db.session.get_one(Log, entry.log_id)
-    names = [part.name for part in notices.parts(entry) if part.body == words.encode()]
+    names = [part.name for part in notices.parts(entry) if part.body == words.encode()][:1]
     with act() as now:
         row = redactions.request(story.as_("officer"), entry, log, names, "personal", "个人信息保护法", now)
         redactions.confirm(story.as_("district"), row, log, now)
@@ -71,3 +71,15 @@ def test_the_next_notice_leaves_it_withheld_until_it_is_written_anew(story: Stor
     story.advance(proposal)
     assert (problem in printed(proposal, "D2")) == (problem != TEXT.problem)
     assert [one.what for one in doctor.examine(story.app) if one.check[0].isdigit()] == []
+
+
+def test_the_same_words_of_another_author_are_printed(story: Story) -> None:
+    one = story.screened()
+    other = story.screened(True, replace(OTHER, problem=TEXT.problem), "resident02")
+    story.pass_until(other, "deliberating")
+    withhold(story, one, TEXT.problem)
+    other = queries.by_id(other.id)
+    with act() as now:
+        conditions.opine(story.as_("officer"), other, other.estimate, now)
+    story.advance(other)
+    assert TEXT.problem in printed(other, "D2")

@@ -137,7 +137,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     opinions = _opinions(known)
     rows = proposals.by_ids(list(ids))
     lacking = condition_queries.of(rows)
-    withheld = {words for place_id in {p.place_id for p in rows} for words in withheld_words(place_id)}
+    withheld = {place_id: withheld_words(place_id) for place_id in {p.place_id for p in rows}}
     counts, said = comment_queries.arguments(ids), comment_queries.shown(ids, COMMENTS_SHOWN)
     cards = calls("arguments_card", "proposal", ids) if calls.knows("arguments_card", "proposal") else {}
     on_card = {one: {reason.text for reason in (*card.for_, *card.against)} for one, card in cards.items()}
@@ -146,7 +146,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
         p.id: {
             "proposal": p.code,
             "version": p.version,
-            "text": text_facts(versions[p.id], withheld),
+            "text": text_facts(versions[p.id], withheld[p.place_id].get(p.author_id, ())),
             "text_hash": versions[p.id].text_hash.hex(),
             "price": _price(known.get(p.id)),
             "opinions": opinions.get(p.id, []),

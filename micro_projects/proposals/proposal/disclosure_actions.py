@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
+from itertools import product
 from typing import Any
 
 from micro_projects import bulk
@@ -73,7 +74,10 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
 
 
 def _facts(
-    proposal: Proposal, version: ProposalVersion, screening: Screening | None, withheld: Collection[str]
+    proposal: Proposal,
+    version: ProposalVersion,
+    screening: Screening | None,
+    withheld: Mapping[int, set[str]],
 ) -> dict[str, Any]:
     return {
         "proposal": proposal.code,
@@ -82,7 +86,7 @@ def _facts(
         "reason": screening.reason if screening else None,
         "seconds": proposal.seconds,
         "version": version.number,
-        "text": text_facts(version, withheld),
+        "text": text_facts(version, withheld.get(proposal.author_id, ())),
         "text_hash": version.text_hash.hex(),
     }
 
@@ -94,15 +98,16 @@ def text_facts(version: ProposalVersion, withheld: Collection[str] = ()) -> dict
     return facts | {name: WITHHELD if words in withheld else said(words) for name, words in own.items()}
 
 
-def withheld_words(place_id: int) -> set[str]:
-    """The fields of proposals that were withheld from a community's notices: no later one prints them again."""
-    return {
-        getattr(queries.text_of(queries.version(queries.by_code(one["proposal"]).id, one["version"])), field)
-        for facts, part in redactions.withheld_in(place_id, ("notice.D1", "notice.D2"))
-        for one in facts.get("proposals", ())
-        for field in OWN_WORDS
-        if one["text"].get(field) == {"part": part}
-    }
+def withheld_words(place_id: int) -> dict[int, set[str]]:
+    """By author, the fields that were withheld from a community's notices: no later one prints them again."""
+    found: dict[int, set[str]] = {}
+    for facts, part in redactions.withheld_in(place_id, ("notice.D1", "notice.D2")):
+        for one, field in product(facts.get("proposals", ()), OWN_WORDS):
+            if one["text"].get(field) == {"part": part}:
+                proposal = queries.by_code(one["proposal"])
+                words = queries.text_of(queries.version(proposal.id, one["version"]))
+                found.setdefault(proposal.author_id, set()).add(getattr(words, field))
+    return found
 
 
 OWN_WORDS = tuple(name for name, about in SAID.items() if about.own)
@@ -214,7 +219,7 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
     elif notice.kind == "D1" and outcome == "procedure":
         _supplements(by, "D1", _in(proposals, "screened_in", "deliberating"), now, "procedure")
     elif notice.kind in ("D1", "D2"):
-        _owe(_in(proposals, *rules.MAY_OWE) if outcome == "substance" else [], notice, now)
+        _owe(proposals if outcome == "substance" else [], notice, now)
         back = _in(proposals, "advanced", "deferred")
         take_each(back, "return", by=by, at=now, notice=notice.code, outcome=outcome)
     elif outcome == "substance":
@@ -230,10 +235,11 @@ def _in(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
 
 
 def _owe(proposals: Sequence[Proposal], notice: Notice, now: datetime) -> None:
-    at = bulk.stored(now)
-    rows = [(one.id, notice.id, notice.kind, one.version, at) for one in proposals]
+    """What is on the ballot already can get no new version: it owes one all the same, and is not approved."""
+    at, owing = bulk.stored(now), _in(proposals, *rules.MAY_OWE, "on_ballot", "selected")
+    rows = [(one.id, notice.id, notice.kind, one.version, at) for one in owing]
     bulk.put(Rerun, "proposal_id notice_id kind version at", rows)
-    _tell_authors(proposals, letters.AMEND, now)
+    _tell_authors(_in(owing, *rules.MAY_OWE), letters.AMEND, now)
 
 
 def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:

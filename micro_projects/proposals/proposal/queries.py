@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import Executable, Select, func, select
+from sqlalchemy import Executable, Select, exists, func, select
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
@@ -297,6 +297,12 @@ def rerun_until(owed: Rerun) -> datetime:
 def rerun_pending(proposal_id: int) -> bool:
     """Whether a new version is still owed after an upheld objection."""
     return bool(pending_reruns(proposal_id))
+
+
+def never_rewritten(proposal_id: int) -> bool:
+    """Whether an upheld objection asked for a new version that did not come, in whatever state it is now."""
+    owed = exists().where(Rerun.proposal_id == proposal_id, Rerun.settled_at.is_(None))
+    return bool(db.session.scalar(select(owed)))
 
 
 def decisions(proposal_id: int) -> Sequence[Decision]:

@@ -112,6 +112,11 @@ RERUN_PENDING = Refusal(
     N_("有一件成立的异议还没有纠正完，这一步先不能办。"),
     N_("请等修改后的文本补充公示；要做什么见提案页。"),
 )
+NEVER_REWRITTEN = Refusal(
+    "never_rewritten",
+    N_("对这件提案文本的异议成立时，它已经列入表决，文本没有修改、没有重新商议，不能立项。"),
+    N_("请以决议程序违反本办法为由不予立项；提案人下一周期可以重新提出。"),
+)
 BEING_VOTED_ON = Refusal(
     "being_voted_on",
     N_("议事会正在对这件提案表决，现在不能改动。"),
@@ -167,7 +172,7 @@ def same_text(hashes: Iterable[bytes | None]) -> bool:
 
 BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "deferred", "advanced")
 MAY_OWE = ("screened_in", "deliberating", "deferred", "advanced")
-"""States in which an upheld objection can ask for a new version: what is on the ballot has gone on."""
+"""States in which the new version that an upheld objection asks for can be written."""
 AFTER_BALLOT = ("selected", "not_funded", "approved", "refused", "reconsidering", "refused_finally")
 UNFINISHED = ("on_ballot", "selected", "refused", "reconsidering", "urgent")
 

@@ -136,6 +136,7 @@ def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
     require(ruling.meeting_number.strip(), rules.MEETING_NEEDED)
     require(ruling.approved or ruling.ground in LEGAL_GROUNDS, rules.GROUND_NEEDED)
     require(ruling.approved or ruling.reason.strip(), rules.REASON_NEEDED)
+    require(not (ruling.approved and queries.never_rewritten(proposal.id)), rules.NEVER_REWRITTEN)
     require(rules.same_text(hashes(proposal)), rules.TEXT_CHANGED)
     require(not ruling.approved or condition_queries.risk_stands(proposal), condition_rules.RISK_UNMET)
 
