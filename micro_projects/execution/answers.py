@@ -19,6 +19,7 @@ from micro_projects.execution.desk import desk
 from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
+from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import actions, asked_queries, queries, waiting
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project, Termination
@@ -73,7 +74,7 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     """E1, E3, E6, E7 let go."""
     project = queries.by_id(subject_id)
-    if kind == "E1" and project.state == "procuring":
+    if kind == "E1" and project.state == "procuring" and procurement_queries.award_let_go(project.id):
         contract_actions.award_stands(project, now)
     elif kind == "E3" and project.state == "accepted":
         settlement_actions.begin_settling(by, project, now)

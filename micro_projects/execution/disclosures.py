@@ -94,7 +94,7 @@ KINDS = (
     DisclosureKind(
         "project.quotations_void",
         N_("报价作废"),
-        N_("有报价无法开启、全部作废时公开。"),
+        N_("有报价无法开启或程序不合规定、全部作废时公开。"),
         "project.open_quotations",
     ),
     DisclosureKind(

@@ -14,7 +14,7 @@ from micro_projects.execution.acceptance import check_actions as checking
 from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.disclosing import disclose, on, post, take
+from micro_projects.execution.project.disclosing import disclose, is_of_the_last, on, post, take
 from micro_projects.execution.project.letters import TO_COSIGN, url
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Acceptance, Project
@@ -153,7 +153,7 @@ def _post(
 
 def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
     """An objection to E3 was upheld: posted again; or what it names is mended; or the whole list again."""
-    if project.state != "accepted":
+    if project.state != "accepted" or not is_of_the_last(notice, project):
         return
     last = found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
     if outcome == "fact":

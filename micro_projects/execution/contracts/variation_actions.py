@@ -15,7 +15,7 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments.conditions import payable
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.disclosing import disclose, post
+from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
 from micro_projects.execution.project.letters import NOT_POSSIBLE, NOT_VARIED, VARIED, url
 from micro_projects.execution.project.machine import LAPSES, VARIATION
 from micro_projects.execution.project.models import Milestone, Project, Variation
@@ -230,7 +230,7 @@ def variation_stands(project: Project, by: Actor, now: datetime) -> None:
 def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
     """An objection to E6 was upheld: a wrong fact is posted again, else the variation is void."""
     variation = queries.open_variation(project.id)
-    if variation is None or variation.state != "noticed":
+    if variation is None or variation.state != "noticed" or not is_of_the_last(notice, project):
         return
     if outcome == "fact":
         words = say(NOTICED, **_known(project, variation), reason=variation.reason)

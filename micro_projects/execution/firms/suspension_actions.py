@@ -12,7 +12,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms.rules import GROUNDS
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.disclosing import disclose, post
+from micro_projects.execution.project.disclosing import as_corrected, disclose, post
 from micro_projects.execution.project.machine import SUSPENSION
 from micro_projects.execution.project.models import Contractor, Project, Suspension
 from micro_projects.extensions import db
@@ -96,6 +96,7 @@ def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
 
 def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
     """An objection to E7 was upheld: a wrong fact is put right and posted again, else the firm is not suspended."""
+    notice = as_corrected(notice, project)
     made = firm_queries.of_notice(notice.id)
     if made is None or made.state != "noticed":
         return

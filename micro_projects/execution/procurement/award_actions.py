@@ -17,7 +17,7 @@ from micro_projects.execution.procurement.opening_actions import note_ties, tie_
 from micro_projects.execution.procurement.rules import Tie
 from micro_projects.execution.project import queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.disclosing import disclose, post
+from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
 from micro_projects.execution.project.letters import AWARDED, NOT_AWARDED, url
 from micro_projects.execution.project.models import Award, Contractor, Procurement, Project, Quotation
 from micro_projects.extensions import db
@@ -32,6 +32,7 @@ AWARD = N_(
 )
 CANCELLED = N_("项目%(code)s“%(title)s”的中选结果已取消，将重新确定承接单位。")
 CANCELLED_FOR_GOOD = N_("项目%(code)s“%(title)s”的中选结果已取消。项目已经终止，不再确定承接单位。")
+VOID = N_("项目%(code)s“%(title)s”第%(number)d次邀请的程序不合规定（异议成立），这次的报价全部作废。")
 
 
 def award(by: Actor, project: Project, contractor_id: int, reason: str, now: datetime) -> Award:
@@ -130,9 +131,16 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     """An objection to E1 was upheld: a wrong fact is put right and posted again, else the award falls.
 
     Upheld against the substance another quotation may be chosen; against the procedure all of them are void. Of a
-    terminated project nothing is posted again, and nobody else is chosen.
+    terminated project nothing is posted again, and nobody else is chosen. An award that fell already takes no later
+    one with it, unless both rest on the invitation whose procedure was wrong.
     """
     made, over = queries.award(project.id), project.state == "terminated"
+    if made is None or not is_of_the_last(notice, project):
+        invitation = _standing_invitation(project, notice)
+        if outcome != "procedure" or invitation is None:
+            return
+        if made is None:
+            _void(project, invitation, now)
     if made is None or (over and outcome == "fact"):
         return
     quotation = db.session.get_one(Quotation, made.quotation_id)
@@ -147,6 +155,21 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     cancel_award(by, project, made, notice.code, now)
     words = say(CANCELLED_FOR_GOOD if over else CANCELLED, code=project.code, title=project.title)
     disclose(project, "award_cancelled", words, now, {"outcome": outcome})
+
+
+def _standing_invitation(project: Project, notice: Notice) -> Procurement | None:
+    """The invitation that a notice's award came from, while one is still chosen from its quotations."""
+    last = queries.procurement(project.id)
+    if project.state != "procuring" or last is None or last.void_at is not None:
+        return None
+    return last if last.opened_at is not None and last.opened_at <= notice.posted_at else None
+
+
+def _void(project: Project, invitation: Procurement, now: datetime) -> None:
+    invitation.void_at, invitation.void_why = now, "procedure"
+    db.session.flush()
+    words = say(VOID, code=project.code, title=project.title, number=invitation.number)
+    disclose(project, "quotations_void", words, now, {"number": invitation.number, "why": "procedure"})
 
 
 def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: datetime) -> None:

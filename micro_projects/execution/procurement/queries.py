@@ -138,3 +138,10 @@ def open_to_objections(project_id: int, now: datetime) -> Notice | None:
     newest = notices.newest(project_id, "E1")
     notice = newest[0] if newest else None
     return notice if notice and notice.ends_at and now < notice.ends_at else None
+
+
+def award_let_go(project_id: int) -> bool:
+    """Whether an award is in force and its own notice let go: that of one that fell may end as well."""
+    newest = notices.newest(project_id, "E1")
+    in_force = select(Award.id).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
+    return bool(newest and newest[1].released_at and db.session.scalar(in_force))

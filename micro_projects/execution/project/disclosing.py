@@ -9,8 +9,10 @@ from typing import Any
 from micro_projects.community.journal.actions import move
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import disclosing
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.disclosure.objections import corrections
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
@@ -50,6 +52,17 @@ def post(
         supersedes=corrects,
         reason_code="fact" if corrects else None,
     )
+
+
+def as_corrected(notice: Notice, project: Project) -> Notice:
+    """The notice that says the same thing now: the last correction of it, else itself."""
+    return corrections.corrected_by(notice, project.id) or notice
+
+
+def is_of_the_last(notice: Notice, project: Project) -> bool:
+    """Whether a notice is about the project's last award, acceptance or variation on notice, corrected or not."""
+    newest = notices.newest(project.id, notice.kind)
+    return newest is not None and newest[0].id == as_corrected(notice, project).id
 
 
 MOVED = {

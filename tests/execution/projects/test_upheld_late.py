@@ -1,0 +1,133 @@
+"""An objection that is upheld late bears on what its own notice was about, and on nothing that came after."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+import sqlalchemy as sa
+
+from makers.projects import credit
+from makers.visits import Visits
+from makers.warranty import firm, under_mending
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.objections.models import Objection
+from micro_projects.execution.acceptance import actions as acceptance_actions
+from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.firms import queries as firms
+from micro_projects.execution.project import queries
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+
+if TYPE_CHECKING:
+    from makers.project_pages import ProjectPages
+    from makers.projects import Works
+
+pytestmark = pytest.mark.founded
+
+
+def visits(works: Works) -> Visits:
+    db.session.rollback()
+    db.session.expire_all()
+    return Visits(works.app, works.clock)
+
+
+def objects(works: Works, who: str, kind: str) -> str:
+    people, newest = visits(works), notices.newest(works.project.id, kind)
+    assert newest
+    form = people.opens(who, f"/notices/{newest[0].code}/object")
+    more = {"affected": "说的是我们单位"} if 'name="affected"' in form.html else {}
+    return people.presses(who, form, "/object", text="公示的内容不对", **more).path.rpartition("/")[2]
+
+
+def decided(works: Works, code: str, outcome: str) -> None:
+    people = visits(works)
+    handler = db.session.scalar(sa.select(Objection.handler_id).where(Objection.code == code))
+    who = next(one for one in ("officer", "officer2", "district") if works.as_(one).id == handler)
+    people.sends(who, f"/objections/{code}/acknowledge")
+    people.sends(who, f"/objections/{code}/decide", outcome=outcome, answer="经查属实。")
+    visits(works)
+
+
+def two_objections(works: Works, kind: str, first: str, second: str, outcome: str) -> str:
+    """The first is upheld; the second was rejected and waits on appeal."""
+    one, other = objects(works, first, kind), objects(works, second, kind)
+    decided(works, other, "rejected")
+    visits(works).sends(second, f"/objections/{other}/appeal", text="不同意")
+    decided(works, one, outcome)
+    return other
+
+
+def awarded_and_objected(works: Works, pages: ProjectPages, outcome: str = "substance") -> str:
+    works.born().registered().procuring().quoted(contractor1=16_000, contractor2=16_500, contractor3=17_000)
+    pages.press("officer", "/award", contractor=firm(works, 1).id, reason="最低")
+    return two_objections(works, "E1", "contractor2", "contractor3", outcome)
+
+
+@pytest.mark.parametrize("outcome", ["substance", "fact"])
+def test_the_next_firms_award_stands(works: Works, pages: ProjectPages, outcome: str) -> None:
+    late = awarded_and_objected(works, pages)
+    pages.press("officer", "/award", contractor=firm(works, 2).id, reason="次低")
+    decided(works, late, outcome)
+    assert "由青禾2号工程有限公司中选" in pages.read("", "/procurement")
+    assert notices.next_number(works.code, "E1") == 3
+    works.pass_days(14)
+    assert pages.waits() == ["contract"]
+
+
+@pytest.mark.parametrize("again", [True, False])
+def test_a_wrong_procedure_voids_its_own_invitation(works: Works, pages: ProjectPages, again: bool) -> None:
+    late = awarded_and_objected(works, pages)
+    if again:
+        pages.press("officer", "/award", contractor=firm(works, 2).id, reason="次低")
+    decided(works, late, "procedure")
+    assert "这次邀请的报价已经作废" in pages.read("", "/procurement")
+    assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
+
+
+def test_and_not_the_next_invitation(works: Works, pages: ProjectPages) -> None:
+    late = awarded_and_objected(works, pages)
+    pages.press("officer", "/reinvite")
+    decided(works, late, "procedure")
+    assert "正在邀请报价" in pages.read("", "/procurement")
+
+
+def test_an_award_whose_notice_was_only_corrected_falls(works: Works, pages: ProjectPages) -> None:
+    decided(works, awarded_and_objected(works, pages, "fact"), "substance")
+    works.pass_days(14)
+    assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
+
+
+def test_a_firm_that_wins_against_a_corrected_notice_is_not_suspended(
+    works: Works, pages: ProjectPages
+) -> None:
+    under_mending(pages)
+    decided(works, two_objections(works, "E7", "resident11", "contractor1", "fact"), "substance")
+    works.pass_days(20)
+    assert "异议成立，没有暂停" in visits(works).sees("", f"/contractors/{credit(1)}")
+    assert firms.suspended_until(firm(works, 1).id, works.now) is None
+
+
+def test_the_next_variation_stays_on_notice(works: Works, pages: ProjectPages) -> None:
+    def noticed(yuan: int) -> None:
+        pages.vary(yuan)
+        pages.carried()
+        with act() as now:
+            variation_actions.confirm_variation(works.as_("officer"), works.project, now)
+
+    works.to_execution()
+    noticed(2_000)
+    late = two_objections(works, "E6", "resident11", "resident12", "substance")
+    noticed(1_800)
+    decided(works, late, "substance")
+    assert [one.state for one in queries.variations(works.project.id)] == ["void", "noticed"]
+
+
+def test_the_next_acceptance_stands(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1, 2).accepted()
+    late = two_objections(works, "E3", "resident11", "resident12", "procedure")
+    works.looked_at()
+    with act() as now:
+        acceptance_actions.accept(works.as_("officer"), works.project, works.hand_over(), now)
+    decided(works, late, "procedure")
+    assert works.project.state == "accepted"

@@ -1,0 +1,46 @@
+"""A finished project with a defect that its firm left, given to another firm through the pages."""
+
+from __future__ import annotations
+
+import re
+
+from makers.project_pages import ProjectPages
+from makers.projects import Works
+from makers.visits import Visits
+from micro_projects.execution.project import queries
+from micro_projects.execution.project.models import Contractor
+
+
+def firm(works: Works, n: int) -> Contractor:
+    """That of contractor<n>."""
+    made = queries.contractor_of(works.as_(f"contractor{n}").id)
+    assert made is not None
+    return made
+
+
+def finished(works: Works) -> None:
+    """Firm 1 did it, and ¥300 are kept back; firms 2 and 3 have contracts elsewhere."""
+    works.registered(1, 2, 3)
+    for login in ("contractor3", "contractor2"):
+        works.born().procuring().quoted(**{login: 16_000}).awarded(login).contracted()
+    works.born().to_the_end()
+
+
+def left_unmended(works: Works, who: str = "resident10", text: str = "椅背断裂") -> None:
+    """Reported, and the contractor's time is over."""
+    Visits(works.app, works.clock).sends(who, f"/matters/new?about={works.code}", topic="work", text=text)
+    works.pass_days(20)
+
+
+def given_to(pages: ProjectPages, n: int, yuan: int, status: int = 200) -> str:
+    """The officer gives the newest defect to firm `n`."""
+    listed = pages.opens("officer", "/warranty/mend").html.split('name="defect"')[1].split("</select>")[0]
+    typed = {"defect": re.findall(r'value="([^"]+)"', listed)[-1], "firm": firm(pages.works, n).id}
+    return pages.press("officer", "/warranty/mend", status, amount=str(yuan), reason="催了三次", **typed)
+
+
+def under_mending(pages: ProjectPages, yuan: int = 100) -> None:
+    """All of that: firm 2 is to mend, and firm 1's suspension is on notice."""
+    finished(pages.works)
+    left_unmended(pages.works)
+    given_to(pages, 2, yuan)
