@@ -50,7 +50,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         list(held.notices),
         actor is not None
         and "contractor" in actor.roles
-        and payment_queries.has_claim(project, actor.id, today),
+        and payment_queries.has_claim(project, actor.id, today, now),
         procurement_queries.of_bidder(actor, whole.procurement) is not None,
     )
     milestones = [line.milestone for line in lines]

@@ -89,8 +89,7 @@ def order_mending(
     require_not_suspended(firm, now)
     ties = procurement_rules.ties(tie_queries.bidders([firm], now), tie_queries.overseers(project, now))
     require(by.id not in {tie.person for tie in ties}, TIED)
-    known = {row.defect_id for row, _firm in retention_queries.mendings(project.id)}
-    require(defect.id not in known, ORDERED_ALREADY)
+    require(defect.id not in retention_queries.given(project.id, now), ORDERED_ALREADY)
     left = retention_queries.left(contract, now)
     require(amount <= left, OVER_RETENTION, left=left, amount=amount)
     row = Mending(

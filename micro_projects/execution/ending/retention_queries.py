@@ -103,21 +103,52 @@ def left(contract: Contract, now: datetime, but: int = 0) -> Money:
 
 
 def promised(project_id: int, now: datetime) -> Money:
-    """What of the retention is set apart for other firms: what was decided, and once they asked, what they asked for.
+    """What of the retention is set apart for other firms: what they asked for, and what they may still ask for."""
+    return Money.sum(one.waiting + one.to_ask for one in standings(project_id, now).values())
 
-    Whoever does not ask within `ASKED_WITHIN` loses the place, so that nothing is kept for ever.
+
+class Standing(NamedTuple):
+    """Where the money of one mending stands."""
+
+    to_ask: Money
+    waiting: Money
+    """Asked for, and neither paid nor sent back yet."""
+    paid: Money
+
+    @property
+    def lapsed(self) -> bool:
+        """Its firm lost the place: it has nothing and gets nothing, and the defect can go to another."""
+        return not (self.to_ask or self.waiting or self.paid)
+
+
+def standings(project_id: int, now: datetime) -> dict[int, Standing]:
+    """Of a project's mendings, by their ids: one statement."""
+    query = select(Mending, PaymentRequest).outerjoin(PaymentRequest, PaymentRequest.mending_id == Mending.id)
+    requests: dict[Mending, list[PaymentRequest]] = {}
+    for row, request in db.session.execute(query.where(Mending.project_id == project_id)):
+        requests.setdefault(row, []).extend(filter(None, [request]))
+    return {row.id: _standing(row, its, now) for row, its in requests.items()}
+
+
+def _standing(row: Mending, requests: Sequence[PaymentRequest], now: datetime) -> Standing:
+    """What is not asked for within `ASKED_WITHIN` lapses, so that nothing is kept for ever.
+
+    What was asked for in time and came back afterwards may be asked for again, for as long once more.
     """
-    requests = select(func.sum(PaymentRequest.amount)).where(
-        PaymentRequest.mending_id == Mending.id, PaymentRequest.state.not_in(VOID_PAYMENTS)
+    until = row.at + ASKED_WITHIN
+    live = Money.sum(one.amount for one in requests if one.state not in VOID_PAYMENTS)
+    paid = Money.sum(one.amount for one in requests if one.state == "released")
+    if now < until:
+        return Standing(row.amount - live, live - paid, paid)
+    counted = [one for one in requests if one.state not in VOID_PAYMENTS or one.state_since >= until]
+    in_time = Money.sum(one.amount for one in counted if one.requested_at < until)
+    back = Money.sum(
+        one.amount for one in counted if one.state in VOID_PAYMENTS and now < one.state_since + ASKED_WITHIN
     )
-    paid = requests.where(PaymentRequest.state == "released")
-    query = select(Mending, *(one.correlate(Mending).scalar_subquery() for one in (requests, paid))).where(
-        Mending.project_id == project_id
-    )
-    kept = []
-    for row, wanted, done in db.session.execute(query):
-        if wanted:
-            kept.append(wanted - (done or ZERO))
-        elif now < row.at + ASKED_WITHIN:
-            kept.append(row.amount)
-    return Money.sum(kept)
+    return Standing(max(min(in_time - live, back), ZERO), live - paid, paid)
+
+
+def given(project_id: int, now: datetime) -> set[int]:
+    """The defects that another firm has, and did not lose."""
+    stands = standings(project_id, now)
+    return {row.defect_id for row, _firm in mendings(project_id) if not stands[row.id].lapsed}

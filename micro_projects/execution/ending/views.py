@@ -189,6 +189,8 @@ def warranty(code: str) -> Any:
     """Until when, who mends what, how to report a defect, and what keeps the retention."""
     whole, by = page_queries.whole(code), me_or_none()
     project, pack = whole.project, pack_of(whole.project)
+    mendings = retention_queries.mendings(project.id)
+    stands = retention_queries.standings(project.id, now()) if mendings else {}
     return render_template(
         "execution/warranty.html",
         whole=whole,
@@ -196,7 +198,9 @@ def warranty(code: str) -> Any:
         pack=pack,
         today=now().astimezone(ZONE).date(),
         defects=retention_queries.defects(project, pack.defect_days),
-        mendings=retention_queries.mendings(project.id),
+        mendings=mendings,
+        stands=stands,
+        given={row.defect_id: firm.name for row, firm in mendings if not stands[row.id].lapsed},
         may=lambda name: may(by, name, project.place_id, project.path),
     )
 

@@ -38,7 +38,7 @@ def to_request(
 ) -> list[Condition]:
     """Of a request that is being made."""
     if mending is not None:
-        left = mending.amount - retention_queries.asked(mending.id)
+        left = retention_queries.standings(project.id, now)[mending.id].to_ask
         return [payment_rules.within_plan(amount, left), _kept(project, amount)]
     if kind == "retention":
         return _retention(project, amount, retention_queries.left(contract, now), now)

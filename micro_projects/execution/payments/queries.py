@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import KEPT
@@ -25,7 +26,9 @@ from micro_projects.execution.project.models import (
 )
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.web.show import ZONE
 
 
 class InvoiceUse(NamedTuple):
@@ -118,7 +121,7 @@ def advance_owed(project_id: int) -> AdvanceOwed | None:
     return db.session.scalar(query.order_by(AdvanceOwed.contract_id).limit(1))
 
 
-def has_claim(project: Project, person_id: int, today: date) -> bool:
+def has_claim(project: Project, person_id: int, today: date, now: datetime | None = None) -> bool:
     """Whether somebody's firm, not the contractor now, may ask for money: for verified work, mending, its retention."""
     own = select(Contractor.id).where(Contractor.person_id == person_id)
     mends = select(Mending.id).where(Mending.project_id == project.id, Mending.contractor_id.in_(own))
@@ -132,8 +135,13 @@ def has_claim(project: Project, person_id: int, today: date) -> bool:
         Wait.ref_id.in_(replaced),
     )
     due = project.retention_until is not None and project.retention_until <= today
-    may = (mends, rest, replaced) if due else (mends, rest)
-    return bool(db.session.scalar(select(or_(*(one.exists() for one in may)))))
+    may = (rest, replaced) if due else (rest,)
+    both = select(or_(*(one.exists() for one in may)), mends.exists())
+    has, is_mender = db.session.execute(both).one()
+    if has or not is_mender:
+        return bool(has)
+    stands = retention_queries.standings(project.id, now or midnight(today, ZONE))
+    return any(stands[one].to_ask for one in db.session.scalars(mends))
 
 
 def had_a_hand(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:

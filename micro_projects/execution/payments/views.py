@@ -107,7 +107,7 @@ def request_payment(code: str) -> Any:
     firm = queries.contractor_of(me().id)
     signed = [one for one in queries.contracts(project.id) if firm and one.contractor_id == firm.id]
     mendings = retention_queries.of_firm(project.id, firm.id) if firm else []
-    payable = [*_under_each(project, signed), *_for_mending(mendings)]
+    payable = [*_under_each(project, signed), *_for_mending(project, mendings)]
     only = payable[0] if len(payable) == 1 else None
     form = RequestPayment(
         issuer=firm.credit_code if firm else "",
@@ -190,9 +190,10 @@ def _payable(project: Project, contract: Contract) -> list[Payable]:
     return [one for one in found if one.left > ZERO]
 
 
-def _for_mending(mendings: Sequence[Mending]) -> list[Payable]:
+def _for_mending(project: Project, mendings: Sequence[Mending]) -> list[Payable]:
     """What a firm may ask for that mended in the contractor's place."""
-    left = [(row, row.amount - retention_queries.asked(row.id)) for row in mendings]
+    stands = retention_queries.standings(project.id, now()) if mendings else {}
+    left = [(row, stands[row.id].to_ask) for row in mendings]
     return [
         Payable(f"mending:{row.id}", _("代修费，最多%(amount)s", amount=rest), rest)
         for row, rest in left

@@ -165,7 +165,7 @@ class Mending(Base):
     __table_args__ = (
         CheckConstraint("amount > 0", name="amount"),
         CheckConstraint("reason <> ''", name="reason"),
-        UniqueConstraint("project_id", "defect_id"),
+        Index("ix_mending_project_id_defect_id", "project_id", "defect_id"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -243,7 +243,7 @@ guard(
         "FROM contract c WHERE c.project_id = NEW.subject_id AND c.ended_at IS NULL)"
     ),
 )
-# X11: only another firm than the one that left the defect, and never more than is kept.
+# X11: only another firm than the one that left the defect, never more than is kept, and no defect is paid for twice.
 guard(
     "mending_by_another",
     "mending",
@@ -251,6 +251,9 @@ guard(
     sqlite_if=(
         "EXISTS (SELECT 1 FROM contract c WHERE c.project_id = NEW.project_id AND c.contractor_id = NEW.contractor_id) "
         "OR NEW.amount > (SELECT COALESCE(MAX(a.balance), 0) FROM ledger_account a "
-        "WHERE a.owner_id = NEW.project_id AND a.kind = 'retention')"
+        "WHERE a.owner_id = NEW.project_id AND a.kind = 'retention') "
+        "OR EXISTS (SELECT 1 FROM mending m JOIN payment_request r ON r.mending_id = m.id "
+        "WHERE m.project_id = NEW.project_id AND m.defect_id = NEW.defect_id "
+        "AND r.state NOT IN ('returned','reversed'))"
     ),
 )

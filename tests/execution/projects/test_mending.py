@@ -1,0 +1,82 @@
+"""Another firm mends from the retention: how long its place holds, and who may not pay it."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+import pytest
+
+from makers.projects import credit
+from makers.visits import Visits
+from makers.warranty import given_to, left_unmended, under_mending
+from micro_projects.execution.ending import retention_queries
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
+
+if TYPE_CHECKING:
+    from makers.project_pages import ProjectPages
+    from makers.projects import Works
+
+pytestmark = pytest.mark.founded
+
+
+def offered(pages: ProjectPages, n: int) -> list[str]:
+    return re.findall(r'value="(mending:[0-9]+)"', pages.opens(f"contractor{n}", "/payments/new").html)
+
+
+def asks(pages: ProjectPages, n: int, yuan: int) -> None:
+    typed = {"what": offered(pages, n)[0], "amount": str(yuan), "issuer": credit(n), "number": f"X{n}"}
+    pages.press(f"contractor{n}", "/payments/new", **typed)
+
+
+def carries(works: Works, who: str, step: str, number: int = 4, status: int = 303) -> str:
+    path = f"/projects/{works.code}/payments/{number}/{step}"
+    return Visits(works.app, works.clock).sends(who, path, status)
+
+
+def test_who_lost_the_place_does_not_take_the_next_firms_money(works: Works, pages: ProjectPages) -> None:
+    under_mending(pages, 300)
+    assert "/payments/new" in pages.opens("contractor2").html
+    works.pass_days(95)
+    left_unmended(works, "resident11", "扶手生锈脱落")
+    given_to(pages, 3, 300)
+    assert not offered(pages, 2)
+    assert "/payments/new" not in pages.opens("contractor2").html
+    row = retention_queries.mendings(works.project.id)[0][0]
+    asked = ("mending", None, Money.yuan(300), (credit(2), "X2"))
+    with pytest.raises(Refused), act() as now:
+        payment_actions.request_payment(works.as_("contractor2"), works.project, *asked, now, mending=row)
+    asks(pages, 3, 300)
+    carries(works, "worker1", "verify")
+    carries(works, "finance", "release")
+    assert ledger.balance(works.project.id, "retention") == ZERO
+
+
+@pytest.mark.each_database
+def test_its_defect_goes_to_another_firm_then_and_not_before(works: Works, pages: ProjectPages) -> None:
+    under_mending(pages)
+    works.pass_days(89)
+    assert "/warranty/mend" not in pages.opens("officer", "/warranty").html
+    assert "已经交给别的单位代修" in given_to(pages, 3, 100, 409)
+    works.pass_days(1)
+    assert "/warranty/mend" in pages.opens("officer", "/warranty").html
+    page = given_to(pages, 3, 100)
+    assert "不再由它代修" in page
+    assert "已交给青禾3号工程有限公司代修" in page
+
+
+def test_what_was_asked_in_time_and_sent_back_late_is_asked_again(works: Works, pages: ProjectPages) -> None:
+    under_mending(pages)
+    asks(pages, 2, 60)
+    assert retention_queries.promised(works.project.id, works.now) == Money.yuan(100)
+    works.pass_days(95)
+    pages.press("worker1", "/payments/4/return", reason="发票开错了")
+    assert "代修费，最多¥60.00" in pages.read("contractor2", "/payments/new")
+    assert retention_queries.promised(works.project.id, works.now) == Money.yuan(60)
+    works.pass_days(90)
+    assert not offered(pages, 2)
+    assert retention_queries.promised(works.project.id, works.now) == ZERO
