@@ -10,9 +10,9 @@ from micro_projects.community.places import queries as places
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
-from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.actions import require_not_suspended
+from micro_projects.execution.procurement.opening_actions import tie_facts
 from micro_projects.execution.project import queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
@@ -87,7 +87,7 @@ def order_mending(
     contract = found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
     require(firm.id != contract.contractor_id, OWN_FIRM)
     require_not_suspended(firm, now)
-    ties = procurement_rules.ties(tie_queries.bidders([firm], now), tie_queries.overseers(project, now))
+    ties = tie_queries.with_overseers(project, firm, now)
     require(by.id not in {tie.person for tie in ties}, TIED)
     require(defect.id not in retention_queries.given(project.id, now), ORDERED_ALREADY)
     left = retention_queries.left(contract, now)
@@ -123,6 +123,7 @@ def order_mending(
         "contractor": {"credit_code": firm.credit_code, "name": firm.name},
         "defect": defect.title,
         "reason": reason,
+        **({"tied": tie_facts(ties, [firm])} if ties else {}),
     }
     disclose(project, "mending", words, now, facts)
     suspend(by, project, "defect", reason, now)

@@ -20,6 +20,7 @@ from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.invoicing import invoice_of
+from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import PAYMENT_RELEASED, PAYMENT_RETURNED, url
@@ -154,6 +155,7 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     else:
         parties.require_supervisor(by, project)
     require(by.id != request.requested_by, refusals.OWN_WORK)
+    _require_apart_from_mender(by, project, request, now)
     accounts.require_own_hand(by, now)
     PAYMENT.target(request.state, "verify")
     request.verified_by, request.verified_at = by.id, now
@@ -170,12 +172,20 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     )
 
 
+def _require_apart_from_mender(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
+    """A firm that mends was compared at no opening: it is whenever it is to be paid."""
+    if request.mending_id is not None:
+        ties = tie_queries.with_overseers(project, queries.contractor(request.invoice_issuer), now)
+        require(by.id not in {tie.person for tie in ties}, refusals.TIED_TO_MENDER)
+
+
 def release_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Finance releases what two others carried, when every condition holds (invariants 8, 9)."""
     permit(by, "project.release_payment", project.place_id, project.path)
     require(request.state in queries.OPEN_PAYMENTS, WRONG_STATE, state=request.state, act="release")
     require(by.id not in (request.requested_by, request.verified_by), refusals.OWN_WORK)
     parties.require_apart(by, project)
+    _require_apart_from_mender(by, project, request, now)
     accounts.require_own_hand(by, now)
     conditions = payment_conditions.to_release(project, request, by, now)
     payment_conditions.refuse(refusals.PAYMENT_BLOCKED, conditions)

@@ -15,7 +15,7 @@ from micro_projects.community.people import alike
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.sessions import queries as council
-from micro_projects.execution.procurement.rules import Bidder, Overseer
+from micro_projects.execution.procurement.rules import Bidder, Overseer, Tie, ties
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.models import Contractor, FirmMark, Project
 from micro_projects.extensions import db
@@ -67,3 +67,8 @@ def overseers(project: Project, now: datetime) -> list[Overseer]:
         )
         for role, person_id in dict.fromkeys(roles)
     ]
+
+
+def with_overseers(project: Project, firm: Contractor, now: datetime) -> list[Tie]:
+    """What ties one firm, as it is now, to those who decide, check or pay in a project."""
+    return ties(bidders([firm], now), overseers(project, now))

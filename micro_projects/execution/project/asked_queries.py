@@ -26,6 +26,7 @@ from micro_projects.execution.project.models import (
     BidderTie,
     Contract,
     Contractor,
+    Mending,
     PaymentRequest,
     Procurement,
     Project,
@@ -43,7 +44,7 @@ from micro_projects.voting.rounds.models import RoundProject
 
 
 def interested(project_id: int) -> set[int]:
-    """The author, every awarded firm's person, and whoever was found to be tied to such a firm: one statement."""
+    """The author, who speaks for an awarded or mending firm, who was found tied to an awarded one: one statement."""
     return set(db.session.scalars(*_interested(project_id)))
 
 
@@ -59,6 +60,11 @@ def _interested(project_id: int) -> CompoundSelect[int]:
         .join(Contract, Contract.contractor_id == Contractor.id)
         .where(Contract.project_id == project_id)
     )
+    mends = (
+        select(Contractor.person_id)
+        .join(Mending, Mending.contractor_id == Contractor.id)
+        .where(Mending.project_id == project_id)
+    )
     author = select(Project.author_id).where(Project.id == project_id)
     tied = (
         select(BidderTie.person_id)
@@ -71,7 +77,7 @@ def _interested(project_id: int) -> CompoundSelect[int]:
             BidderTie.person_id.is_not(None),
         )
     )
-    return union(author, firms, signed, tied)
+    return union(author, firms, signed, mends, tied)
 
 
 def firms(project_id: int) -> set[str]:

@@ -161,6 +161,12 @@ HAS_INTEREST = Refusal(
     N_("请由另一位有权限的人办理；关联情况列在项目的报价页上。"),
     403,
 )
+TIED_TO_MENDER = Refusal(
+    "tied_to_mender",
+    N_("您与代修的单位有关联，不能核对或拨付它的请款。"),
+    N_("请由另一位有权限的人办理。"),
+    403,
+)
 EVIDENCE_NEEDED = Refusal(
     "evidence_needed", N_("要写明完成了什么，才能提交查验。"), N_("请填写完成情况，最好附上照片。"), 422
 )

@@ -6,13 +6,18 @@ import re
 from typing import TYPE_CHECKING
 
 import pytest
+import sqlalchemy as sa
 
 from makers.projects import credit
 from makers.visits import Visits
-from makers.warranty import given_to, left_unmended, under_mending
+from makers.warranty import finished, given_to, left_unmended, under_mending
+from micro_projects.community.people import queries as people
+from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.execution.ending import retention_queries
+from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
@@ -80,3 +85,22 @@ def test_what_was_asked_in_time_and_sent_back_late_is_asked_again(works: Works, 
     works.pass_days(90)
     assert not offered(pages, 2)
     assert retention_queries.promised(works.project.id, works.now) == ZERO
+
+
+@pytest.mark.parametrize(("who", "role"), [("worker1", "worker"), ("finance", "finance")])
+def test_who_is_tied_to_the_firm_that_mends_neither_checks_nor_pays(
+    works: Works, pages: ProjectPages, who: str, role: str
+) -> None:
+    finished(works)
+    with act() as now:
+        said = works.firm(2, owner=people.secret(works.as_(who).id, "name"))
+        firm_actions.register_contractor(works.as_("contractor2"), said, now)
+    left_unmended(works)
+    given_to(pages, 2, 300)
+    facts = db.session.scalars(sa.select(ContentPart.body).where(ContentPart.name == "facts"))
+    assert any(b'"defect":' in one and f'"role":"{role}"'.encode() in one for one in facts)
+    asks(pages, 2, 300)
+    if who == "finance":
+        carries(works, "worker1", "verify")
+    step = "release" if who == "finance" else "verify"
+    assert "您与代修的单位有关联" in carries(works, who, step, status=403)
