@@ -200,7 +200,7 @@ def wait_shown(wait: Wait, now: datetime) -> dict[str, Any]:
     """What is waited for, as people read it."""
     return {
         "what": fill(_(rules.WAITS[wait.what]), {"title": wait.title}, language()),
-        "holder": _(rules.HOLDERS[wait.holder]),
+        "holder": _(rules.HOLDERS[rules.held_by(wait.what, wait.holder)]),
         "due_at": wait.due_at,
         "late": wait.due_at is not None and wait.due_at <= now and wait.what not in ASKS,
     }

@@ -96,7 +96,8 @@ def _work(month: Month) -> Iterator[Sentence]:
 def _late(month: Month) -> Iterator[Sentence]:
     for wait in month.late[:MOST_LATE]:
         what = say(rules.WAITS[wait.what], title=wait.title)
-        yield say(LATE, what=what, holder=say(rules.HOLDERS[wait.holder]), due=wait.due_at)
+        holder = say(rules.HOLDERS[rules.held_by(wait.what, wait.holder)])
+        yield say(LATE, what=what, holder=holder, due=wait.due_at)
     if len(month.late) > MOST_LATE:
         yield say(MORE_LATE, more=len(month.late) - MOST_LATE)
 

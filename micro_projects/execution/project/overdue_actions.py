@@ -54,7 +54,8 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     wait.overdue_at = now
     db.session.flush()
     journal.write(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
-    holder = rules.HOLDERS[wait.holder]
+    held_by = rules.held_by(wait.what, wait.holder)
+    holder = rules.HOLDERS[held_by]
     told = {h.person_id for h in people.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))}
     told |= _holders(project, wait, now)
     inbox.send(told, say(OVERDUE, title=project.title, holder=holder), url(project), now)
@@ -62,7 +63,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     if wait.holder == "supervisor":
         calls.emit("supervisor_silent", "project", project.id, wait.what, by, now)
     words = say(LATE, code=project.code, title=project.title, what=what, holder=holder, due=wait.due_at)
-    facts = {"due_at": wait.due_at.isoformat(), "holder": wait.holder, "what": wait.what}
+    facts = {"due_at": wait.due_at.isoformat(), "holder": held_by, "what": wait.what}
     disclose(project, "overdue", words, now, facts)
 
 

@@ -74,6 +74,7 @@ def in_time(starts: date, ends: date, dues: Sequence[date]) -> bool:
 
 HOLDERS = {
     "contractor": N_("承接单位"),
+    "mender": N_("代修单位"),
     "supervisor": N_("居民监督员"),
     "worker": N_("社区工作者"),
     "officer": N_("街道专员"),
@@ -118,3 +119,8 @@ WAITS = {
     "evaluate": N_("评价"),
 }
 """What a project can wait for, as people read it."""
+
+
+def held_by(what: str, holder: str) -> str:
+    """Whom people are told a wait is with, a key of `HOLDERS`: the firm that mends is not the contractor."""
+    return "mender" if what == "mend" else holder

@@ -119,7 +119,8 @@ def test_the_firm_that_is_to_mend_is_reminded_and_at_last_waited_for_no_longer(
     late = records.records([firm])[firm].late
     works.pass_days(89)
     assert "mend" in pages.waits()
-    reminder = "项目“修路灯”有一步已逾期，由承接单位办理"
+    reminder = "项目“修路灯”有一步已逾期，由代修单位办理"
+    assert "代修缺陷：由代修单位办理" in pages.read("")
     assert reminder in pages.letters("contractor2")
     assert reminder not in pages.letters("contractor1")
     works.pass_days(1)
