@@ -46,7 +46,7 @@ def enter(project_id: int, now: datetime) -> None:
             unit=measure.unit if measure else "",
             quantity=measure.quantity if measure else None,
             resolved=project.approved,
-            cost=account.paid + account.retention,
+            cost=account.paid + account.retention + account.owed,
             started_on=source.started.starts_on,
             in_use_on=project.in_use_on,
             maintainer=source.acceptance.maintainer or "",

@@ -40,7 +40,7 @@ class PastProject(Base):
     """In thousandths."""
     resolved: Mapped[Money]
     cost: Mapped[Money]
-    """What was paid, with what is still kept back for defects."""
+    """What was paid, with what the final account keeps back for defects and leaves owed for verified work."""
     started_on: Mapped[date]
     in_use_on: Mapped[date]
     maintainer: Mapped[str]
@@ -71,7 +71,7 @@ never_deleted("past_project")
 # What it cost is what its final account says, whoever writes here.
 _ACCOUNT = (
     "NOT EXISTS (SELECT 1 FROM settlement s WHERE s.project_id = NEW.project_id "
-    "AND s.paid + s.retention = NEW.cost)"
+    "AND s.paid + s.retention + s.owed = NEW.cost)"
 )
 for _when in ("INSERT", "UPDATE"):
     guard(f"past_project_cost_{_when.lower()}", "past_project", when=_when, sqlite_if=_ACCOUNT)

@@ -1,0 +1,31 @@
+"""A firm asks for its last part only after the final account."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+
+from makers.visits import Visits
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.settlement import actions as settlement_actions
+from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
+
+if TYPE_CHECKING:
+    from makers.projects import Works
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.mark.each_database
+def test_the_library_counts_it_in_what_the_project_cost(works: Works) -> None:
+    works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1).accepted()
+    works.pass_days(14)
+    works.pass_days(40)
+    with act() as now:
+        settlement_actions.settle(works.as_("finance"), works.project, "一致", now)
+    works.paid("milestone", 7_000, 2)
+    balances = ledger.balances(works.project.id)
+    assert balances["paid"] + balances["retention"] == Money.yuan(14_000)
+    assert "实际花了¥14,000.00" in Visits(works.app, works.clock).sees("", f"/library/{works.code}")
