@@ -15,7 +15,7 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import keys, sealing
 from micro_projects.execution.procurement.models import ProcurementFile
-from micro_projects.execution.procurement.queries import papers_of, papers_that_hold
+from micro_projects.execution.procurement.queries import papers_of, papers_that_hold, rescoped_since
 from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.execution.project import queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
@@ -75,8 +75,8 @@ def reinvite(
 
 
 def may_reinvite(before: Procurement | None) -> bool:
-    """Firms are invited twice at most, unless the last invitation or its award did not stand."""
-    return before is None or before.attempt == 1 or _fell(before)
+    """Firms are invited twice at most, unless the last invitation or its award did not stand, or money was added."""
+    return before is None or before.attempt == 1 or _fell(before) or rescoped_since(before)
 
 
 def _fell(invitation: Procurement) -> bool:

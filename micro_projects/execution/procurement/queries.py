@@ -21,6 +21,7 @@ from micro_projects.execution.project.models import (
     Contractor,
     Procurement,
     Quotation,
+    Variation,
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -64,6 +65,18 @@ def papers_of(invitation: Procurement | None) -> Sequence[Paper]:
 def papers_that_hold(before: Procurement | None) -> Sequence[Paper]:
     """What the next invitation has as well: nothing, when other content was resolved."""
     return papers_of(before) if before and before.void_why != "rescoped" else []
+
+
+def rescoped_since(invitation: Procurement) -> bool:
+    """Whether other content or more money took effect after an invitation was opened."""
+    if invitation.opened_at is None:
+        return False
+    query = select(Variation.id).where(
+        Variation.project_id == invitation.project_id,
+        Variation.contract_id.is_(None),
+        Variation.effective_at >= invitation.opened_at,
+    )
+    return db.session.scalar(query.limit(1)) is not None
 
 
 def running_keys() -> set[bytes]:

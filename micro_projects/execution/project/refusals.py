@@ -94,7 +94,7 @@ TOO_DEAR = Refusal(
 ALREADY_REINVITED = Refusal(
     "already_reinvited",
     N_("已经再邀请过一次，不能第三次邀请。"),
-    N_("请从已有报价中确定并写明理由，或提请终止项目。"),
+    N_("请从已有报价中确定并写明理由；也可以调整内容或金额后再邀请，或提请终止项目。"),
 )
 NOT_OPENED = Refusal("not_opened", N_("报价还没有开启。"), N_("请先到时开启报价。"))
 AWARD_STANDS = Refusal("award_stands", N_("已经确定了中选单位。"), N_("请等中选公示结束后签订合同。"))
