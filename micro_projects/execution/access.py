@@ -52,6 +52,7 @@ ACTS = {
     "project.take_effect": THE_CLOCK,
     "project.tell_retention": THE_CLOCK,
     "project.lapse_mending": THE_CLOCK,
+    "project.drop_award": THE_CLOCK,
     "project.clear_up": THE_CLOCK,
     "project.impose_suspension": THE_CLOCK,
 }

@@ -25,7 +25,7 @@ from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project, Termination
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
@@ -75,7 +75,8 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     """E1, E3, E6, E7 let go."""
     project = queries.by_id(subject_id)
     if kind == "E1" and project.state == "procuring" and procurement_queries.award_let_go(project.id):
-        contract_actions.award_stands(project, now)
+        if not procurement_award_actions.drop_if_suspended(CLOCK_ACTOR, project, now):
+            contract_actions.award_stands(project, now)
     elif kind == "E3" and project.state == "accepted":
         settlement_actions.begin_settling(by, project, now)
     elif kind == "E6":

@@ -13,7 +13,16 @@ from micro_projects.community.journal.waiting import Day, Moment
 from micro_projects.execution.ending.retention_queries import ASKED_WITHIN
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.months import months_over
-from micro_projects.execution.project.models import Contract, Mending, Pause, Project, Variation, Wait
+from micro_projects.execution.project.models import (
+    Award,
+    Contract,
+    Mending,
+    Pause,
+    Project,
+    Suspension,
+    Variation,
+    Wait,
+)
 from micro_projects.execution.project.queries import OPEN_VARIATIONS
 from micro_projects.execution.project.rules import REPORTED
 from micro_projects.execution.project.waiting import OF_RUNNING
@@ -50,6 +59,14 @@ def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:
     """Mendings that are still waited for, though the time to ask for their pay is over."""
     query = select(Mending.id, Mending.at).join(Wait, (Wait.what == "mend") & (Wait.ref_id == Mending.id))
     return query.where(Wait.met_at.is_(None), Mending.at <= now - ASKED_WITHIN)
+
+
+def select_suspended_awards(now: Moment) -> Select[*tuple[Any, ...]]:
+    """Awards whose contract is to be signed while their firm is suspended."""
+    to_sign = (Wait.project_id == Award.project_id) & (Wait.what == "contract") & Wait.met_at.is_(None)
+    query = select(Award.id, Suspension.begins_at).join(Wait, to_sign)
+    query = query.join(Suspension, Suspension.contractor_id == Award.contractor_id)
+    return query.where(Award.cancelled_at.is_(None), Suspension.state == "imposed", Suspension.ends_at > now)
 
 
 def select_left_running() -> Select[*tuple[Any, ...]]:

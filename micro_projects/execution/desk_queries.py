@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, Executable, and_, case, exists, false, fun
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.project.models import (
     Contract,
     Contractor,
@@ -123,7 +124,7 @@ def _of_firm(person_id: int) -> ColumnElement[bool]:
 
 
 def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
-    """Open invitations a contractor has not answered."""
+    """Open invitations a contractor has not answered; none while the firm is suspended."""
     newest = (
         select(func.max(Procurement.id))
         .where(Procurement.project_id == Project.id)
@@ -151,6 +152,7 @@ def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
             Procurement.opens_at > now,
             Project.state == "procuring",
             ~quoted,
+            ~select_suspended(now).where(Contractor.person_id == actor.id).exists(),
             in_or_below(SubjectRow.path, actor.paths("contractor")),
         )
         .order_by(Procurement.opens_at)

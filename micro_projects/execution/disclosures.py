@@ -6,7 +6,7 @@ from micro_projects.disclosure.objections.rules import OUTCOMES
 from micro_projects.execution.ending import disclosures as ending_disclosures
 from micro_projects.execution.firms.rules import GROUNDS
 from micro_projects.execution.payments.rules import CAUSES
-from micro_projects.execution.procurement.rules import OVERSEERS, VOID, WHYS
+from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, STATES, VARIATION_STATES
 from micro_projects.execution.project.rules import HOLDERS, WAITS
 from micro_projects.kernel.disclosure import DisclosureKind
@@ -100,7 +100,7 @@ KINDS = (
     DisclosureKind(
         "project.award_cancelled",
         N_("中选取消"),
-        N_("异议成立、取消中选时公开。"),
+        N_("异议成立，或单位在签合同前被暂停承接，取消中选时公开。"),
         "objection.decide",
     ),
     DisclosureKind(
@@ -209,7 +209,7 @@ CODES = ending_disclosures.CODES | {
     "notice.why": WHYS,
     "project.became": STATES,
     "project.ground": GROUNDS,
-    "project.outcome": OUTCOMES,
+    "project.outcome": {**OUTCOMES, FIRM_SUSPENDED: N_("暂停承接")},
     "project.state": VARIATION_STATES,
     "project.was": STATES,
     "project.what": WAITS | NAMELESS,

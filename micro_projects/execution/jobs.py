@@ -9,10 +9,11 @@ from micro_projects.community.journal.waiting import NOW, TODAY, any_of
 from micro_projects.execution import clock_queries
 from micro_projects.execution.ending import retention_actions, retention_queries, termination_actions
 from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.procurement import keys as procurement_keys
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import overdue_actions, queries
-from micro_projects.execution.project.models import Mending, Project, Wait
+from micro_projects.execution.project.models import Award, Mending, Project, Wait
 from micro_projects.execution.project.rules import REPORTED
 from micro_projects.extensions import db
 from micro_projects.kernel import kept_file
@@ -71,6 +72,19 @@ def let_mending_lapse(due: Due, now: datetime) -> None:
     retention_actions.let_mending_lapse(CLOCK_ACTOR, queries.by_id(mending.project_id), mending, now)
 
 
+def suspended_awards(now: datetime) -> Iterator[Due]:
+    """Awards whose firm was suspended after their notice let go."""
+    since = {row[0]: row[1] for row in db.session.execute(clock_queries.select_suspended_awards(now))}
+    for award_id, at in since.items():
+        yield Due(str(award_id), at)
+
+
+def drop_award(due: Due, now: datetime) -> None:
+    """Let one fall."""
+    project = queries.by_id(db.session.get_one(Award, int(due.key)).project_id)
+    award_actions.drop_if_suspended(CLOCK_ACTOR, project, now)
+
+
 def left_running(now: datetime) -> Iterator[Due]:
     """Terminated projects in which something still runs."""
     for project_id, since in db.session.execute(clock_queries.select_left_running()):
@@ -99,6 +113,12 @@ def destroy_key(due: Due, now: datetime) -> None:
 
 JOBS = (
     Job("procurement.key", keys_left, destroy_key),
+    Job(
+        "project.drop_award",
+        suspended_awards,
+        drop_award,
+        among=any_of(clock_queries.select_suspended_awards(NOW)),
+    ),
     Job("project.overdue", overdue, disclose_overdue, among=Wait.met_at.is_(None)),
     Job(
         "project.retention",

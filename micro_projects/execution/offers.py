@@ -13,6 +13,7 @@ from flask_babel import gettext as _
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.acceptance.rules import HEARD
 from micro_projects.execution.contracts.variation_actions import VARIABLE
+from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import PaymentRequest, Variation
@@ -152,8 +153,7 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     whole, state = seen.whole, seen.whole.project.state
     invitation = whole.procurement if state == "procuring" and whole.award is None else None
     if invitation and invitation.opened_at is None and now < invitation.opens_at:
-        label = _("更换或撤回报价") if seen.quoted else _("提交密封报价")
-        return [Offer(label, _at(seen, "quote"), optional=seen.quoted), *_not_chosen(seen, now)]
+        return [*_to_quote(seen, by, now), *_not_chosen(seen, now)]
     if whole.contractor is None or whole.contractor.person_id != by.person_id:
         return _not_chosen(seen, now)
     made: list[Offer] = []
@@ -182,6 +182,14 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state in VARIABLE and seen.variation is None:
         made.append(Offer(_("提出变更"), _at(seen, "vary"), optional=True))
     return made
+
+
+def _to_quote(seen: Seen, by: Actor, now: datetime) -> list[Offer]:
+    """A suspended firm is not asked; what it sealed before it may take back."""
+    if firm_queries.own_suspended_until(by.id, now):
+        return [Offer(_("撤回这份报价"), _at(seen, "quote"), optional=True)] if seen.quoted else []
+    label = _("更换或撤回报价") if seen.quoted else _("提交密封报价")
+    return [Offer(label, _at(seen, "quote"), optional=seen.quoted)]
 
 
 def _to_ask_acceptance(seen: Seen) -> Offer:

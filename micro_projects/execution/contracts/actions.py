@@ -10,6 +10,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contracts.template import Part, Terms
+from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
@@ -17,7 +18,7 @@ from micro_projects.execution.project import queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
-from micro_projects.execution.project.models import Contract, Contractor, Milestone, Project
+from micro_projects.execution.project.models import Award, Contract, Contractor, Milestone, Project
 from micro_projects.execution.project.waiting import end_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -47,6 +48,7 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     permit(by, "project.contract", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E1", now)
     award, pack = found(queries.award(project.id), refusals.NO_AWARD), pack_of(project)
+    require_may_sign(award, now)
     require_terms(project, award.amount, terms, parts)
     signed = Contract(
         project_id=project.id,
@@ -79,6 +81,11 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
         firm = queries.firm_person(signed.contractor_id)
         inbox.send([firm], words, f"{url(project)}/payments/new", now)
     return signed
+
+
+def require_may_sign(award: Award, now: datetime) -> None:
+    """Refuse a firm that was suspended since it was chosen; the clock lets its award fall."""
+    require(firm_queries.suspended_until(award.contractor_id, now) is None, refusals.SUSPENDED_SINCE)
 
 
 def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequence[Part]) -> None:

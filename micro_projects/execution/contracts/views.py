@@ -73,6 +73,7 @@ def contract_text(code: str) -> Any:
     require(may(me(), "project.contract", project.place_id, project.path), NOT_ALLOWED)
     basis = found(contract_queries.basis(project), refusals.NO_AWARD)
     form = _form(project, basis)
+    contract_actions.require_may_sign(basis.award, now())
     require(form.validate(), refusals.NOT_FILLED_IN)
     contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())
     office, wish = contract_queries.office(project), basis.resolved.wish if basis.resolved else ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
@@ -45,6 +45,18 @@ def suspended_until(contractor_id: int, now: datetime) -> datetime | None:
         Suspension.contractor_id == contractor_id, Suspension.state == "imposed", Suspension.ends_at > now
     )
     return db.session.scalar(query)
+
+
+def select_suspended(now: datetime) -> Select[int]:
+    """Who speaks for a firm that is not to quote now."""
+    query = select(Contractor.person_id).join(Suspension, Suspension.contractor_id == Contractor.id)
+    return query.where(Suspension.state == "imposed", Suspension.ends_at > now)
+
+
+def own_suspended_until(person_id: int, now: datetime) -> datetime | None:
+    """Until when the firm somebody speaks for is not to quote."""
+    query = select_suspended(now).where(Contractor.person_id == person_id)
+    return db.session.scalar(query.with_only_columns(func.max(Suspension.ends_at)))
 
 
 def suspension(project_id: int, contractor_id: int, ground: str) -> Suspension | None:

@@ -9,6 +9,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
@@ -32,6 +33,7 @@ AWARD = N_(
 )
 CANCELLED = N_("项目%(code)s“%(title)s”的中选结果已取消，将重新确定承接单位。")
 CANCELLED_FOR_GOOD = N_("项目%(code)s“%(title)s”的中选结果已取消。项目已经终止，不再确定承接单位。")
+DROPPED = N_("项目%(code)s“%(title)s”的中选单位%(firm)s在签合同前被暂停承接，中选取消，将重新确定承接单位。")
 VOID = N_("项目%(code)s“%(title)s”第%(number)d次邀请的程序不合规定（异议成立），这次的报价全部作废。")
 
 
@@ -155,6 +157,20 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     cancel_award(by, project, made, notice.code, now)
     words = say(CANCELLED_FOR_GOOD if over else CANCELLED, code=project.code, title=project.title)
     disclose(project, "award_cancelled", words, now, {"outcome": outcome})
+
+
+def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
+    """The contract is to be signed and the firm is suspended: its award falls, in public. Whether it did."""
+    permit(by, "project.drop_award", project.place_id, project.path)
+    made = queries.award(project.id) if project.state == "procuring" else None
+    if made is None or firm_queries.suspended_until(made.contractor_id, now) is None:
+        return False
+    firm = db.session.get_one(Contractor, made.contractor_id)
+    cancel_award(by, project, made, procurement_rules.FIRM_SUSPENDED, now)
+    words = say(DROPPED, code=project.code, title=project.title, firm=firm.name)
+    inbox.send([firm.person_id, made.by_id], words, f"{url(project)}/procurement", now)
+    disclose(project, "award_cancelled", words, now, {"outcome": procurement_rules.FIRM_SUSPENDED})
+    return True
 
 
 def _standing_invitation(project: Project, notice: Notice) -> Procurement | None:

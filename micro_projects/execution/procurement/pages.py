@@ -26,9 +26,11 @@ class Line:
     above_lowest: Money
     record: Record
     fell: bool
-    """An award to it was cancelled after an objection."""
+    """An award to it was cancelled before a contract."""
     replaced: bool = False
     """Its firm signed, and another took over."""
+    suspended: bool = False
+    """It fell because its firm was suspended, not by an objection."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,6 +62,7 @@ def comparison(invitation: Procurement | None) -> Comparison:
     records = firm_records.records(firms)
     fell = procurement_queries.awarded_before(invitation.id)
     replaced = procurement_queries.replaced(invitation.id) if fell else set()
+    suspended = procurement_queries.fell_by_suspension(invitation.id) if fell - replaced else set()
     rest = procurement_queries.rest_for(invitation) if invitation.number > 1 else None
     lowest = quoted[0][0].amount or ZERO
     lines = [
@@ -71,6 +74,7 @@ def comparison(invitation: Procurement | None) -> Comparison:
             records.get(firm.id, NEW),
             quotation.id in fell - replaced,
             quotation.id in replaced,
+            quotation.id in suspended,
         )
         for quotation, firm in quoted
     ]

@@ -13,7 +13,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.procurement.models import ProcurementFile
-from micro_projects.execution.procurement.rules import PAPERS
+from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, PAPERS
 from micro_projects.execution.project.models import (
     Award,
     BidderTie,
@@ -98,6 +98,13 @@ def awarded_before(procurement_id: int) -> set[int]:
             query.where(Quotation.procurement_id == procurement_id, Award.cancelled_at.is_not(None))
         )
     )
+
+
+def fell_by_suspension(procurement_id: int) -> set[int]:
+    """Those of them whose firm was suspended before it signed."""
+    query = select(Award.quotation_id).join(Quotation, Quotation.id == Award.quotation_id)
+    fell = (Quotation.procurement_id == procurement_id, Award.cancelled_reason == FIRM_SUSPENDED)
+    return set(db.session.scalars(query.where(*fell)))
 
 
 def replaced(procurement_id: int) -> set[int]:

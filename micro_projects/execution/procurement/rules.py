@@ -122,6 +122,10 @@ VOID = {
 """Why nothing can be awarded by an invitation; the next one counts as the first."""
 
 
+FIRM_SUSPENDED = "suspended"
+"""Why an award fell, when no objection or replacement took it: its firm was suspended before it signed."""
+
+
 def doubt(amount: Money, money: Money) -> str:
     """``above`` or ``far_below`` when a sum lies so far from what the project has that a digit may be wrong."""
     return "above" if amount > money else "far_below" if amount * 2 < money else ""

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.execution.blueprint import bp
+from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
@@ -58,6 +59,7 @@ def procurement(code: str) -> Any:
         paper_names=procurement_rules.PAPERS,
         changing=None if whole.award or project.state != "procuring" else queries.open_variation(project.id),
         may_reinvite=lambda: procurement_actions.may_reinvite(invitation),
+        suspended_until=lambda: firm_queries.own_suspended_until(me().id, now()),
         share_of=procurement_pages.share_of,
         record_of=procurement_pages.record_of,
         may=lambda name: may(by, name, project.place_id, project.path),
@@ -151,8 +153,15 @@ def quote(code: str) -> Any:
     require(project.state == "procuring", WRONG_STATE)
     invitation, firm = queries.procurement(project.id), queries.contractor_of(by.id)
     own = procurement_queries.of_bidder(by, invitation)
-    known = {"project": project, "code": code, "form": form, "invitation": invitation, "firm": firm}
+    known: dict[str, Any] = {
+        "project": project,
+        "code": code,
+        "form": form,
+        "invitation": invitation,
+        "firm": firm,
+    }
     known |= {"papers": procurement_queries.papers_of(invitation), "paper_names": procurement_rules.PAPERS}
+    known["suspended"] = firm_queries.suspended_until(firm.id, now()) if firm else None
 
     def page(extra: list[str] | None = None) -> str:
         title = _("更换密封报价") if own else _("提交密封报价")

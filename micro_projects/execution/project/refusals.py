@@ -80,7 +80,7 @@ INVITATION_VOID = Refusal(
 )
 AWARD_FELL = Refusal(
     "award_fell",
-    N_("这份报价中选后取消了（异议成立，或者单位已经换下），不能再次选它。"),
+    N_("这份报价中选后取消了（异议成立，或者单位被暂停承接、已经换下），不能再次选它。"),
     N_("请改选其他报价，或重新邀请报价。"),
 )
 NO_QUOTATION = Refusal(
@@ -104,6 +104,11 @@ SUSPENDED = Refusal(
     N_("%(firm)s暂停承接项目，现在不能报价，也不能中选。"),
     N_("到%(until)s自动恢复；原因见这家单位的公开页面。"),
     403,
+)
+SUSPENDED_SINCE = Refusal(
+    "suspended_since",
+    N_("中选的单位已被暂停承接项目，不能和它签合同。"),
+    N_("中选公示结束后，它的中选会自动取消；到时请改选其他报价，或重新邀请。"),
 )
 OWN_PROPOSAL = Refusal(
     "own_proposal",

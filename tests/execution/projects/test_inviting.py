@@ -6,7 +6,10 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from makers.visits import Visits
+from makers.warranty import finished, firm, given_to, left_unmended, under_mending
 from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.project import queries
 from micro_projects.web.acting import act
 
 if TYPE_CHECKING:
@@ -31,3 +34,42 @@ def test_after_more_money_firms_are_invited_once_more(works: Works, pages: Proje
     works.opened()
     assert "/reinvite" not in pages.opens("officer", "/procurement").html
     assert "不能第三次邀请" in pages.press("officer", "/reinvite", 409)
+
+
+def test_a_suspended_firm_is_not_asked_to_quote(works: Works, pages: ProjectPages) -> None:
+    under_mending(pages)
+    works.pass_days(14)
+    works.born(title="新的凉亭").procuring()
+    for who, asked in (("contractor1", False), ("contractor2", True)):
+        assert ("“新的凉亭”：提交密封报价" in Visits(works.app, works.clock).sees(who, "/desk")) is asked
+        assert ("“新的凉亭”邀请报价" in pages.letters(who)) is asked
+        for tail in ("", "/procurement"):
+            assert ("提交密封报价" in pages.read(who, tail)) is asked
+        assert ('name="amount"' in pages.opens(who, "/quote").html) is asked
+    assert "暂停承接项目" in pages.read("contractor1", "/quote")
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("on_notice", [True, False])
+def test_the_award_of_a_firm_suspended_before_it_signs_falls(
+    works: Works, pages: ProjectPages, on_notice: bool
+) -> None:
+    finished(works)
+    old = works.code
+    new = works.born(title="新的凉亭").procuring().quoted(contractor1=16_000, contractor3=16_500).code
+    if not on_notice:
+        works.awarded()
+        assert pages.waits() == ["contract"]
+    works.code = old
+    left_unmended(works)
+    given_to(pages, 2, 100)
+    works.code = new
+    if on_notice:
+        works.awarded()
+    works.pass_days(14)
+    works.pass_days(0)
+    assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
+    assert "被暂停承接，取消中选" in pages.read("", "/procurement")
+    assert "在签合同前被暂停承接" in pages.letters("contractor1")
+    works.awarded("contractor3").contracted()
+    assert queries.contracts(works.project.id)[0].contractor_id == firm(works, 3).id
