@@ -8,6 +8,9 @@ import pytest
 import sqlalchemy as sa
 
 from makers.projects import Works
+from makers.visits import Visits
+from micro_projects.community.journal.actions import move
+from micro_projects.cycles.rules import MACHINE
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.funds import queries
 from micro_projects.execution.funds.desk import desk
@@ -15,6 +18,7 @@ from micro_projects.execution.funds.top_ups import actions as top_up_actions
 from micro_projects.execution.funds.top_ups import queries as top_ups
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
@@ -132,3 +136,15 @@ def test_the_database_keeps_it(works: Works) -> None:
     refused("top_up_fixed", "UPDATE top_up SET reason = 'x'")
     refused("posting_top_up", post, fen=AMOUNT.fen + 1, voucher=db.session.scalar(sa.select(TopUp.id)))
     refused("uq_posting|UNIQUE", post, fen=AMOUNT.fen, voucher=db.session.scalar(sa.select(TopUp.id)))
+
+
+def test_one_that_the_year_outlived_waits_for_nobody(works: Works) -> None:
+    path = f"/c/FT-LH/{works.cycle.year}/money/top-ups/{recorded(works)}"
+    with act() as now:
+        move(works.cycle, MACHINE, "end", by=CLOCK_ACTOR, at=now)
+    assert desk(works.as_("finance"), works.now) == []
+    people = Visits(works.app, works.clock)
+    page = people.opens("finance", path)
+    assert "周期已经结束" in page.text
+    assert "/confirm" not in page.html
+    assert "已经退回" in people.presses("finance", page, "/decline").text

@@ -49,7 +49,7 @@ class Waiting(NamedTuple):
 
 
 def waiting() -> Sequence[Waiting]:
-    """All that wait, oldest first."""
+    """All that wait in cycles that run, oldest first."""
     return [Waiting(*row) for row in db.session.execute(*_waiting())]
 
 
@@ -59,6 +59,6 @@ def _waiting() -> Executable:
         select(TopUp, SubjectRow.code, SubjectRow.path, Cycle.year)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
         .join(Cycle, Cycle.id == TopUp.cycle_id)
-        .where(TopUp.state == "recorded")
+        .where(TopUp.state == "recorded", Cycle.state == "open")
     )
     return query.order_by(TopUp.id)
