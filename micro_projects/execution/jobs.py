@@ -97,7 +97,7 @@ def clear_up(due: Due, now: datetime) -> None:
 
 
 def keys_left(now: datetime) -> Iterator[Due]:
-    """Keys of invitations that were rolled back or opened: the power went before the file did."""
+    """Keys of invitations that ended with their project, were rolled back, or were opened as the power went."""
     if procurement_keys.pairs().empty():
         return
     for file in procurement_keys.pairs().left_behind(procurement_queries.running_keys()):

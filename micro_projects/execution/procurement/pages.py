@@ -111,6 +111,15 @@ def lede(invitation: Procurement | None, compared: Comparison, winner: str, awar
     return str(_("收到%(n)d份报价，最低%(amount)s，正在确定中选单位。", n=came, amount=compared.lowest))
 
 
+def lede_when_over(invitation: Procurement | None, came: int) -> str:
+    """The same of a project that was terminated while no award stood."""
+    if invitation is not None and invitation.opened_at is None:
+        return str(_("项目已经终止，不再收报价；收到的不开启，谁也看不到金额。"))
+    if came:
+        return str(_("收到%(n)d份报价。项目已经终止，不再确定中选单位。", n=came))
+    return str(_("项目已经终止，不再邀请报价。"))
+
+
 def share_of(amount: Money, of: Money) -> str:
     """How far an amount lies from another, in percent, for reading: ``−4%``."""
     if not of:

@@ -20,6 +20,7 @@ from micro_projects.execution.project.models import (
     Contract,
     Contractor,
     Procurement,
+    Project,
     Quotation,
     Variation,
 )
@@ -80,8 +81,11 @@ def rescoped_since(invitation: Procurement) -> bool:
 
 
 def running_keys() -> set[bytes]:
-    """The public keys of invitations whose quotations are not opened yet."""
-    return set(db.session.scalars(select(Procurement.public_key).where(Procurement.opened_at.is_(None))))
+    """The public keys of invitations whose quotations are still to be opened: in a terminated project none are."""
+    query = select(Procurement.public_key).join(Project, Project.id == Procurement.project_id)
+    return set(
+        db.session.scalars(query.where(Procurement.opened_at.is_(None), Project.state != "terminated"))
+    )
 
 
 def ties(procurement_id: int) -> Sequence[BidderTie]:

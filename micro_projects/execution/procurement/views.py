@@ -44,15 +44,16 @@ def procurement(code: str) -> Any:
     project, invitation, by = whole.project, whole.procurement, me_or_none()
     compared = procurement_pages.comparison(invitation)
     winner = whole.contractor.name if whole.contractor else ""
+    lede = procurement_pages.lede(invitation, compared, winner, whole.award.amount if whole.award else None)
+    if project.state == "terminated" and whole.award is None:
+        lede = procurement_pages.lede_when_over(invitation, len(compared.lines))
     return render_template(
         "execution/procurement/procurement.html",
         whole=whole,
         project=project,
         invitation=invitation,
         compared=compared,
-        lede=procurement_pages.lede(
-            invitation, compared, winner, whole.award.amount if whole.award else None
-        ),
+        lede=lede,
         notice=procurement_queries.open_to_objections(project.id, now()) if whole.award else None,
         own=procurement_queries.of_bidder(by, invitation),
         papers=procurement_queries.papers_of(invitation),

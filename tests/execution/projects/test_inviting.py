@@ -9,6 +9,8 @@ import pytest
 from makers.visits import Visits
 from makers.warranty import finished, firm, given_to, left_unmended, under_mending
 from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.ending import termination_actions
+from micro_projects.execution.procurement import keys
 from micro_projects.execution.project import queries
 from micro_projects.web.acting import act
 
@@ -73,3 +75,17 @@ def test_the_award_of_a_firm_suspended_before_it_signs_falls(
     assert "在签合同前被暂停承接" in pages.letters("contractor1")
     works.awarded("contractor3").contracted()
     assert queries.contracts(works.project.id)[0].contractor_id == firm(works, 3).id
+
+
+def test_an_invitation_ends_with_its_project_and_so_does_its_key(works: Works, pages: ProjectPages) -> None:
+    works.born().registered().procuring().terminating()
+    works.pass_days(0)
+    assert not keys.pairs().empty()
+    with act() as now:
+        termination_actions.terminate(works.as_("officer"), works.project, now)
+    works.pass_days(0)
+    page = pages.read("contractor1", "/procurement")
+    assert "项目已经终止，不再收报价" in page
+    assert "正在邀请报价" not in page
+    assert "提交密封报价" not in page
+    assert keys.pairs().empty()
