@@ -5,6 +5,10 @@ from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
 ACTS = {
     "project.read": ANYONE,
     "project.register_contractor": role("contractor"),
+    "project.read_speaker": role("officer", "finance"),
+    "project.propose_speaker": role("officer"),
+    "project.confirm_speaker": role("finance"),
+    "project.decline_speaker": role("officer", "finance"),
     "project.procure": role("officer"),
     "project.quote": role("contractor"),
     "project.open_quotations": role("officer", "worker"),

@@ -41,6 +41,7 @@ TITLES = {
     "terminate_officer": N_("项目“%(project)s”：确认终止"),
     "reclaim": N_("项目“%(project)s”：退回没有挣得的预付款"),
     "mend": N_("项目“%(project)s”：代修缺陷，修好后请款"),
+    "confirm_speaker": N_("%(project)s：核实并确认更换经办人"),
     "quote": N_("项目“%(project)s”：提交密封报价"),
 }
 REGISTER = N_("登记您的单位，登记后才能报价")
@@ -48,6 +49,8 @@ REGISTER = N_("登记您的单位，登记后才能报价")
 
 def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
     """Where it is done: most on the project's page, what concerns one payment on the payment's."""
+    if row.what == "confirm_speaker":
+        return "projects.speaker", {"credit_code": row.code}
     if row.what == "confirm_reversal":
         return "projects.payment", {"code": row.code, "number": int(row.title)}
     return "projects.project", {"code": row.code}

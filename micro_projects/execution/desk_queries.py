@@ -4,12 +4,27 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, and_, case, exists, false, func, literal, or_, select
+from sqlalchemy import (
+    ColumnElement,
+    Executable,
+    Select,
+    and_,
+    case,
+    exists,
+    false,
+    func,
+    literal,
+    null,
+    or_,
+    select,
+    union_all,
+)
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.project.models import (
     Contract,
@@ -67,7 +82,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
         work.met_at.is_(None),
         work.what.in_(("deliver", "inspect", "verify")),
     )
-    return (
+    waits = (
         select(Wait.what, Wait.title, Wait.due_at, SubjectRow.code, Project.title)
         .join(Project, Project.id == Wait.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
@@ -78,8 +93,22 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
             or_(Wait.what != "request_acceptance", ~unfinished),
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
         )
-        .order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id)
-        .limit(limit)
+    )
+    if "finance" not in actor.roles:
+        return waits.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id).limit(limit)
+    both = union_all(waits.add_columns(Wait.id), _speakers_to_confirm(actor)).subquery()
+    *shown, order = both.c
+    return select(*shown).order_by(both.c.due_at.is_(None), both.c.due_at, order).limit(limit)
+
+
+def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
+    """As waits, with a firm's credit code and name in the place of a project's."""
+    change, firm = SpeakerChange, (Contractor.credit_code, Contractor.name)
+    return (
+        select(literal("confirm_speaker"), literal(""), null(), *firm, change.id)
+        .join(Contractor, Contractor.id == change.contractor_id)
+        .where(change.confirmed.is_(None), change.proposed_by != actor.id)
+        .where(in_or_below(change.path, actor.paths("finance")))
     )
 
 

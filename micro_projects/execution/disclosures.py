@@ -80,6 +80,12 @@ KINDS = (
         "objection.decide",
     ),
     DisclosureKind(
+        "project.speaker_changed",
+        N_("更换经办人"),
+        N_("街道专员提出、财务确认由另一个人替承接单位经办时公开：哪家单位、理由和查到的关联。"),
+        "project.confirm_speaker",
+    ),
+    DisclosureKind(
         "project.invite",
         N_("报价邀请"),
         N_("街道邀请报价时公开要求、方式和开启时间。"),

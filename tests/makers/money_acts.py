@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from datetime import date, datetime, timedelta
 from typing import Any, TypeVar
 
-from makers.projects import Works
+from makers.projects import Works, credit
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import check_actions as acceptance_check_actions
 from micro_projects.execution.budget import actions as budget_actions
@@ -24,6 +24,8 @@ from micro_projects.execution.ending import (
     termination_actions,
 )
 from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.funds.freezes import actions as freeze_actions
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.models import TopUp
@@ -52,6 +54,21 @@ Try = Callable[[Works, Actor, datetime, int], Any]
 T = TypeVar("T")
 WHY = "现场情况有变。"
 YUAN = (3_000, 7_000, 1_000, 4_000)
+
+
+def name_speaker(works: Works, by: Actor, now: datetime, n: int) -> None:
+    """The other one of those who act together is to speak for the firm."""
+    speaker_actions.propose(by, queries.contractor(credit(1)), "council01", WHY, now)
+
+
+def on_speaker(do: Callable[..., Any]) -> Try:
+    """What is decided about whoever was named."""
+
+    def tried(works: Works, by: Actor, now: datetime, n: int) -> None:
+        firm = queries.contractor(credit(1))
+        do(by, firm, found(firm_queries.open_change(firm.id), refusals.NO_SUCH_PART).id, now)
+
+    return tried
 
 
 def pick(things: Sequence[T], n: int) -> T:
@@ -265,6 +282,9 @@ ACTS: dict[str, tuple[Try, ...]] = {
         on_payment(payment_reversal_actions.decline_reversal, WHY),
     ),
     "project.return_payment": (on_payment(payment_actions.return_payment, WHY),),
+    "project.propose_speaker": (name_speaker,),
+    "project.confirm_speaker": (on_speaker(speaker_actions.confirm),),
+    "project.decline_speaker": (on_speaker(speaker_actions.decline),),
     "project.suspend": (suspend,),
     "project.propose_termination": (on(termination_actions.propose_termination, WHY, "nobody"),),
     "project.say_its_side": (on(termination_actions.say_its_side, WHY),),
@@ -287,5 +307,5 @@ ACTS: dict[str, tuple[Try, ...]] = {
 """By the act's name, in the order in which a project lives; what only spoils a payment comes last."""
 SPOIL = tuple(ACTS)[tuple(ACTS).index("project.propose_reversal") :]
 """Acts that take something back or stop it."""
-WORDS = {"project.say_impression", "project.answer_impression"}
-"""Acts that only say something; no payment asks for it."""
+WORDS = {"project.say_impression", "project.answer_impression", "project.read_speaker"}
+"""Acts that only say or show something; no payment asks for it."""

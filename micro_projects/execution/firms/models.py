@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
@@ -72,8 +72,43 @@ class Suspension(HasState, Base):
     ends_at: Mapped[datetime | None]
 
 
+class SpeakerChange(Base):
+    """Another person is to speak for a firm (更换经办人): an officer names them, finance decides."""
+
+    __tablename__ = "speaker_change"
+    __table_args__ = (
+        Index(
+            "uq_speaker_change_open",
+            "contractor_id",
+            unique=True,
+            sqlite_where=text("confirmed IS NULL"),
+            postgresql_where=text("confirmed IS NULL"),
+        ),
+        CheckConstraint("reason <> ''", name="reason"),
+        CheckConstraint(
+            "confirmed IS NULL OR NOT confirmed OR (decided_by IS NOT NULL AND decided_by <> proposed_by)",
+            name="two_people",
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"))
+    place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
+    """Of the officer's office: its finance decides."""
+    path: Mapped[str]
+    old_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    new_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    reason: Mapped[str]
+    proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    proposed_at: Mapped[datetime]
+    confirmed: Mapped[bool | None]
+    """None while it waits."""
+    decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    decided_at: Mapped[datetime | None]
+
+
 only_steps("suspension", SUSPENSION)
-for table in ("contractor", "firm_mark", "suspension"):
+for table in ("contractor", "firm_mark", "suspension", "speaker_change"):
     never_deleted(table)
 guard(
     "suspension_fixed",
@@ -102,5 +137,25 @@ guard(
     sqlite_if=(
         "OLD.until IS NOT NULL OR NEW.contractor_id <> OLD.contractor_id OR NEW.kind <> OLD.kind "
         "OR NEW.mark <> OLD.mark OR NEW.since <> OLD.since"
+    ),
+)
+guard(
+    "speaker_change_fixed",
+    "speaker_change",
+    when="UPDATE",
+    sqlite_if=(
+        "OLD.confirmed IS NOT NULL OR NEW.contractor_id <> OLD.contractor_id OR NEW.old_id <> OLD.old_id "
+        "OR NEW.new_id <> OLD.new_id OR NEW.reason <> OLD.reason OR NEW.proposed_by <> OLD.proposed_by"
+    ),
+)
+# Nobody comes to speak for another's firm but by two people.
+guard(
+    "contractor_speaker",
+    "contractor",
+    when="UPDATE",
+    columns="person_id",
+    sqlite_if=(
+        "NEW.person_id <> OLD.person_id AND NOT EXISTS (SELECT 1 FROM speaker_change s WHERE s.contractor_id = NEW.id "
+        "AND s.old_id = OLD.person_id AND s.new_id = NEW.person_id AND s.confirmed)"
     ),
 )

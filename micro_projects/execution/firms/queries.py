@@ -10,7 +10,16 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.execution.project.models import Contractor, Project, Quotation, Suspension
+from micro_projects.execution.firms.models import SpeakerChange
+from micro_projects.execution.project.models import (
+    Award,
+    Contractor,
+    Mending,
+    Procurement,
+    Project,
+    Quotation,
+    Suspension,
+)
 from micro_projects.extensions import db
 
 HOLDERS = "firm_holders"
@@ -119,3 +128,31 @@ def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[
             | Contractor.credit_code.startswith(words.upper(), autoescape=True)
         )
     return [(row[0], row[1]) for row in db.session.execute(query)]
+
+
+def open_change(contractor_id: int) -> SpeakerChange | None:
+    """Who was named to speak for a firm, while finance has not decided."""
+    query = select(SpeakerChange).where(SpeakerChange.contractor_id == contractor_id)
+    return db.session.scalar(query.where(SpeakerChange.confirmed.is_(None)))
+
+
+def compared_in(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:
+    """The opened invitations by which a firm has a project, or may still get it."""
+    won = select(Award.id).where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None)).exists()
+    query = (
+        select(Project, Procurement)
+        .join(Procurement, Procurement.project_id == Project.id)
+        .join(Quotation, Quotation.procurement_id == Procurement.id)
+        .where(Quotation.contractor_id == contractor_id, Quotation.amount.is_not(None))
+        .where(won | (Project.state == "procuring"))
+    )
+    return [(row[0], row[1]) for row in db.session.execute(query.order_by(Procurement.id))]
+
+
+def works_in(contractor_id: int) -> Sequence[Project]:
+    """The projects that a firm was awarded and did not lose, or mends in."""
+    won = select(Award.project_id).where(Award.contractor_id == contractor_id, Award.cancelled_at.is_(None))
+    mends = select(Mending.project_id).where(Mending.contractor_id == contractor_id)
+    return db.session.scalars(
+        select(Project).where(Project.id.in_(won.union(mends))).order_by(Project.id)
+    ).all()

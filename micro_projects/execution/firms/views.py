@@ -18,7 +18,7 @@ from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.kernel import text
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.acting import me, now
+from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
@@ -66,6 +66,7 @@ def contractor(credit_code: str) -> Any:
     firm = queries.contractor(credit_code)
     rows = page_queries.of_contractor(firm.id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda row: row[1].id)
+    by = me_or_none()
     here = url_for("projects.contractor", credit_code=credit_code)
     return render_template(
         "execution/contractor.html",
@@ -78,5 +79,6 @@ def contractor(credit_code: str) -> Any:
         next_url=f"{here}?after={page.next_key}" if page.next_key else "",
         states=STATES,
         tones=TONES,
+        in_office=by is not None and bool(by.roles & {"officer", "finance"}),
         now=now(),
     )

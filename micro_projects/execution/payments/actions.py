@@ -194,7 +194,7 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
     move(request, PAYMENT, "release", by=by, at=now, project=project.id, fen=request.amount.fen)
     waiting.meet(project, "release_payment", now, request.id)
     words = say(PAYMENT_RELEASED, title=project.title, number=request.number, amount=request.amount)
-    inbox.send([request.requested_by], words, url(project), now)
+    inbox.send([parties.payee(request)], words, url(project), now)
     _pay(by, project, request, now)
 
 
@@ -231,7 +231,7 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     waiting.meet(project, "verify_payment", now, request.id)
     waiting.meet(project, "release_payment", now, request.id)
     words = say(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
-    inbox.send([request.requested_by], words, url(project), now)
+    inbox.send([parties.payee(request)], words, url(project), now)
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_alone(project, contract) and request.kind not in KEPT:
         settlement_actions.let_ask(project, contract, claims.claim(project, contract, now), now)

@@ -143,7 +143,7 @@ def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None
     title = str(request.number)
     waiting.begin(project, "request_again", "contractor", now, due=due, ref_id=request.id, title=title)
     words = say(PAYMENT_REVERSED, title=project.title, number=request.number, amount=request.amount)
-    inbox.send([request.requested_by], words, url(project), now)
+    inbox.send([parties.payee(request)], words, url(project), now)
 
 
 def _facts(project: Project, request: PaymentRequest, made: Reversal) -> dict[str, Any]:

@@ -144,6 +144,22 @@ class Reason(Form):
     reason = TextAreaField(_l("理由"), [required(), at_most(1000), public], description=_l("理由会公开。"))
 
 
+class NameSpeaker(Form):
+    """Who is to speak for a firm, and why."""
+
+    account = StringField(
+        _l("新经办人的登录名"),
+        [required(), at_most(80)],
+        description=_l("这个账号要有承接单位的岗位，并且还没有经办任何单位。"),
+        filters=[narrow],
+    )
+    reason = TextAreaField(
+        _l("理由"),
+        [required(), at_most(1000), public],
+        description=_l("写明凭什么更换，如单位的书面委托。确认后会公开。"),
+    )
+
+
 class Suspend(Form):
     """Why work stands still, and until when."""
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from micro_projects.community.people import queries as people
 from micro_projects.execution.project import asked_queries, queries, refusals
-from micro_projects.execution.project.models import Contract, Contractor, Project, Termination
+from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project, Termination
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found, require
@@ -60,6 +60,11 @@ def with_firm(project: Project, person_id: int) -> set[int | None]:
     """Somebody, and whoever speaks for the firm under contract."""
     contract = queries.contract(project.id)
     return {person_id, queries.firm_person(contract.contractor_id)} if contract else {person_id}
+
+
+def payee(request: PaymentRequest) -> int:
+    """Who speaks now for the firm that asked: whoever wrote the request may have left."""
+    return queries.contractor(request.invoice_issuer).person_id
 
 
 def contract_in_force(project: Project) -> Contract:

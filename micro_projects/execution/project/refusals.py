@@ -19,7 +19,7 @@ CODE_FIXED = Refusal(
 CODE_TAKEN = Refusal(
     "code_taken",
     N_("这个统一社会信用代码已经登记。"),
-    N_("请核对代码；如被他人误登，请联系街道专员。"),
+    N_("请核对代码。原来的经办人离开了，或被他人误登的，请把您的登录名告诉街道专员，由街道更换经办人。"),
     422,
 )
 WRONG_CREDIT_CODE = Refusal(

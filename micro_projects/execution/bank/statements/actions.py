@@ -18,6 +18,7 @@ from micro_projects.execution.bank.models import BankLine, BankStatement, Paying
 from micro_projects.execution.bank.statements import known_queries, ledger_queries, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.file import Ready
+from micro_projects.execution.project import parties
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -145,5 +146,5 @@ def _tell(payment: statement_queries.SentOut, now: datetime) -> None:
     request = projects.payment(project.id, payment.number)
     sentence = say(letters.CAME_BACK, title=project.title, number=payment.number, amount=payment.amount)
     inbox.send(
-        [request.requested_by], sentence, f"/projects/{payment.project}/payments/{payment.number}", now
+        [parties.payee(request)], sentence, f"/projects/{payment.project}/payments/{payment.number}", now
     )

@@ -1,0 +1,169 @@
+"""Another person speaks for a firm (更换经办人): an officer names them, finance confirms, everybody can read why."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters import actions as inbox
+from micro_projects.community.people import actions as accounts
+from micro_projects.community.people import alike
+from micro_projects.community.people import queries as people
+from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms.models import Contractor, SpeakerChange
+from micro_projects.execution.procurement import rules as procurement_rules
+from micro_projects.execution.procurement import tie_queries
+from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
+from micro_projects.execution.project import parties, queries, refusals
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.web.access import NOT_ALLOWED, permit
+from micro_projects.web.sentence import say
+
+CHANGED = N_("%(firm)s换了经办人：街道专员提出，财务确认。合同和收款账户不变。")
+NAMED = N_(
+    "街道提出由另一个人替您经办%(firm)s的事，财务确认后生效。不对的，请马上告诉街道财务。理由：%(reason)s"
+)
+NO_LONGER = N_("%(firm)s换了经办人，您不再替它报价、提交节点或请款。理由：%(reason)s")
+FROM_NOW = N_("从现在起由您经办%(firm)s的事。请核对单位信息和收款账户；要改收款账户，仍由财务回拨电话核实。")
+DECLINED = N_("%(firm)s的经办人没有更换，仍是原来的人。")
+
+NOT_A_CONTRACTOR = Refusal(
+    "speaker_not_a_contractor",
+    N_("没有这个账号，或者它现在没有承接单位的岗位。"),
+    N_("请核对登录名；还没有账号或岗位的，请管理员先开通。"),
+    422,
+)
+SPEAKS_ALREADY = Refusal(
+    "speaks_already",
+    N_("这个账号已经是一家单位的经办人。"),
+    N_("一个账号只经办一家单位，请换一个账号。"),
+    422,
+)
+HAS_A_PART = Refusal(
+    "speaker_has_a_part",
+    N_("这个人是项目“%(title)s”的提案人或监督员，不能替它的承接单位经办。"),
+    N_("请这家单位另派一个人。"),
+    422,
+)
+NOT_APART = Refusal(
+    "speaker_not_apart",
+    N_("您与这家单位有关联，或者就是新的经办人，不能由您办理。"),
+    N_("请由另一位有权限的人办理。"),
+    403,
+)
+NAMED_ALREADY = Refusal(
+    "speaker_named", N_("已经提出了新的经办人，正在等财务确认。"), N_("要改的，请先退回那一次。")
+)
+NOBODY_NAMED = Refusal(
+    "no_speaker_named", N_("这次更换已经办完或退回。"), N_("请重新打开这一页，看现在的经办人是谁。")
+)
+
+
+def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime) -> SpeakerChange:
+    """An officer names the account, with a reason. Nothing changes yet; who speaks for the firm now is told."""
+    office = found(next((h for h in by.holdings if h.role == "officer"), None), NOT_ALLOWED)
+    permit(by, "project.propose_speaker", office.place_id, office.path)
+    require(firm_queries.open_change(firm.id) is None, NAMED_ALREADY)
+    require(reason.strip(), refusals.REASON_NEEDED)
+    new_id = found(people.account(login), NOT_A_CONTRACTOR).person_id
+    _require_fit(by, firm, new_id, now)
+    change = SpeakerChange(
+        contractor_id=firm.id,
+        place_id=office.place_id,
+        path=office.path,
+        old_id=firm.person_id,
+        new_id=new_id,
+        reason=reason,
+        proposed_by=by.id,
+        proposed_at=now,
+        confirmed=None,
+        decided_by=None,
+        decided_at=None,
+    )
+    db.session.add(change)
+    db.session.flush()
+    journal.write(by, "project.propose_speaker", None, now, **_noted(change))
+    inbox.send([firm.person_id], say(NAMED, firm=firm.name, reason=reason), _page(firm), now)
+    return change
+
+
+def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
+    """Finance agrees. The account the firm is paid to stays as it is: another one is called back as always."""
+    change = _open(firm, change_id)
+    permit(by, "project.confirm_speaker", change.place_id, change.path)
+    require(by.id != change.proposed_by, refusals.OWN_WORK)
+    accounts.require_own_hand(by, now)
+    _require_fit(by, firm, change.new_id, now)
+    change.confirmed, change.decided_by, change.decided_at = True, by.id, now
+    db.session.flush()
+    holders = firm_queries.known(firm).get("holders", "").splitlines()
+    firm.holders = firm_queries.sealed_holders(change.new_id, holders)
+    firm.person_id = change.new_id
+    db.session.flush()
+    journal.write(by, "project.confirm_speaker", None, now, **_noted(change))
+    words = say(CHANGED, firm=firm.name)
+    inbox.send([change.old_id], say(NO_LONGER, firm=firm.name, reason=change.reason), _page(firm), now)
+    inbox.send([change.new_id], say(FROM_NOW, firm=firm.name), "/contractor", now)
+    inbox.send([change.proposed_by], words, _page(firm), now)
+    facts = {
+        "contractor": {"credit_code": firm.credit_code, "name": firm.name},
+        "reason": said(change.reason),
+        "tied": _compared_anew(firm, now),
+    }
+    disclose(
+        "project.speaker_changed", words, place_id=change.place_id, path=change.path, at=now, facts=facts
+    )
+
+
+def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
+    """Finance does not agree, or an officer takes it back: all stays as it was."""
+    change = _open(firm, change_id)
+    permit(by, "project.decline_speaker", change.place_id, change.path)
+    change.confirmed, change.decided_by, change.decided_at = False, by.id, now
+    db.session.flush()
+    journal.write(by, "project.decline_speaker", None, now, **_noted(change))
+    told = sorted({change.old_id, change.proposed_by} - {by.id})
+    inbox.send(told, say(DECLINED, firm=firm.name), _page(firm), now)
+
+
+def _open(firm: Contractor, change_id: int) -> SpeakerChange:
+    """The very one that was looked at, not one proposed since."""
+    change = found(firm_queries.open_change(firm.id), NOBODY_NAMED)
+    require(change.id == change_id, NOBODY_NAMED)
+    return change
+
+
+def _require_fit(by: Actor, firm: Contractor, new_id: int, now: datetime) -> None:
+    """Asked at both steps, for days may lie between them."""
+    own = procurement_rules.Overseer(by.id, "", alike.marks_of([by.id])[by.id])
+    require(
+        by.id != new_id and not procurement_rules.ties(tie_queries.bidders([firm], now), [own]), NOT_APART
+    )
+    new = people.actor(new_id, now)
+    require(new is not None and "contractor" in new.roles, NOT_A_CONTRACTOR)
+    require(queries.contractor_of(new_id) is None, SPEAKS_ALREADY)
+    for project in firm_queries.works_in(firm.id):
+        require(
+            new_id not in {project.author_id, *parties.supervisors(project)}, HAS_A_PART, title=project.title
+        )
+
+
+def _compared_anew(firm: Contractor, now: datetime) -> list[dict[str, Any]]:
+    """Its ties to people, kept wherever it has or may get a project: who is tied does not award, check or pay."""
+    ties = []
+    for project, invitation in firm_queries.compared_in(firm.id):
+        ties += note_ties(project, invitation, [one for _, one in queries.quotations(invitation.id)], now)
+    return tie_facts(list(dict.fromkeys(ties)), [firm])
+
+
+def _noted(change: SpeakerChange) -> dict[str, Any]:
+    return {"contractor": change.contractor_id, "person": change.new_id, "place": change.place_id}
+
+
+def _page(firm: Contractor) -> str:
+    return f"/contractors/{firm.credit_code}"

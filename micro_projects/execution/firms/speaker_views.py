@@ -1,0 +1,68 @@
+"""Who speaks for a firm, and another person in their place: for officers and finance."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import redirect, render_template, request, url_for
+
+from micro_projects.community.people import queries as people
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms import speaker_actions
+from micro_projects.execution.project import queries
+from micro_projects.execution.project.forms import NameSpeaker
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.access import allow, may
+from micro_projects.web.acting import act, me
+from micro_projects.web.answering import handle_form
+from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
+
+
+@bp.route("/contractors/<credit_code>/speaker", methods=["GET", "POST"])
+@allow("project.read_speaker")
+def speaker(credit_code: str) -> Any:
+    """Who it is; an officer names another, finance sees whom."""
+    firm, form, by = queries.contractor(credit_code), NameSpeaker(), me()
+
+    def page(refused: Refused | None) -> str:
+        change = firm_queries.open_change(firm.id)
+        return render_template(
+            "execution/speaker.html",
+            firm=firm,
+            form=form,
+            change=change,
+            names=people.names([firm.person_id, *([change.new_id, change.proposed_by] if change else [])]),
+            proposes="officer" in by.roles,
+            confirms=change
+            and by.id != change.proposed_by
+            and may(by, "project.confirm_speaker", change.place_id, change.path),
+            declines=change and may(by, "project.decline_speaker", change.place_id, change.path),
+            extra=lines(refused),
+        )
+
+    return handle_form(
+        form,
+        lambda at: speaker_actions.propose(by, firm, form.account.data or "", form.reason.data or "", at),
+        page,
+        url_for("projects.speaker", credit_code=credit_code),
+    )
+
+
+@bp.post("/contractors/<credit_code>/speaker/confirm")
+@allow("project.confirm_speaker")
+def confirm_speaker(credit_code: str) -> Any:
+    """From now on the other person speaks for it."""
+    with publish() as at:
+        speaker_actions.confirm(me(), queries.contractor(credit_code), request.form.get("change", 0, int), at)
+    return redirect(url_for("projects.speaker", credit_code=credit_code), 303)
+
+
+@bp.post("/contractors/<credit_code>/speaker/decline")
+@allow("project.decline_speaker")
+def decline_speaker(credit_code: str) -> Any:
+    """All stays as it was."""
+    with act() as at:
+        speaker_actions.decline(me(), queries.contractor(credit_code), request.form.get("change", 0, int), at)
+    return redirect(url_for("projects.speaker", credit_code=credit_code), 303)

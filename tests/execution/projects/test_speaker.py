@@ -1,0 +1,131 @@
+"""When the person who speaks for a firm leaves, two offices put another in their place."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+import sqlalchemy as sa
+
+from makers.projects import SUPERVISOR, credit
+from makers.visits import Visits
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.execution.project import queries
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+
+if TYPE_CHECKING:
+    from makers.project_pages import ProjectPages
+    from makers.projects import Works
+    from micro_projects.demo.visitor import Page
+
+pytestmark = pytest.mark.founded
+PAGE = f"/contractors/{credit(1)}/speaker"
+
+
+@pytest.fixture
+def visits(works: Works) -> Visits:
+    return Visits(works.app, works.clock)
+
+
+def named(visits: Visits, login: str = "contractor4", status: int = 200) -> Page:
+    return visits.presses(
+        "officer", PAGE, "/speaker", status, account=login, reason="原经办人离职，有书面委托"
+    )
+
+
+def speaker() -> int:
+    db.session.rollback()
+    db.session.expire_all()
+    return queries.contractor(credit(1)).person_id
+
+
+def may_contract(works: Works, login: str) -> None:
+    with act() as now:
+        person, place = works.as_(login).id, works.founded.community
+        people_actions.hold(works.as_("admin"), place, person, "contractor", works.today(), None, now)
+
+
+@pytest.mark.each_database
+def test_the_successor_goes_on_where_the_other_stopped(
+    works: Works, visits: Visits, pages: ProjectPages
+) -> None:
+    works.to_execution().verified(1)
+    said = works.firm(1, holders=("钱股东",))
+    with act() as now:
+        firm_actions.register_contractor(works.as_("contractor1"), said, now)
+    number = works.requested("milestone", 3_000, 1)
+    typed = {name: getattr(said, name) for name in ("name", "credit_code", "address", "phone", "owner")}
+    assert (
+        "由街道更换经办人" in visits.presses("contractor4", "/contractor", "/contractor", 422, **typed).text
+    )
+    assert PAGE in visits.opens("officer", f"/contractors/{credit(1)}").html
+    assert PAGE not in visits.opens("", f"/contractors/{credit(1)}").html
+    assert "/confirm" not in named(visits).html
+    assert speaker() == works.as_("contractor1").id
+    assert "请马上告诉街道财务" in pages.letters("contractor1")
+    assert PAGE in visits.opens("finance", "/desk").html
+    visits.presses("finance", PAGE, "/confirm")
+    assert PAGE not in visits.opens("finance", "/desk").html
+    assert "您不再替它报价" in pages.letters("contractor1")
+    assert "从现在起由您经办" in pages.letters("contractor4")
+    assert "钱股东" in visits.opens("contractor4", "/contractor").html
+    assert (
+        db.session.scalar(sa.select(sa.func.count()).where(LogEntry.kind == "project.speaker_changed")) == 1
+    )
+    pages.press("worker1", f"/payments/{number}/return", reason="发票开错了")
+    assert "发票开错了" in pages.letters("contractor4")
+    assert "milestone:1" not in pages.opens("contractor1", "/payments/new").html
+    pages.press("contractor4", "/payments/new", what="milestone:1", amount="3000", number="N2")
+
+
+def test_not_everybody_can_be_named(works: Works, visits: Visits) -> None:
+    works.to_execution()
+    for login in ("resident01", SUPERVISOR, "officer"):
+        may_contract(works, login)
+    for login, status, why in (
+        ("nobody", 422, "没有这个账号"),
+        ("worker1", 422, "没有承接单位的岗位"),
+        ("contractor2", 422, "已经是一家单位的经办人"),
+        ("resident01", 422, "提案人或监督员"),
+        (SUPERVISOR, 422, "提案人或监督员"),
+        ("officer", 403, "就是新的经办人"),
+    ):
+        assert why in named(visits, login, status).text
+    visits.sees("contractor4", PAGE, 403)
+    visits.sends("finance", PAGE, 403, account="contractor4", reason="换人")
+
+
+def test_finance_confirms_only_what_it_saw_and_what_still_holds(works: Works, visits: Visits) -> None:
+    works.registered(1)
+    waiting = named(visits)
+    seen = visits.opens("finance", PAGE)
+    visits.presses("officer", waiting, "/decline")
+    named(visits, "contractor3")
+    visits.presses("finance", seen, "/confirm", 409)
+    visits.sends("officer2", f"{PAGE}/confirm", 403)
+    works.registered(3)
+    assert "已经是一家单位的经办人" in visits.presses("finance", PAGE, "/confirm", 422).text
+    visits.presses("finance", PAGE, "/decline")
+    assert speaker() == works.as_("contractor1").id
+
+
+def test_who_is_tied_to_the_firm_does_not_confirm(works: Works, visits: Visits) -> None:
+    with act() as now:
+        said = works.firm(1, owner=people.secret(works.as_("finance").id, "name"))
+        firm_actions.register_contractor(works.as_("contractor1"), said, now)
+    named(visits)
+    assert "您与这家单位有关联" in visits.presses("finance", PAGE, "/confirm", 403).text
+
+
+def test_the_firm_is_compared_anew(works: Works, visits: Visits, pages: ProjectPages) -> None:
+    works.to_execution().verified(1)
+    number = works.requested("milestone", 3_000, 1)
+    may_contract(works, "worker1")
+    named(visits, "worker1")
+    visits.presses("finance", PAGE, "/confirm")
+    assert "由同一个人代表" in pages.read("", "/procurement")
+    visits.sends("worker1", f"/projects/{works.code}/payments/{number}/verify", 403)
