@@ -1,0 +1,36 @@
+"""What a past project cost is put right by 0036 where its final account left something owed, and back."""
+
+from __future__ import annotations
+
+import pytest
+import sqlalchemy as sa
+
+from micro_projects import migrating
+from support.old_rows import old_rows
+
+pytestmark = pytest.mark.each_database
+OWED = {11: 0, 12: 7_000}
+
+
+def costs(engine: sa.Engine) -> list[int]:
+    with engine.connect() as connection:
+        return list(connection.scalars(sa.text("SELECT cost FROM past_project ORDER BY project_id")))
+
+
+def test_the_cost_includes_what_was_left_owed(databases, database_kind) -> None:
+    engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
+    migrating.upgrade(engine, "0035")
+    with old_rows(engine) as rows:
+        rows.put("place", id=1, level="community", path="QH/")
+        rows.put("person", id=1)
+        for project, owed in OWED.items():
+            rows.put("subject", id=project + 10, kind="proposal", code=f"QH-{project}", path="QH/")
+            rows.put("proposal", id=project + 10, state="approved", kind="goods")
+            rows.put("subject", id=project, kind="project", code=f"QH-{project}", path="QH/")
+            rows.put("project", id=project, proposal_id=project + 10, state="closed", kind="goods")
+            rows.put("settlement", project_id=project, paid=6_000, retention=500, owed=owed)
+            rows.put("past_project", project_id=project, kind="goods", quantity=1_000, cost=6_500)
+    migrating.upgrade(engine)
+    assert costs(engine) == [6_500, 13_500]
+    migrating.downgrade(engine, "0035")
+    assert costs(engine) == [6_500, 6_500]
