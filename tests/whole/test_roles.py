@@ -119,6 +119,8 @@ def _may_somewhere(who, name: str) -> bool:  # type: ignore[no-untyped-def]
 
 TELL_NOTHING = {"neighbourhood.phone_answer", "people.roll_sample", "voting.simulation_sample"}
 """Pages of another community that an office may open: sample files, and one that says it is not theirs."""
+OF_NO_COMMUNITY = {"projects.speaker"}
+"""Firms are the whole district's."""
 
 
 def test_every_office_of_another_community_opens_no_more_than_a_resident(app: Flask, founded) -> None:
@@ -136,7 +138,7 @@ def test_every_office_of_another_community_opens_no_more_than_a_resident(app: Fl
         for role in ROLES:
             hold(CLOCK_ACTOR, founded.other, person, role, since, None, now)
     assert len(before) > 80
-    assert opened() - before == TELL_NOTHING
+    assert opened() - before == TELL_NOTHING | OF_NO_COMMUNITY
 
 
 @pytest.mark.parametrize("path", ["/c/FT-LH/roll", "/c/FT-LH/cycles/new", "/c/FT-LH/sessions/new"])

@@ -248,6 +248,7 @@ WORDS = talking_acts.WORDS | {
     "proposal.settle": N_("异议后的处理完成"),
     "proposal.set_point": N_("在地图上标位置"),
     "proposal.show_similar": N_("查看相似提案"),
+    "proposal.stop": N_("异议成立，应急立项作废"),
     "proposal.submit": N_("提交提案"),
     "proposal.support": N_("附议"),
     "proposal.void": N_("投票作废"),
