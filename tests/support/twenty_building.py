@@ -195,7 +195,7 @@ def _replace(stage: Stage, cast: Cast) -> None:
         stage.by(one.contractor).submit(f"{one.path}/termination/side", "/side", text="我们同意。")
         stage.by("finance").submit(f"{one.path}/replace/decision", "/decision", replace="yes")
         stage.by("finance").submit(f"{one.path}/reclaim", "/reclaim")  # the advance it did not earn: ¥6,000
-        buying.invite_again(stage, one, {4: NEXT_CONTRACT}, opens)
+        buying.invite_again(stage, one, {1: NEXT_CONTRACT}, opens)
 
 
 def take_over(stage: Stage, cast: Cast) -> None:

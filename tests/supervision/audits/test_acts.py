@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import ast
-import gc
 import re
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -29,14 +29,16 @@ def written() -> Iterator[str]:
 
 def moved() -> Iterator[str]:
     """The acts of every transition table of the application."""
-    for found in gc.get_objects():
-        if isinstance(found, Machine) and type(found).__module__.startswith("micro_projects"):
+    ours = [module for name, module in sys.modules.items() if name.startswith("micro_projects.")]
+    for found in (value for module in ours for value in vars(module).values()):
+        if type(found) is Machine:
             yield from (f"{found.kind}.{step.act}" for step in found.steps)
 
 
 def test_every_act_has_words(app: Flask) -> None:
-    acts = {*written(), *(act for act in moved() if not act.startswith("thing."))}
+    acts = {*written(), *moved()}
     assert len(acts) > 150
+    assert "proposal.ratify" in acts
     assert sorted(acts - WORDS.keys()) == []
 
 
