@@ -17,6 +17,7 @@ from micro_projects.community.people import joining_actions, office_queries
 from micro_projects.community.people.activation import queries as activation
 from micro_projects.deliberation.viewpoints.arguments import queries as arguments
 from micro_projects.disclosure import desk_queries as desk
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices import correcting, page_queries
 from micro_projects.disclosure.open_data import queries as open_data
 from micro_projects.execution.bank.differences import queries as differences
@@ -68,16 +69,25 @@ ASKED = {
 }
 
 
-@pytest.mark.parametrize("what", ASKED)
-def test_it_is_found_by_an_index(inside, what):
+def plan_of(work):
     asked = []
     event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append(said[2:4]))
-    ASKED[what]()
+    work()
     ask = db.session.connection().exec_driver_sql
     questions = [one for one in asked if one[0].startswith(("SELECT", "WITH"))]
     plan = [row[3] for question, told in questions for row in ask(f"EXPLAIN QUERY PLAN {question}", told)]
     assert plan
-    assert [step for step in plan if ALL_OF_IT.search(step)] == []
+    return plan
+
+
+@pytest.mark.parametrize("what", ASKED)
+def test_it_is_found_by_an_index(inside, what):
+    assert [step for step in plan_of(ASKED[what]) if ALL_OF_IT.search(step)] == []
+
+
+def test_what_holds_a_cycle_is_looked_for_among_its_own_notices(inside):
+    """Each tick asks it of every cycle; notices without a period are never let go, and only get more."""
+    assert [step for step in plan_of(lambda: notices.unfinished(1)) if "released_at" in step] == []
 
 
 def steps(plan):

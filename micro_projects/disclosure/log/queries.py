@@ -175,8 +175,8 @@ def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
     """That an objection to one of a cycle's notices is open, or that its result can still be objected to."""
     objected = select(Objection.id).join(Notice, Notice.id == Objection.notice_id)
     objected = objected.where(Notice.cycle_id == cycle_id, Objection.state.in_(OPEN_STATES))
-    result = select(Notice.id).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-    result = result.where(Notice.cycle_id == cycle_id, Notice.kind == "D3", gate_to_come())
+    of_it = exists().where(NoticeSubject.notice_id == Notice.id, gate_to_come()).correlate(Notice)
+    result = select(Notice.id).where(Notice.cycle_id == cycle_id, Notice.kind == "D3", of_it)
     return objected.exists() | result.exists()
 
 
