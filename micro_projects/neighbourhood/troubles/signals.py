@@ -17,7 +17,7 @@ from micro_projects.neighbourhood import disclosing, letters, queries
 from micro_projects.neighbourhood.actions import dispatch, register
 from micro_projects.neighbourhood.dispatching import invite, note
 from micro_projects.neighbourhood.lists import queries as lists
-from micro_projects.neighbourhood.models import Matter, MatterTurn
+from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import ABOVE, MACHINE
 from micro_projects.neighbourhood.troubles import rules
 from micro_projects.statements import another
@@ -95,11 +95,6 @@ def gather(by: Actor, matter: Matter, now: datetime) -> None:
     permit(by, "matter.gather", matter.place_id, matter.path)
     _move_along(matter)
     journal.write(by, "matter.gather", matter.ref, now)
-
-
-def course(signal: Matter) -> Sequence[MatterTurn]:
-    """One time line: what was reported by each, then what is done about all of it."""
-    return queries.course(signal)
 
 
 def in_charge(signal: Matter, now: datetime) -> list[str]:

@@ -150,7 +150,7 @@ def test_five_of_a_kind_raise_one_signal(here: Neighbourhood) -> None:
     signal = queries.by_id(last.signal_id)
     assert (signal.kind, signal.office, signal.about_title) == ("signal", "worker", "井盖缺失（莲花社区）")
     assert told(here, "officer", "请您协办")
-    assert len(signals.course(signal)) == 6 + 2  # what each reported, what is done
+    assert len(queries.course(signal)) == 6 + 2  # what each reported, what is done
     assert here.as_("worker1").name in signals.in_charge(signal, here.now)
     signal = here.says(here.answer(signal, "worker1"), False, "resident07")  # any of them
     assert (signal.state, signal.reopened) == ("dispatched", 1)
