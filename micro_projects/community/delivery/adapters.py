@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 PATIENCE = 20
 """Seconds for one answer."""
 _LATER = (408, 425, 429)
+_NO_SUCH_USER = 81013
+"""WeCom's number for a message of whose receivers it knows none."""
 
 
 class NotTaken(Exception):  # noqa: N818 - reads as what happened
@@ -119,12 +121,17 @@ def _post(url: str, body: Any, headers: Mapping[str, str], params: Mapping[str, 
         )
     except httpx.HTTPError as no:
         raise NotTaken(f"{type(no).__name__}: {no}") from no
-    if answer.status_code >= 400:
+    if not answer.is_success:
         wrong = 400 <= answer.status_code < 500 and answer.status_code not in _LATER
         raise NotTaken(f"{answer.status_code} {answer.text}", for_good=wrong)
-    said = answer.json() if answer.headers.get("Content-Type", "").startswith("application/json") else {}
+    try:
+        said = answer.json() if answer.headers.get("Content-Type", "").startswith("application/json") else {}
+    except ValueError:  # taken, without a word
+        said = {}
     if isinstance(said, dict) and said.get("errcode"):
-        raise NotTaken(f"{said['errcode']} {said.get('errmsg', '')}")
+        raise NotTaken(
+            f"{said['errcode']} {said.get('errmsg', '')}", for_good=said["errcode"] == _NO_SUCH_USER
+        )
     return said
 
 

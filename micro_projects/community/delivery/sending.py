@@ -105,6 +105,9 @@ def _ask(channels: Mapping[str, Send], one: _Taken) -> NotTaken | None:
         channels[one.channel](one.address, one.message)
     except NotTaken as no:
         return no
+    except Exception as broken:  # else the answers of all that were taken with it are lost
+        _log.exception("message %s is not sent", one.message.key)
+        return NotTaken(type(broken).__name__)
     return None
 
 
@@ -157,4 +160,5 @@ def composed(one: Dispatch, base_url: str, code: str = "") -> Message:
         said.append(_(_MORE) % {"number": len(texts) - most, "url": f"{base_url}/letters"})
     between = " " if one.channel == "sms" else "\n\n"
     text = between.join(said).replace("\n", " ") if one.channel == "sms" else between.join(said)
-    return Message(one.key, _(_SUBJECT) % {"what": _(_CODE) if code else texts[0][0][:60]}, text)
+    what = _(_CODE) if code else " ".join(texts[0][0].split())[:60]
+    return Message(one.key, _(_SUBJECT) % {"what": what}, text)

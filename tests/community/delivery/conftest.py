@@ -30,11 +30,13 @@ class Provider:
     """Path and body of each request."""
     answers: list[int] = field(default_factory=list)
     """Statuses for the next requests; then 200."""
+    body: bytes = b'{"errcode": 0}'
+    """What a message is answered with."""
 
     async def handle_RCPT(self, server: Any, session: Any, envelope: Any, to: str, options: Any) -> str:
         """Nobody lives at gone@."""
         if to.startswith("gone@"):
-            return "550 no such person"
+            return f"550 <{to}>: no such person"
         envelope.rcpt_tos.append(to)
         return "250 OK"
 
@@ -56,16 +58,15 @@ def provider() -> Iterator[Provider]:
 
     class Answering(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            self._answer({"errcode": 0, "access_token": "t"})
+            self._answer(b'{"errcode": 0, "access_token": "t"}')
 
         def do_POST(self) -> None:
             body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
             asked = urlsplit(self.path)
             made.told.append((asked.path, body | {k: v[0] for k, v in parse_qs(asked.query).items()}))
-            self._answer({"errcode": 0})
+            self._answer(made.body)
 
-        def _answer(self, said: Any) -> None:
-            written = json.dumps(said).encode()
+        def _answer(self, written: bytes) -> None:
             self.send_response(made.answers.pop(0) if made.answers and self.command == "POST" else 200)
             self.send_header("Content-Type", "application/json")
             self.send_header("Content-Length", str(len(written)))

@@ -1,0 +1,74 @@
+"""Each message comes to its own end, whatever a provider answers, and wakes nobody."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from makers import counter
+from makers.visits import Visits
+from micro_projects.clockwork import tick
+from micro_projects.community.delivery import actions, adapters, sending
+from micro_projects.community.delivery.models import Dispatch
+from micro_projects.community.letters import actions as inbox
+from micro_projects.community.people import queries as people
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def visits(inside, clock, founded):
+    return Visits(inside, clock)
+
+
+def written(visits, login, channel, address="", words="请答复。"):
+    """A letter waits in the queue."""
+    with act() as at:
+        who = people.actor(people.account(login).person_id, at)
+        actions.choose(who, channel, 0, address, at)
+        inbox.send([who.id], say("%(words)s", words=words), "/desk", at, at_once=True)
+    tick(visits.app)
+
+
+def sent(visits, after=timedelta(), **other):
+    """How all messages stand once the sender has been at them."""
+    visits.clock.forward(after)
+    sending.send_due(visits.app, {**adapters.configured(visits.app.extensions["settings"]), **other})
+    counter.fresh()
+    return [one.state for one in db.session.query(Dispatch).order_by(Dispatch.id)]
+
+
+def test_words_of_several_lines_leave_by_e_mail(visits, provider):
+    written(visits, "resident02", "mail", "two@example.cn", "没有通过：\n不在本社区。")
+    assert sent(visits) == ["sent"]
+    assert provider.mails[0]["Subject"] == "社区微实事：没有通过： 不在本社区。"
+
+
+@pytest.mark.parametrize(
+    ("channel", "status", "body", "state"),
+    [
+        ("sms", 202, b"", "sent"),
+        ("sms", 301, b"{}", "waiting"),
+        ("wecom", 200, b'{"errcode": 81013, "invaliduser": "two"}', "given_up"),
+    ],
+)
+def test_an_answer_is_taken_for_what_it_says(visits, provider, channel, status, body, state):
+    provider.answers, provider.body = [status], body
+    written(visits, "resident02", channel, "two")
+    assert sent(visits) == [state]
+
+
+def test_one_message_that_breaks_its_channel_has_no_other_sent_again(visits, provider):
+    def breaks(to, message):
+        raise ValueError
+
+    written(visits, "resident02", "mail", "two@example.cn")
+    written(visits, "resident03", "sms")
+    assert sent(visits, mail=breaks) == ["waiting", "sent"]
+    for _ in range(6):
+        states = sent(visits, timedelta(days=1), mail=breaks)
+    assert (states, len(provider.sms)) == (["given_up", "sent"], 1)
