@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import logging
+import re
 import threading
 from collections.abc import Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
@@ -104,7 +105,8 @@ def _ask(channels: Mapping[str, Send], one: _Taken) -> NotTaken | None:
     try:
         channels[one.channel](one.address, one.message)
     except NotTaken as no:
-        return no
+        without = re.sub(re.escape(one.address), "…", str(no), flags=re.IGNORECASE)  # it is kept and shown
+        return NotTaken(without, for_good=no.for_good)
     except Exception as broken:  # else the answers of all that were taken with it are lost
         _log.exception("message %s is not sent", one.message.key)
         return NotTaken(type(broken).__name__)

@@ -72,3 +72,11 @@ def test_one_message_that_breaks_its_channel_has_no_other_sent_again(visits, pro
     for _ in range(6):
         states = sent(visits, timedelta(days=1), mail=breaks)
     assert (states, len(provider.sms)) == (["given_up", "sent"], 1)
+
+
+def test_an_address_that_a_provider_repeats_is_neither_kept_nor_shown(visits, provider):
+    written(visits, "resident02", "mail", "gone@example.cn")
+    assert sent(visits) == ["given_up"]
+    page = visits.sees("admin", "/delivery")
+    assert "no such person" in page
+    assert "gone@" not in page + db.session.query(Dispatch).one().error
