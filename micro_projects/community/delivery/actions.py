@@ -171,10 +171,10 @@ def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) 
     for activation, code in leaving:
         said = say(CODE, until=activation.expires_at)
         lines: list[canonical.Value] = [{"facts": said.kept(), "msgid": said.msgid, "url": ADDRESS}]
-        row = _dispatch(f"code-{activation.id}", activation.channel, lines, activation.expires_at, now)
+        key = f"{rules.ASKED if waited_for else ''}code-{activation.id}"
+        row = _dispatch(key, activation.channel, lines, activation.expires_at, now)
         rows.append(
             row
-            | ({"next_at": now} if waited_for else {})
             | {
                 "person_id": activation.person_id,
                 "activation_id": activation.id,
@@ -187,11 +187,8 @@ def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) 
 def send_phone_code(person_id: int, phone: str, code: str, until: datetime, now: datetime) -> None:
     """A code to a telephone that somebody says is theirs; it is on no roll yet, so it is sealed with the code."""
     lines: list[canonical.Value] = [{"facts": {}, "msgid": PHONE_CODE, "url": ""}]
-    row = _dispatch(f"phone-{token_hex(8)}", "sms", lines, until, now)
-    row |= {
-        "next_at": now,
-        "sealed": vault().seal(queries.keys([person_id])[person_id], queries.CODE, f"{code} {phone}"),
-    }
+    row = _dispatch(f"{rules.ASKED}phone-{token_hex(8)}", "sms", lines, until, now)
+    row["sealed"] = vault().seal(queries.keys([person_id])[person_id], queries.CODE, f"{code} {phone}")
     db.session.add(Dispatch(person_id=person_id, **row))
 
 
@@ -206,7 +203,7 @@ def _dispatch(
         "until": until,
         "state": "waiting",
         "tries": 0,
-        "next_at": rules.awake(now, ZONE),
+        "next_at": rules.may_leave(key, now, now, ZONE),
         "sent_at": None,
         "error": "",
     }

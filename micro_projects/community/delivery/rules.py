@@ -23,6 +23,8 @@ STATES = {
 }
 PAUSES = tuple(timedelta(minutes=m) for m in (1, 5, 30, 120, 480, 1440))
 """After each try that failed for a reason that may pass; then it is given up."""
+ASKED, WAITED = "asked-", timedelta(hours=1)
+"""How the key of a message begins that somebody waits for, and for how long they do."""
 SENT_ON = 50
 """To about so many people one act sends their letters on."""
 AT_ONCE = 150
@@ -54,6 +56,11 @@ def awake(at: datetime, zone: tzinfo) -> datetime:
         morning = there + timedelta(days=1)
         return morning.replace(hour=8, minute=0, second=0, microsecond=0).astimezone(at.tzinfo)
     return at
+
+
+def may_leave(key: str, written: datetime, at: datetime, zone: tzinfo) -> datetime:
+    """The same for one message: who waits for theirs is not disturbed by it."""
+    return at if key.startswith(ASKED) and at - written < WAITED else awake(at, zone)
 
 
 def next_try(tries: int, now: datetime) -> datetime | None:

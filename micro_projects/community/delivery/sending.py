@@ -6,7 +6,7 @@ import json
 import logging
 import re
 import threading
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 from typing import Any, NamedTuple
@@ -60,7 +60,8 @@ def send_due(app: Flask, channels: Mapping[str, Send]) -> int:
     """
     with app.app_context(), force_locale("zh"):
         with act() as at:
-            taken = _take(at, app.extensions["settings"].base_url)
+            due = queries.due(at, AT_ONCE)
+            taken = _take(due, at, app.extensions["settings"].base_url)
         if taken:
             with ThreadPoolExecutor(SIDE_BY_SIDE) as people:
                 answers = list(people.map(lambda one: _ask(channels, one), taken))
@@ -70,7 +71,7 @@ def send_due(app: Flask, channels: Mapping[str, Send]) -> int:
                     _note(tried[one.id], no, at)
                 _note_codes(tried.values(), at)
         db.session.remove()
-    return len(taken)
+    return len(due)
 
 
 class _Taken(NamedTuple):
@@ -80,8 +81,7 @@ class _Taken(NamedTuple):
     message: Message
 
 
-def _take(at: datetime, base_url: str) -> list[_Taken]:
-    due = queries.due(at, AT_ONCE)
+def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
     addresses, codes = queries.addresses(due), queries.codes(due)
     taken = []
     for one in due:
@@ -89,6 +89,9 @@ def _take(at: datetime, base_url: str) -> list[_Taken]:
         superseded = one.sealed is not None and not code
         if superseded or (one.until is not None and at >= one.until):
             _end(one, "late")
+            continue
+        if (morning := rules.may_leave(one.key, one.at, at, ZONE)) > at:
+            one.next_at = morning
             continue
         one.tries += 1
         one.next_at = rules.next_try(one.tries, at) or at
@@ -127,7 +130,7 @@ def _note(one: Dispatch, no: NotTaken | None, at: datetime) -> None:
     if later is None:
         _end(one, "given_up")
     else:
-        one.next_at = rules.awake(later, ZONE)
+        one.next_at = rules.may_leave(one.key, one.at, later, ZONE)
 
 
 def _end(one: Dispatch, state: str) -> None:

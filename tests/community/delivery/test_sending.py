@@ -80,3 +80,21 @@ def test_an_address_that_a_provider_repeats_is_neither_kept_nor_shown(visits, pr
     page = visits.sees("admin", "/delivery")
     assert "no such person" in page
     assert "gone@" not in page + db.session.query(Dispatch).one().error
+
+
+def test_what_did_not_leave_by_the_evening_waits_for_the_morning(visits, provider):
+    written(visits, "resident02", "sms")
+    assert sent(visits, timedelta(hours=14)) == ["waiting"]
+    assert sent(visits, timedelta(hours=9)) == ["sent"]
+
+
+def test_a_code_that_somebody_waits_for_is_tried_again_at_night_for_an_hour(visits, provider):
+    visits.clock.forward(timedelta(hours=13))
+    counter.add(visits)
+    provider.answers += [503]
+    visits.sends("", "/register", name=counter.NAME, national_id=counter.NUMBER, phone=counter.PHONE)
+    assert sent(visits) == ["waiting"]
+    assert sent(visits, timedelta(minutes=1)) == ["sent"]
+    (other,) = people.persons([counter.person_of("resident05")])
+    visits.sends("worker1", f"/people/FT-LH/codes/{other.token}")
+    assert sent(visits, timedelta(hours=2)) == ["sent", "waiting"]
