@@ -27,8 +27,12 @@ EVENING = 18
 
 
 def weight(facts: Mapping[str, Any], now: datetime) -> int:
-    """A message that names a time to come has a deadline."""
-    return DEADLINE if any(isinstance(v, datetime) and v > now for v in facts.values()) else ORDINARY
+    """A message that names a time to come has a deadline: when something ends, or a meeting begins."""
+    named = (
+        datetime.fromisoformat(v["moment"]) if isinstance(v, dict) and "moment" in v else v
+        for v in facts.values()
+    )
+    return DEADLINE if any(isinstance(v, datetime) and v > now for v in named) else ORDINARY
 
 
 def tell_at(weight: int, now: datetime, zone: tzinfo) -> datetime:

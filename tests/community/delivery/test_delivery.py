@@ -14,6 +14,7 @@ from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
+from micro_projects.deliberation.council.letters import CALLED
 from micro_projects.demo.founding import OTHER
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -212,3 +213,13 @@ def test_letters_of_many_are_sent_on_by_a_few_acts_each_as_they_chose(story, pro
         (phone, f"请{person}") for phone, person in zip(phones, many, strict=True)
     ]
     assert [mail["To"] for mail in provider.mails] == ["two@example.cn"]
+
+
+@pytest.mark.parametrize(("days", "told"), [(3, 1), (-3, 0)])
+def test_who_chose_nothing_hears_at_once_of_a_meeting_to_come(story, provider, days, told):
+    with act() as at:
+        starts = {"moment": (at + timedelta(days=days)).isoformat()}
+        called = say(CALLED, session="FT-LH-2026-S1", at=starts, venue="活动室")
+        inbox.send([story.actor("resident02").id], called, "/desk", at)
+    sent(story.app)
+    assert len(provider.sms) == told
