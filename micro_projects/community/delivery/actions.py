@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from secrets import token_hex
 
@@ -13,6 +13,7 @@ from micro_projects.community.delivery.models import Announcement, DeliveryChoic
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.queries import pages
 from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.activation.letters import CODE, PHONE_CODE
@@ -137,12 +138,13 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
     for one in letters:
         theirs.setdefault(one.person_id, []).append(one)
     chosen, rows = queries.choices([*theirs]), []
+    followed = pages({one.subject_id for one in letters if one.subject_id})
     for channel in sorted({one.channel for one in chosen.values()} & queries.channels()):
         addresses = secrets(
             [person for person in theirs if chosen[person].channel == channel], ADDRESSES[channel]
         )
         for person, address in addresses.items():
-            if address and (lines := _wanted(theirs[person], chosen[person].least)):
+            if address and (lines := _wanted(theirs[person], chosen[person].least, followed)):
                 key = f"{person}-{max(one.id for one in theirs[person])}"
                 rows.append({"person_id": person, **_dispatch(key, channel, lines, None, now)})
     if rows:
@@ -153,9 +155,13 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
         )
 
 
-def _wanted(letters: Iterable[Letter], least: int) -> list[canonical.Value]:
+def _wanted(letters: Iterable[Letter], least: int, followed: Mapping[int, str]) -> list[canonical.Value]:
     return [
-        {"facts": canonical.load(one.facts.encode()), "msgid": one.msgid, "url": one.url}
+        {
+            "facts": canonical.load(one.facts.encode()),
+            "msgid": one.msgid,
+            "url": followed.get(one.subject_id or 0, one.url),
+        }
         for one in letters
         if one.weight >= least and one.read_at is None
     ]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import datetime
@@ -76,6 +76,21 @@ def titles(subjects: Iterable[Subject]) -> dict[int, str]:
         rows = db.session.execute(select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(others)))
         named |= {row[0]: row[1] for row in rows}
     return named
+
+
+def pages(subject_ids: Collection[int]) -> dict[int, str]:
+    """Where followed subjects are read, by id: where their letters lead."""
+    if not subject_ids:
+        return {}
+    rows = db.session.execute(
+        select(SubjectRow.id, SubjectRow.kind).where(SubjectRow.id.in_(subject_ids))
+    ).all()
+    return {
+        id_: one.url
+        for kind in sorted({row.kind for row in rows})
+        if calls.knows("describe", kind)
+        for id_, one in calls("describe", kind, [row.id for row in rows if row.kind == kind]).items()
+    }
 
 
 def letter(person_id: int, letter_id: int) -> Letter:

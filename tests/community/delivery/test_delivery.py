@@ -10,6 +10,7 @@ from micro_projects.clockwork import tick
 from micro_projects.community.delivery import actions, adapters, rules, sending
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.letters import actions as inbox
+from micro_projects.community.letters import answers
 from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.models import Person
@@ -213,6 +214,23 @@ def test_letters_of_many_are_sent_on_by_a_few_acts_each_as_they_chose(story, pro
         (phone, f"请{person}") for phone, person in zip(phones, many, strict=True)
     ]
     assert [mail["To"] for mail in provider.mails] == ["two@example.cn"]
+
+
+def test_each_thing_that_is_followed_has_its_line_and_its_link(story, provider, clock):
+    story.open_cycle()
+    story.ask_for_ideas()
+    followed = [story.propose(title, 40_000) for title in ("长者饭堂", "夜间照明")]
+    sent(story.app)
+    choose(story, "resident30", "mail", address="thirty@example.cn")
+    with act() as at:
+        for one in followed:
+            inbox.let_follow([story.actor("resident30").id], one.ref, at)
+            answers.moved(one, "screen_in", at)
+    sent(story.app, clock, timedelta(days=1))
+    (text,) = [mail.get_content() for mail in provider.mails]
+    for one in followed:
+        assert f"《{one.title}》" in text
+        assert f"http://127.0.0.1/proposals/{one.code}" in text
 
 
 @pytest.mark.parametrize(("days", "told"), [(3, 1), (-3, 0)])
