@@ -34,12 +34,17 @@ from micro_projects.web.sentence import Sentence, say
 from micro_projects.web.show import ZONE
 
 
-def choose(by: Actor, channel: str, least: int, address: str, now: datetime) -> None:
-    """How somebody hears from now on; `address` where the channel needs one that is not on the roll."""
+def choose(by: Actor, channel: str, least: int, address: str, now: datetime, **others: str) -> None:
+    """How somebody hears from now on; `address` where the channel needs one that is not on the roll.
+
+    `others`: their addresses by channel, whichever is chosen; an empty one is deleted.
+    """
     permit(by, "delivery.choose", 0, "")
     require(not channel or channel in queries.channels() & rules.CHANNELS.keys(), rules.NO_CHANNEL)
     if channel and channel != "sms" and address:
-        people.keep_secret(by.id, ADDRESSES[channel], address)
+        others[channel] = address
+    for one, typed in others.items():
+        people.keep_address(by.id, ADDRESSES[one], typed, now)
     require(not channel or queries.address(by.id, channel), rules.NO_ADDRESS)
     db.session.merge(DeliveryChoice(person_id=by.id, channel=channel, least=least))
     journal.write(by, "delivery.choose", None, now, channel=channel, least=least)

@@ -47,10 +47,12 @@ def choose() -> Any:
         )
 
     channel = form.channel.data or ""
-    address = {"mail": form.mail.data, "wecom": form.wecom.data}.get(channel) or ""
+    typed = {
+        one.name: one.data or "" for one in (form.mail, form.wecom) if one.name in open_ and one.raw_data
+    }
     return handle_form(
         form,
-        lambda at: actions.choose(me(), channel, form.least.data or 0, address, at),
+        lambda at: actions.choose(me(), channel, form.least.data or 0, "", at, **typed),
         page,
         url_for("letters.inbox"),
     )

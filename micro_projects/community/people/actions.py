@@ -146,6 +146,19 @@ def keep_secret(person_id: int, kind: str, value: str) -> None:
     db.session.flush()
 
 
+def keep_address(person_id: int, kind: str, value: str, now: datetime) -> None:
+    """Where messages go; empty: nowhere. A code that went to another address ends. The caller's act is journalled."""
+    if value == (queries.secret(person_id, kind) or ""):
+        return
+    ending.end_sent([person_id], [kind], now)
+    if value:
+        keep_secret(person_id, kind, value)
+    else:
+        db.session.execute(
+            delete(PersonSecret).where(PersonSecret.person_id == person_id, PersonSecret.kind == kind)
+        )
+
+
 def name_in_full(person_id: int) -> str:
     """Whoever takes a public office is named in full from then on: that name. The caller's act is journalled."""
     person = db.session.get_one(Person, person_id)

@@ -1,0 +1,50 @@
+"""The addresses that somebody gives are those that are kept, and reach them alone."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from makers import counter
+from makers.visits import Visits
+from micro_projects.community.delivery import sending
+from micro_projects.community.people import queries as people
+
+pytestmark = pytest.mark.founded
+AT = "/letters/outside"
+
+
+@pytest.fixture
+def visits(inside, clock, founded):
+    return Visits(inside, clock)
+
+
+def kept(kind):
+    return people.secret(counter.person_of("resident05"), kind)
+
+
+def test_each_address_is_kept_as_the_form_has_it(visits):
+    visits.presses("resident05", AT, "/outside", channel="sms", mail="five@example.cn", wecom="five")
+    assert (kept("mail"), kept("wecom")) == ("five@example.cn", "five")
+    visits.presses("resident05", AT, "/outside", channel="mail", wecom="")
+    assert (kept("mail"), kept("wecom")) == ("five@example.cn", None)
+    assert "还缺您的地址" in visits.presses("resident05", AT, "/outside", 422, mail="").text
+    assert kept("mail") == "five@example.cn"
+
+
+@pytest.mark.parametrize("channel", ["mail", "wecom"])
+def test_a_code_ends_with_the_address_that_it_went_to(visits, channel):
+    def serves_after(address):
+        visits.sends("resident05", AT, channel=channel, least="0", **{channel: address})
+        return visits.app.test_client().post("/activate", data={"code": code}).status_code == 303
+
+    counter.settle(visits, sms_url="")
+    visits.sends("resident05", AT, channel=channel, least="1", **{channel: "old@example.cn"})
+    (person,) = people.persons([counter.person_of("resident05")])
+    visits.sends("worker1", f"/people/FT-LH/codes/{person.token}")
+    got = []
+    sending.send_due(visits.app, {channel: lambda to, message: got.append(message.text)})
+    code = re.search(r"#([\w-]+)", got[0])[1]
+    assert serves_after("old@example.cn")
+    assert not serves_after("new@example.cn")
