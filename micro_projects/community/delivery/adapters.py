@@ -87,6 +87,8 @@ def _sms(settings: Settings, to: str, message: Message) -> None:
 
 
 def _wecom(settings: Settings, to: str, message: Message) -> None:
+    if to.startswith("@"):  # "@all" is everybody in the organisation
+        raise NotTaken("no account of one person", for_good=True)
     asked = {"corpid": settings.wecom_corp, "corpsecret": settings.wecom_secret}
     token = _post(f"{settings.wecom_url}/cgi-bin/gettoken", None, {}, asked)["access_token"]
     body = {

@@ -24,7 +24,7 @@ class Choose(Form):
     )
     wecom = StringField(
         _l("企业微信账号"),
-        [Optional(), at_most(64), Regexp(r"[\w.@-]+$", message=_l("账号里只有字母、数字、点和横线。"))],
+        [Optional(), at_most(64), Regexp(r"\w[\w.@-]*$", message=_l("账号里只有字母、数字、点和横线。"))],
         description=_l("不知道的，请问单位的企业微信管理员。"),
     )
     least = RadioField(_l("通知哪些事"), [Optional()], coerce=int)

@@ -8,7 +8,7 @@ import pytest
 
 from makers import counter
 from makers.visits import Visits
-from micro_projects.community.delivery import sending
+from micro_projects.community.delivery import adapters, sending
 from micro_projects.community.people import queries as people
 
 pytestmark = pytest.mark.founded
@@ -48,3 +48,10 @@ def test_a_code_ends_with_the_address_that_it_went_to(visits, channel):
     code = re.search(r"#([\w-]+)", got[0])[1]
     assert serves_after("old@example.cn")
     assert not serves_after("new@example.cn")
+
+
+def test_wecom_s_word_for_everybody_is_nobody_s_account(visits, settings, provider):
+    visits.sends("resident05", AT, 422, channel="wecom", wecom="@all", least="0")
+    with pytest.raises(adapters.NotTaken):
+        adapters.configured(settings)["wecom"]("@all", adapters.Message("1", "", "请答复。"))
+    assert provider.told == []
