@@ -263,7 +263,9 @@ def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datet
     require(holding.until_on is None or on <= holding.until_on, rules.ENDED_ALREADY)
     if holding.role == "admin" and place.parent_id is None:
         left = max(on, now.astimezone(ZONE).date())
-        require(office_queries.held_beside(holding, left), rules.LAST_ADMINISTRATOR)
+        before = min(holding.until_on or date.max, left + rules.SUCCEEDED)
+        alone = office_queries.first_day_alone(holding, left, before)
+        require(alone is None, rules.LAST_ADMINISTRATOR, day=alone)
     holding.until_on = on
     journal.write(
         by, "people.end_role", None, now, person=holding.person_id, role=holding.role, place=place.id

@@ -38,6 +38,17 @@ def held_beside(holding: RoleHolding, on: date) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
+def first_day_alone(holding: RoleHolding, since: date, before: date) -> date | None:
+    """The first day, from one and before another, on which no other term of the same role in the same place runs."""
+    query = select(RoleHolding.until_on).where(
+        RoleHolding.role == holding.role,
+        RoleHolding.place_id == holding.place_id,
+        RoleHolding.until_on > since,
+    )
+    days = sorted({since, *filter(None, db.session.scalars(query))})
+    return next((day for day in days if day < before and not held_beside(holding, day)), None)
+
+
 class Office(NamedTuple):
     """A role as it is disclosed: whose, which, the place's code, its term."""
 

@@ -61,9 +61,11 @@ NO_HOLDING = Refusal("no_holding", N_("没有这条任职。"), N_("请刷新页
 ENDED_ALREADY = Refusal(
     "ended_already", N_("这段任期已经定在更早的日子结束。"), N_("需要延长任期的，请重新授予角色。")
 )
+SUCCEEDED = timedelta(days=365)
+"""So far ahead others must administer the district when a term is cut short; a successor's own term may end later."""
 LAST_ADMINISTRATOR = Refusal(
     "last_administrator",
-    N_("到那一天，全区就没有管理员了，这段任期不能结束。"),
+    N_("到%(day)s，全区就没有管理员了，这段任期不能结束。"),
     N_("请先在这一页把“管理员”授予接任的人，任期从那一天或更早开始，再来结束。"),
 )
 NO_ACCOUNT = Refusal("no_account", N_("没有这个账号。"), N_("请核对账号；没有账号的，填证件号码。"), 422)

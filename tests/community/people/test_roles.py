@@ -229,3 +229,15 @@ def test_the_last_administrator_stays_until_another_follows(visits, founded, clo
     counter.give(visits, "resident05", "admin", "QH", from_on="2026-04-01")
     ends("2026-03-31", 409)
     ends("2026-04-01", 303)
+
+
+def test_two_administrators_do_not_both_leave_on_different_days(visits, founded, clock):
+    def ends(login, on, status):
+        own = next(one for one in queries.terms_in(founded.district, clock.now()) if one.login == login)
+        return visits.sends("admin", "/people/QH/end", status, **{"ending-holding": own.id, "ending-on": on})
+
+    counter.give(visits, "resident05", "admin", "QH")
+    ends("resident05", "2026-06-01", 303)
+    assert "2026年6月1日" in ends("admin", "2026-05-01", 409)
+    counter.give(visits, "resident06", "admin", "QH", from_on="2026-06-01", until_on="2029-06-01")
+    ends("admin", "2026-05-01", 303)
