@@ -84,6 +84,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
         "moved": len(found.of(MOVED)),
         "corrected": len(found.corrected),
         "unchanged": found.same + len(found.older),
+        "with a telephone that was replaced since: the newer stays": ready.renewal.outdated,
         "under 18, left out": len(checked.children),
     }
     click.echo("\n".join(f"{count} {what}" for what, count in told.items() if count))

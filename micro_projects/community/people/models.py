@@ -33,6 +33,10 @@ class PersonKey(Base):
     destroyed_at: Mapped[datetime | None]
 
 
+FORMER_PHONE = "former_phone_"
+"""How the kind begins of a telephone that was replaced by hand: its index alone, so that no file brings it back."""
+
+
 class PersonSecret(Base):
     """One secret field: AES-GCM under the person's key; `blind_index` is an HMAC for look-up only."""
 

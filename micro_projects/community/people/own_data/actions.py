@@ -8,7 +8,7 @@ from sqlalchemy import delete
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.activation import ending
-from micro_projects.community.people.models import Account, PersonKey, PersonSecret
+from micro_projects.community.people.models import FORMER_PHONE, Account, PersonKey, PersonSecret
 from micro_projects.community.people.own_data import rules
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.extensions import db
@@ -48,6 +48,5 @@ def forget_person(by: Actor, person_id: int, now: datetime) -> None:
 
 
 def _forget(person_id: int, kinds: tuple[str, ...]) -> None:
-    db.session.execute(
-        delete(PersonSecret).where(PersonSecret.person_id == person_id, PersonSecret.kind.in_(kinds))
-    )
+    which = PersonSecret.kind.in_(kinds) | PersonSecret.kind.startswith(FORMER_PHONE)
+    db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id, which))

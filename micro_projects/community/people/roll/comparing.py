@@ -5,15 +5,21 @@ from __future__ import annotations
 import hashlib
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from sqlalchemy import select
 
 from micro_projects.community.people import queries
-from micro_projects.community.people.models import Person, PersonKey, PersonSecret, RollEntry
+from micro_projects.community.people.models import FORMER_PHONE, Person, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.roll import seen
-from micro_projects.community.people.roll.comparison_rules import Brought, Comparison, Standing, compare
+from micro_projects.community.people.roll.comparison_rules import (
+    PHONE,
+    Brought,
+    Comparison,
+    Standing,
+    compare,
+)
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -48,6 +54,8 @@ class Renewal:
     """The journal's last number when all this was read."""
     keys: Mapping[int, Key] = field(repr=False)
     """Of each person whose details change, or who is known already and new here."""
+    outdated: int = 0
+    """How many lines have a telephone that was replaced by hand: they are read as if they had none."""
 
     @property
     def arrivals(self) -> list[tuple[Brought, There]]:
@@ -68,7 +76,7 @@ class Renewal:
 
 
 def renewal(place: Place, lines: Sequence[RollLine]) -> Renewal:
-    """Compare a file with a roll; six statements, and one for each 500 who are new."""
+    """Compare a file with a roll; six statements, and one for each 500 who are new or changed."""
     since = seen.last()
     vault = queries.vault()
     brought = [
@@ -79,11 +87,28 @@ def renewal(place: Place, lines: Sequence[RollLine]) -> Renewal:
         )
         for line in lines
     ]
-    found = compare(brought, standing(place.id))
+    on_roll = standing(place.id)
+    found = compare(brought, on_roll)
     persons = known([one.number for one in found.new if one.number])
+    if outdated := _outdated(found, persons):
+        without = {one: Brought(replace(one.line, phone=""), one.number, None) for one in outdated}
+        found = compare([without.get(one, one) for one in brought], on_roll)
     there = _elsewhere(list(persons.values()))
     keys = _keys([*persons.values(), *(one.was.person_id for one in (*found.changed, *found.older))])
-    return Renewal(place, found, persons, there, since, keys)
+    return Renewal(place, found, persons, there, since, keys, len(outdated))
+
+
+def _outdated(found: Comparison, persons: Mapping[bytes, int]) -> list[Brought]:
+    """The lines that would bring back a telephone which its owner, or the counter, has replaced."""
+    lines = {one.was.person_id: one.now for one in found.of(PHONE)}
+    lines |= {persons[one.number]: one for one in found.new if one.number and one.number in persons}
+    ids, back = list(lines), []
+    for start in range(0, len(ids), 500):
+        query = select(PersonSecret.person_id, PersonSecret.blind_index).where(
+            PersonSecret.person_id.in_(ids[start : start + 500]), PersonSecret.kind.startswith(FORMER_PHONE)
+        )
+        back += [lines[person] for person, index in db.session.execute(query) if index == lines[person].phone]
+    return back
 
 
 def standing(place_id: int) -> list[Standing]:

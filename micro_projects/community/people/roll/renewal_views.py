@@ -106,6 +106,7 @@ def _confirming(checked: Checked, renewal: Renewal, token: str, refused: Refused
         partial=len(found.gone) * 5 > there,
         there=there,
         children=len(checked.children),
+        outdated=renewal.outdated,
         shown=checked.shown,
         most=MOST_NAMED,
         masked=public_name,

@@ -5,14 +5,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from sqlalchemy import delete
+from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.identity import phone_forms
-from micro_projects.community.people.models import Person, PersonSecret, RollEntry
+from micro_projects.community.people.models import FORMER_PHONE, Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, resident_rules, sealing
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -136,9 +136,10 @@ def _rename(person_id: int, name: str) -> None:
 def _seal(person_id: int, said: Details, now: datetime) -> None:
     key = found(queries.key_of(person_id), rules.NO_ENTRY)
     new = sealing.sealed(key, name=said.name, national_id=said.national_id, phone=said.phone)
-    if said.phone:
-        ending.before_new_phones({person_id: queries.vault().index("phone", said.phone)}, now)
-    kinds = [one.kind for one in new]
+    index = queries.vault().index("phone", said.phone)
+    if said.phone and ending.before_new_phones({person_id: index}, now):
+        new += _given_up(person_id)
+    kinds = [*(one.kind for one in new), _former(index)]  # one that is taken up again is given up no more
     db.session.execute(
         delete(PersonSecret).where(PersonSecret.person_id == person_id, PersonSecret.kind.in_(kinds))
     )
@@ -146,3 +147,16 @@ def _seal(person_id: int, said: Details, now: datetime) -> None:
         PersonSecret(person_id=person_id, kind=one.kind, ciphertext=one.ciphertext, blind_index=one.index)
         for one in new
     )
+
+
+def _given_up(person_id: int) -> list[sealing.Secret]:
+    """What is kept of the telephone that somebody has until now, if they have one."""
+    query = select(PersonSecret.blind_index).where(
+        PersonSecret.person_id == person_id, PersonSecret.kind == "phone"
+    )
+    index = db.session.scalar(query)
+    return [sealing.Secret(_former(index), None, index)] if index else []
+
+
+def _former(index: bytes) -> str:
+    return FORMER_PHONE + index.hex()[:8]
