@@ -16,6 +16,7 @@ from micro_projects.community.people.activation import ending
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import Account, Person, PersonSecret
 from micro_projects.community.people.own_data.rules import CONTACTS
+from micro_projects.community.people.roll import clues
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
@@ -99,6 +100,7 @@ def _enrol(kept: int, double: int, now: datetime) -> None:
     if entry is None:
         return
     entry.removed_at, entry.removed_reason = now, REASON
+    clues.forget([entry.id])
     db.session.flush()
     if queries.entry_of(kept) is None:
         actions.enrol(

@@ -5,10 +5,16 @@ from __future__ import annotations
 from io import BytesIO
 
 import pytest
+from sqlalchemy import select
 
 from makers import counter
 from makers.counter import NAME, NEW_PHONE, NUMBER, PHONE
 from micro_projects.community.people import queries
+from micro_projects.community.people.models import PersonSecret
+from micro_projects.community.people.roll import clues
+from micro_projects.community.people.roll.models import RollClue
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -64,3 +70,28 @@ def test_somebody_goes_back_and_forth_between_two_telephones(visits, person):
         herself(visits, person, phone)
     assert "已经换掉的旧号码" not in brought(visits, PHONE)
     assert queries.secret(person, "phone") == PHONE
+
+
+@pytest.mark.parametrize("what", ["contacts", "close"])
+def test_nothing_is_left_of_a_deleted_telephone(visits, founded, person, what):
+    herself(visits, person, NEW_PHONE)
+    visits.sends("xiulan", f"/account/data/{what}")
+    counter.fresh()
+    kinds = db.session.scalars(select(PersonSecret.kind).where(PersonSecret.person_id == person))
+    assert set(kinds) == {"name", "national_id"}
+    led = clues.leading_to(founded.community, ["phone:1390013", "tail:9000", f"name:{NAME}"], 10)
+    assert [clue for clue, entries in led.items() if entries] == [f"name:{NAME}"]
+
+
+def test_clues_go_when_somebody_is_taken_off_the_roll(visits, person):
+    counter.remove(visits, person)
+    assert db.session.query(RollClue).count() == 0
+
+
+def test_clues_that_were_left_behind_go_with_the_name(visits):
+    person = counter.add(visits)
+    with act() as now:
+        entry = queries.entry_of(person)
+        entry.removed_at, entry.removed_reason, key = now, "搬走", entry.id
+    visits.days(3 * 365)
+    assert db.session.query(RollClue).filter_by(entry_id=key).count() == 0

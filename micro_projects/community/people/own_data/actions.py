@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import delete
+from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import queries
 from micro_projects.community.people.activation import ending
-from micro_projects.community.people.models import FORMER_PHONE, Account, PersonKey, PersonSecret
+from micro_projects.community.people.models import FORMER_PHONE, Account, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.own_data import rules
+from micro_projects.community.people.roll import clues
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -44,9 +46,12 @@ def forget_person(by: Actor, person_id: int, now: datetime) -> None:
     key = db.session.get_one(PersonKey, person_id)
     key.wrapped, key.destroyed_at = None, now
     db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id))
+    clues.forget(db.session.scalars(select(RollEntry.id).where(RollEntry.person_id == person_id)).all())
     journal.write(by, "people.forget_person", None, now, person=person_id)
 
 
 def _forget(person_id: int, kinds: tuple[str, ...]) -> None:
     which = PersonSecret.kind.in_(kinds) | PersonSecret.kind.startswith(FORMER_PHONE)
     db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id, which))
+    if (entry := queries.entry_of(person_id)) is not None:
+        clues.put(clues.prepare([entry]))

@@ -11,7 +11,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries, rules
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import Account, RollEntry
-from micro_projects.community.people.roll import comparing, renewal_actions, sealing
+from micro_projects.community.people.roll import clues, comparing, renewal_actions, sealing
 from micro_projects.community.people.roll import rules as roll_rules
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
@@ -50,6 +50,7 @@ def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now
         .returning(RollEntry.id)
     ).first()
     require(changed, rules.REMOVED_ALREADY)
+    clues.forget([entry.id])
     journal.write(by, "people.remove_from_roll", None, now, entry=entry.id, place=place.id)
 
 
