@@ -35,9 +35,7 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
     if open_now:
         until = _("截止：%(end)s", end=last_minute(open_now.until)) if open_now.until else open_now.text
         voted = open_now.what in (_(rules.VOTED.what), _(rules.HOUSEHOLD_VOTED.what))
-        voting = open_now.what == _(rules.VOTE.what)
-        url = link("voting.vote", code=first.round.code) if who and voting else open_now.url
-        acts = [Act(open_now.what, until, url, not voted)]
+        acts = [Act(open_now.what, until, open_now.url, not voted)]
         acts += [Act(label, "", url) for label, url in open_now.more][: MOST - 1]
     if who is None:
         acts.append(Act(_("登录"), _("登录以后才能提案和投票"), link("people.sign_in")))

@@ -84,6 +84,7 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
         lines.append(progress(place, years[place.id], posted[key], votes[key], now, dated=n <= SHOWN_IN_FULL))
     own = [line for line in lines if line.place.id in mine]
     first = own[0] if own else lines[0] if lines else None
+    next_door = first and who and who.rolls and not own and not who.roles_in(first.place.path)
     here = [s for s in sessions if first and s.place_id == first.place.id]
     return {
         "first": first,
@@ -91,7 +92,7 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
         "vote_day": first.dates[RESOLVE]
         if first and 0 <= first.standing.at < RESOLVE and not first.by_council
         else "",
-        "open_now": _open_now(who, first.place, first, here) if first else None,
+        "open_now": _open_now(who, first.place, first, here) if first and not next_door else None,
         "lines": [line for line in lines if line is not first][:SHOWN_IN_FULL],
         "others": [line for line in lines if line is not first][SHOWN_IN_FULL:],
         "without": [p for p in every if p.id not in years],
@@ -123,10 +124,13 @@ def _open_now(
     who: Actor | None, place: Place, line: Progress | None, sessions: Sequence[CouncilSession]
 ) -> Open | None:
     """Whether a ballot is theirs is asked of the round's own roll, while it is open."""
-    marked = None
+    voter, marked = None, None
     if who and line and line.round and line.standing.why == "voting":
-        marked = voting.mine_of(line.round.id, who.id).channel
-    return open_to(who, place, line, sessions, voted=marked is not None, on_paper=marked == "paper")
+        mine = voting.mine_of(line.round.id, who.id)
+        voter, marked = mine.voter, mine.channel
+    return open_to(
+        who, place, line, sessions, voted=marked is not None, on_paper=marked == "paper", voter=voter
+    )
 
 
 def _running(shown: Sequence[queries.Shown], known: dict[int, Place], now: datetime) -> list[dict[str, Any]]:

@@ -148,12 +148,16 @@ def open_to(
     *,
     voted: bool = False,
     on_paper: bool = False,
+    voter: bool | None = None,
 ) -> Open | None:
-    """What is open to somebody in a community now: the most pressing act, the others small beside it."""
+    """What is open to somebody in a community now: the most pressing act, the others small beside it.
+
+    `voter`: whether they stand on the frozen roll of the round that is open.
+    """
     round_ = now_at.round if now_at else None
     visitor = rules.Visitor(
         frozenset(who.roles_in(place.path)) if who else frozenset(),
-        who is not None and who.roll_entry(place.id) is not None,
+        who is not None and who.roll_entry(place.id) is not None if voter is None else voter,
         who is not None,
         voted,
         household=round_ is not None and round_.unit == "household",

@@ -1,0 +1,59 @@
+"""The first page calls to a ballot those whose ballot it is."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from makers import counter
+from makers.visits import Visits
+from micro_projects.demo.founding import OTHER
+from micro_projects.kernel.clock import ManualClock
+from support import open_round
+from support.databases import Databases
+from support.founded import PASSWORD
+
+BALLOT = 'href="/rounds/FT-LH-2026-R1/vote"'
+
+
+@pytest.fixture
+def database_url(databases: Databases, database_kind: str, run_folder: Path, home: Path) -> str:
+    """With an open round."""
+    return open_round.url(databases, database_kind, run_folder, home)
+
+
+@pytest.fixture
+def clock(database_url: str, run_folder: Path) -> ManualClock:
+    """While residents vote."""
+    return ManualClock(open_round.opened(run_folder, database_url))
+
+
+@pytest.fixture
+def visits(inside, clock):
+    return Visits(inside, clock)
+
+
+def home_pages(visits, who):
+    """As everybody has it, and in 长辈版."""
+    for size in ("normal", "large"):
+        visits.sends(who, "/preferences", size=size)
+        yield visits.browser(who).get("/").text
+
+
+def moves_in(visits, worker, place):
+    counter.add(visits, worker, place)
+    visits.sends("", "/register", name=counter.NAME, national_id=counter.NUMBER, phone=counter.PHONE)
+    visits.sends("", "/register/password", login="xiulan", password=PASSWORD)
+
+
+def test_the_frozen_roll_says_who_is_led_to_the_ballot(visits):
+    moves_in(visits, "worker1", "FT-LH")
+    assert [BALLOT in page for page in home_pages(visits, "xiulan")] == [False, False]
+    counter.remove(visits, counter.person_of("resident05"))
+    assert [BALLOT in page for page in home_pages(visits, "resident05")] == [True, True]
+
+
+def test_whose_community_has_no_cycle_is_not_called_to_vote_next_door(visits):
+    moves_in(visits, "worker9", OTHER)
+    assert ["投票选您想先办的项目" in page for page in home_pages(visits, "xiulan")] == [False, False]
