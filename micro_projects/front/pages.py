@@ -223,8 +223,9 @@ def search(asked: Mapping[str, str]) -> dict[str, Any]:
     kind = asked.get("kind", "") if asked.get("kind", "") in SEARCHED else ""
     ways = search_rules.ways(typed)
     # first the things themselves, then what was posted about them
-    first = () if kind or after_id() else search_queries.search_any(ways, THINGS, limit=FIRST)
+    first = () if kind else search_queries.search_any(ways, THINGS, limit=FIRST)
     shown = [row.id for row in first]
+    first = () if after_id() else first
     rows = search_queries.search_any(ways, [kind] if kind else [], "", after_id(), SIZE + 1, shown)
     nearly = not (first or rows or after_id())
     if nearly:

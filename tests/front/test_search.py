@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import html
+import re
 from datetime import timedelta
 
 import pytest
@@ -138,3 +140,11 @@ def test_a_long_list_is_published_by_a_short_act_and_found_whole_after_the_next_
     publish("磨刀", range(80, 220))
     assert all_of("理发") == set()
     assert all_of("磨刀") == {f"service{n}" for n in range(80, 220)}
+
+
+def test_what_stood_first_on_the_first_page_is_on_no_later_one(filled, client, clock):
+    put(filled, clock, *[("notice", f"N-{n}", "路灯的公示", "") for n in range(2, 40)])
+    first = client.get("/search?q=路灯").text
+    second = client.get(html.unescape(re.search(r'href="([^"]*after=[^"]*)"', first)[1])).text
+    assert 'href="/notices/N-1"' in second
+    assert (first.count('href="/proposals/A-1"'), second.count('href="/proposals/A-1"')) == (1, 0)
