@@ -84,7 +84,7 @@ def play_reaching(watch: Watch) -> None:
             for some in message_actions.in_turns(place, story.clock.now())[:TIMES]:
                 with act() as now:
                     message_actions.send_to_waiting(worker, place, some, now)
-            story.clock.forward(timedelta(hours=12))
+            story.clock.forward(timedelta(hours=24))
             deliver(story)
         with watch.away():
             story.open_cycle()
