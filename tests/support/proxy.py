@@ -91,6 +91,16 @@ def _whole(upstream: int | str) -> str:
     return f"127.0.0.1:{upstream}" if isinstance(upstream, int) else upstream
 
 
+def certified(folder: Path) -> tuple[Path, Path]:
+    """A key, and a certificate for the loopback address that nobody else has signed."""
+    key, certificate = folder / "certificate.key", folder / "certificate.pem"
+    asked = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "9"]
+    whose = ["-subj", "/CN=127.0.0.1", "-addext", "subjectAltName=IP:127.0.0.1"]
+    files = ["-keyout", str(key), "-out", str(certificate)]
+    subprocess.run(["openssl", *asked, *whose, *files], check=True, capture_output=True)
+    return key, certificate
+
+
 @contextmanager
 def proxy(folder: Path, *upstream: int | str) -> Iterator[Proxy]:
     """Start it; it listens once the command returned."""
@@ -98,10 +108,7 @@ def proxy(folder: Path, *upstream: int | str) -> Iterator[Proxy]:
     if program is None:
         pytest.skip("nginx is not installed (Debian: nginx-light)")
     made = Proxy(folder, *upstream)
-    key, certificate = folder / "certificate.key", folder / "certificate.pem"
-    asked = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "9"]
-    files = ["-subj", "/CN=127.0.0.1", "-keyout", str(key), "-out", str(certificate)]
-    subprocess.run(["openssl", *asked, *files], check=True, capture_output=True)
+    certified(folder)
     subprocess.run(
         [program, "-e", f"{folder}/error.log", "-c", f"{folder}/nginx.conf"], check=True, timeout=30
     )

@@ -214,7 +214,7 @@ def _dispatch(
         "until": until,
         "state": "waiting",
         "tries": 0,
-        "next_at": rules.may_leave(key, now, now, ZONE),
+        "next_at": rules.first_try(key, now, ZONE),
         "sent_at": None,
         "error": "",
     }

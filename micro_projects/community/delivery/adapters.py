@@ -7,7 +7,7 @@ import ssl
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from email.message import EmailMessage
-from functools import cache
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote, urlsplit
 
@@ -66,11 +66,12 @@ def _mail(settings: Settings, to: str, message: Message) -> None:
     mail["Auto-Submitted"] = "auto-generated"
     mail.set_content(message.text)
     try:
-        kind = smtplib.SMTP_SSL if server.scheme == "smtps" else smtplib.SMTP
+        checked = ssl.create_default_context()  # left to itself, the library believes any certificate
+        kind = partial(smtplib.SMTP_SSL, context=checked) if server.scheme == "smtps" else smtplib.SMTP
         with kind(server.hostname or "", server.port or 0, timeout=PATIENCE) as line:
             line.ehlo()
             if server.scheme == "smtp" and line.has_extn("starttls"):
-                line.starttls(context=ssl.create_default_context())
+                line.starttls(context=checked)
             if server.username:
                 line.login(unquote(server.username), unquote(server.password or ""))
             line.send_message(mail)

@@ -6,10 +6,10 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, String, and_, cast, func, or_, select
+from sqlalchemy import ColumnElement, Select, String, and_, case, cast, func, or_, select
 
 from micro_projects.community.delivery.models import Announcement, Dispatch
-from micro_projects.community.delivery.rules import PAPER
+from micro_projects.community.delivery.rules import BEGAN, PAPER
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation.queries import an_address, open_channels
 from micro_projects.community.people.activation.rules import ADDRESSES
@@ -35,16 +35,19 @@ class OnPaper(NamedTuple):
 def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
     """On the roll since then, without an account that reads letters, and reached by no message nor slip.
 
-    Whether somebody has voted is not asked: whoever hands slips out would learn it.
+    Whether somebody has voted is not asked: whoever hands slips out would learn it. So of a reminder, which leaves
+    voters out, it counts whether the first message of its matter failed.
     """
     account = select(Account.person_id).where(
         Account.person_id == RollEntry.person_id, Account.closed_at.is_(None), Account.password_hash != ""
     )
     kinds = [ADDRESSES[channel] for channel in channels]
     address = select(PersonSecret.id).where(PersonSecret.person_id == RollEntry.person_id, an_address(kinds))
-    key = Announcement.key + "-" + cast(RollEntry.person_id, String)
-    failed = select(Dispatch.id).where(Dispatch.key == key, Dispatch.state == "given_up")
-    printed = select(Dispatch.id).where(Dispatch.key == key + "-" + PAPER)
+    whose = "-" + cast(RollEntry.person_id, String)
+    first = cast(Announcement.subject_id, String) + f"-{BEGAN}"
+    to_all = case((Announcement.but == "", Announcement.key), else_=first)
+    failed = select(Dispatch.id).where(Dispatch.key == to_all + whose, Dispatch.state == "given_up")
+    printed = select(Dispatch.id).where(Dispatch.key == Announcement.key + whose + "-" + PAPER)
     return [
         RollEntry.place_id == Announcement.place_id,
         RollEntry.removed_at.is_(None),

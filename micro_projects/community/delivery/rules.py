@@ -25,6 +25,10 @@ PAUSES = tuple(timedelta(minutes=m) for m in (1, 5, 30, 120, 480, 1440))
 """After each try that failed for a reason that may pass; then it is given up."""
 ASKED, WAITED = "asked-", timedelta(hours=1)
 """How the key of a message begins that somebody waits for, and for how long they do."""
+AHEAD = timedelta(days=7)
+"""It stands in the queue as if it had waited so long: before all that goes to a whole roll."""
+BEGAN = "began"
+"""The first occasion of something that people are reminded of later."""
 SENT_ON = 50
 """To about so many people one act sends their letters on."""
 AT_ONCE = 150
@@ -61,6 +65,11 @@ def awake(at: datetime, zone: tzinfo) -> datetime:
 def may_leave(key: str, written: datetime, at: datetime, zone: tzinfo) -> datetime:
     """The same for one message: who waits for theirs is not disturbed by it."""
     return at if key.startswith(ASKED) and at - written < WAITED else awake(at, zone)
+
+
+def first_try(key: str, now: datetime, zone: tzinfo) -> datetime:
+    """A new message's place in the queue."""
+    return now - AHEAD if key.startswith(ASKED) else awake(now, zone)
 
 
 def next_try(tries: int, now: datetime) -> datetime | None:

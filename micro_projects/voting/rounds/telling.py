@@ -10,6 +10,7 @@ from sqlalchemy import update
 from micro_projects.community.delivery import actions as delivery
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.delivery.queries import announced
+from micro_projects.community.delivery.rules import BEGAN as FIRST
 from micro_projects.community.journal.waiting import NOW
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -42,7 +43,7 @@ def began(round_: Round, now: datetime) -> None:
     place = db.session.get_one(Place, round_.place_id)
     text = BEGAN_ON_WEB if round_.channels == "web" else BEGAN if round_.on_web else BEGAN_AT_COUNTER
     sentence = say(text, place=place.name, closes=round_.closes_at)
-    delivery.announce(place, round_.ref, "began", sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
+    delivery.announce(place, round_.ref, FIRST, sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
 
 
 def _to_vote(round_: Round) -> str:

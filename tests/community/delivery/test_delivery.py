@@ -7,18 +7,21 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from micro_projects.clockwork import tick
-from micro_projects.community.delivery import actions, adapters, rules, sending
-from micro_projects.community.delivery.models import Dispatch
+from micro_projects.community.delivery import actions, adapters, paper_queries, rules, sending
+from micro_projects.community.delivery.models import Announcement, Dispatch
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters import answers
 from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council.letters import CALLED
 from micro_projects.demo.founding import OTHER
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.voting.counting import Ballot
+from micro_projects.voting.rounds import actions as rounds
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
@@ -241,3 +244,23 @@ def test_who_chose_nothing_hears_at_once_of_a_meeting_to_come(story, provider, d
         inbox.send([story.actor("resident02").id], called, "/desk", at)
     sent(story.app)
     assert len(provider.sms) == told
+
+
+def test_a_reminder_on_paper_does_not_tell_who_voted_of_those_whose_number_is_refused(story, provider, clock):
+    with act() as at:
+        two = [people.add_person(CLOCK_ACTOR, f"无账号{n}", at, phone=f"1390000000{n}").id for n in range(2)]
+        for n, one in enumerate(two):
+            people.enrol(story.founded.community, None, one, f"9-90{n}", at)
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    provider.answers += [400] * 1000
+    story.to(rules.awake(story.round.opens_at, ZONE))
+    sent(story.app)
+    voter, round_, ballot = people_queries.actor(two[0], clock.now()), story.round, Ballot((story.codes[0],))
+    with act(shared=True) as at:
+        rounds.cast(voter, round_, ballot, "", at)
+    story.to(rules.awake(story.round.closes_at - timedelta(hours=20), ZONE))
+    sent(story.app)
+    reminder = db.session.query(Announcement).filter(Announcement.key.contains("-ends-")).one()
+    assert {one.person_id for one in paper_queries.waiting(reminder, two)} == set(two)

@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
+import socket
+import ssl
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
+from aiosmtpd.controller import Controller
 
 from makers import counter
 from makers.visits import Visits
 from micro_projects.clockwork import tick
-from micro_projects.community.delivery import actions, adapters, sending
+from micro_projects.community.delivery import actions, adapters, queries, sending
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
+from support.proxy import certified
 
 pytestmark = pytest.mark.founded
 
@@ -98,3 +103,34 @@ def test_a_code_that_somebody_waits_for_is_tried_again_at_night_for_an_hour(visi
     (other,) = people.persons([counter.person_of("resident05")])
     visits.sends("worker1", f"/people/FT-LH/codes/{other.token}")
     assert sent(visits, timedelta(hours=2)) == ["sent", "waiting"]
+
+
+def test_a_code_that_somebody_waits_for_goes_before_what_waited_longer(visits, provider):
+    written(visits, "resident02", "sms")
+    visits.clock.forward(timedelta(hours=1))
+    counter.add(visits)
+    visits.sends("", "/register", name=counter.NAME, national_id=counter.NUMBER, phone=counter.PHONE)
+    counter.fresh()
+    assert [one.sealed is not None for one in queries.due(visits.clock.now(), 2)] == [True, False]
+
+
+@pytest.mark.parametrize(("known", "state"), [(True, "sent"), (False, "waiting")])
+def test_a_mail_server_is_believed_only_with_a_certificate(
+    visits, provider, tmp_path, monkeypatch, known, state
+):
+    key, certificate = certified(tmp_path)
+    shown = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    shown.load_cert_chain(certificate, key)
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    server = Controller(provider, hostname="127.0.0.1", port=port, ssl_context=shown)
+    server.start()
+    try:
+        if known:
+            monkeypatch.setenv("SSL_CERT_FILE", str(certificate))
+        written(visits, "resident02", "mail", "two@example.cn")
+        settings = replace(visits.app.extensions["settings"], smtp_url=f"smtps://127.0.0.1:{port}")
+        assert sent(visits, mail=adapters.configured(settings)["mail"]) == [state]
+    finally:
+        server.stop()
+    assert len(provider.mails) == known
