@@ -72,13 +72,13 @@ def prepare(stream: IO[bytes]) -> Prepared:
 
 def prepare_photo(stream: IO[bytes]) -> Prepared:
     """`prepare` where only a photo will do."""
-    _only(stream, "photo", rules.NOT_A_PHOTO)
+    _only(stream, ("photo", "heic"), rules.NOT_A_PHOTO)
     return prepare(stream)
 
 
 def prepare_document(stream: IO[bytes]) -> Prepared:
     """`prepare` where only a PDF will do."""
-    _only(stream, "pdf", rules.NOT_A_DOCUMENT)
+    _only(stream, ("pdf",), rules.NOT_A_DOCUMENT)
     return prepare(stream)
 
 
@@ -127,18 +127,19 @@ def taken(*prepared: Prepared | None) -> Iterator[None]:
         raise
 
 
-def _only(stream: IO[bytes], kind: str, refusal: Refusal) -> None:
+def _only(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
     head = stream.read(16)
     stream.seek(0)
     require(head, rules.EMPTY)
-    require(rules.kind_of(head) in (kind, "heic"), refusal)
+    require(rules.kind_of(head) in kinds, refusal)
 
 
 def _redrawn(body: bytes) -> tuple[dict[str, bytes], tuple[int, int]]:
     try:
         with opening.opened(BytesIO(body)) as opened:
             width, height = opened.size
-            require(width * height <= rules.MOST_PIXELS[opened.format or ""], rules.TOO_MANY_PIXELS)
+            kind = "JPEG" if opened.format == "MPO" else opened.format  # with a phone's depth map behind it
+            require(width * height <= rules.MOST_PIXELS[kind or ""], rules.TOO_MANY_PIXELS)
             largest = rules.WIDTHS[-1]
             opened.draft("RGB", (largest, largest))  # a JPEG is decoded no larger than needed
             picture = _on_white(ImageOps.exif_transpose(opened))

@@ -28,7 +28,7 @@ TOO_BIG = Refusal(
 TOO_MANY_PIXELS = Refusal(
     "too_many_pixels",
     N_("照片的像素太多，没有保存。"),
-    N_("请把照片缩小到 5000 万像素以内，或用截图再传。"),
+    N_("请把照片缩小到 2500 万像素以内，或用截图再传。"),
     413,
 )
 NOT_A_PHOTO = Refusal(

@@ -165,3 +165,17 @@ def test_an_iphones_photo_is_taken_like_any_other():
         left, right = shown.getpixel((10, 30)), shown.getpixel((85, 30))
     assert left[2] > left[0]
     assert right[0] > right[2]
+
+
+def test_a_phones_jpeg_with_a_second_picture_in_it_is_taken():
+    depth = Image.new("RGB", (100, 70), "blue")
+    kept = prepare_photo(BytesIO(picture("MPO", save_all=True, append_images=[depth])))
+    assert (kept.width, kept.height) == (1000, 700)
+    with Image.open(storage.part(kept.token, "480")) as shown:
+        assert (shown.format, shown.getpixel((5, 5))[0] > 150) == ("JPEG", True)
+
+
+def test_a_field_for_documents_takes_no_iphones_photo_either():
+    body = (Path(__file__).parent / "phone.heic").read_bytes()
+    assert refused(body, prepare_document) == "not_a_document"
+    assert prepare_photo(BytesIO(body)).media == "image/jpeg"
