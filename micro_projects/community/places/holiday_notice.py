@@ -23,7 +23,10 @@ OTHER_YEAR = Refusal(
     N_("请核对是哪一年的通知。"),
     422,
 )
-_ITEM = re.compile(r"(?m)^\s*[一二三四五六七八九十]+\s*[、.．]\s*([^:：]{2,20})[:：](.+)$")  # zh only
+_HEAD = r"[一二三四五六七八九十]+[、.．]([^:：\n]{2,20})[:：]"  # zh only
+_ITEM = re.compile(rf"(?m)^{_HEAD}(.+)$")
+_BROKEN = re.compile(rf"(?<!。)\n(?!{_HEAD})|\n(?=\d)")  # zh only
+"""Where a line ends within an item, as in what is copied from a PDF."""
 _DAY = r"(?:(\d{4})年)?(?:(\d{1,2})月)?(\d{1,2})日(?:[(（]([^)）]*)[)）])?"  # zh only
 _ONE = re.compile(_DAY)
 _SPAN = re.compile(rf"{_DAY}(?:\s*[至到—-]\s*{_DAY})?")  # zh only
@@ -34,15 +37,16 @@ _FEASTS = ("元旦", "春节", "清明", "劳动", "端午", "中秋", "国庆")
 def read(text: str, year: int) -> list[Day]:
     """Every day of `year`, as the notice has it."""
     special: dict[date, tuple[bool, str]] = {}
-    items = _ITEM.findall(text)
-    named = sum(feast in "".join(name for name, _ in items) for feast in _FEASTS)
-    require(named >= FEWEST, NO_HOLIDAYS, found=named, wanted=FEWEST)
-    for name, said in items:
+    lines = filter(None, ("".join(line.split()) for line in text.splitlines()))
+    for name, said in _ITEM.findall(_BROKEN.sub("", "\n".join(lines))):
         for sentence in re.split(r"[。；;]", said):  # zh only
             if "上班" in sentence:  # zh only
                 special |= dict.fromkeys(_days(sentence, year), (True, f"{name}调休上班"))  # zh only
             elif "放假" in sentence:  # zh only
                 special |= dict.fromkeys(_span(sentence, year), (False, name))
+    read_of = "".join(name for working, name in special.values() if not working)
+    named = sum(feast in read_of for feast in _FEASTS)
+    require(named >= FEWEST, NO_HOLIDAYS, found=named, wanted=FEWEST)
     source = f"国务院办公厅关于{year}年部分节假日安排的通知"  # zh only
     first, count = date(year, 1, 1), (date(year + 1, 1, 1) - date(year, 1, 1)).days
     every = (first + timedelta(days=n) for n in range(count))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import date
 
 import pytest
@@ -25,9 +26,19 @@ def test_a_years_notice_gives_the_same_days_as_the_announced_table() -> None:
         ("一、元旦：1月1日放假。", 2026, "no_holidays"),
         (NOTICE, 2027, "other_year"),
         ("", 2026, "no_holidays"),
+        (NOTICE.partition("至7日")[0], 2026, "no_holidays"),
     ],
 )
 def test_half_a_notice_or_another_years_is_refused(text: str, year: int, code: str) -> None:
     with pytest.raises(Refused) as refused:
         holiday_notice.read(text, year)
     assert refused.value.refusal.code == code
+
+
+@pytest.mark.parametrize("width", [17, 28, 31, 40, 200])
+@pytest.mark.parametrize("spaced", [False, True])
+def test_copied_from_a_pdf_with_its_lines_and_spaces_it_says_the_same(width: int, spaced: bool) -> None:
+    signed = f"{NOTICE}\n国务院办公厅\n2025年11月4日\n相关稿件：明年怎么放假"
+    lines = [line[at : at + width] for line in signed.splitlines() for at in range(0, len(line), width)]
+    copied = "\r\n".join(re.sub(r"\d+", r" \g<0> ", line) if spaced else line for line in lines)
+    assert holiday_notice.read(copied, 2026) == holiday_notice.read(NOTICE, 2026)
