@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Executable, Select, literal, select, union_all
+from sqlalchemy import Executable, Select, exists, literal, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
@@ -16,7 +16,7 @@ from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.exchange import desk as exchange
 from micro_projects.neighbourhood.mediation import desk as mediation
 from micro_projects.neighbourhood.mediation import sealing
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.statements import built_once
 
 LOOK = N_("“%(title)s”：没有登录的人反映了问题，看一眼能不能公开")
@@ -52,10 +52,13 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 def _to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
     """Answered matters whose reporter has not said yet whether they are solved."""
+    own_answer = exists().where(
+        MatterTurn.matter_id == Matter.id, MatterTurn.act == "answer", MatterTurn.by_id == actor.id
+    )
     return (
         select(literal("confirm"), SubjectRow.code, Matter.about_title, Matter.due_at)
         .join(SubjectRow, SubjectRow.id == Matter.id)
-        .where(Matter.id.in_(queries.reported_by(actor.id)), Matter.state == "answered")
+        .where(Matter.id.in_(queries.reported_by(actor.id)), Matter.state == "answered", ~own_answer)
     )
 
 

@@ -107,7 +107,9 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         if matter.firm_id is not None and matter.office != "contractor":
             offers["pass_on"] = forms.Reason(formdata=None, prefix="on-")
     asked = look.reporter is not None and rules.MACHINE.can(matter.state, "reopen")
-    own_answer = asked and look.helper is not None and look.helper.id in queries.answerers(rows)
+    me = me_or_none()
+    answered = me is not None and me.person_id in queries.answerers(rows)
+    own_answer = asked and answered
     if asked and not own_answer:
         offers["reply"] = reply_form(matter, formdata=None)
     told = next((name for name in sent if name in offers), "")
@@ -124,6 +126,7 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         "course": course,
         "look": look,
         "own_answer": own_answer,
+        "answered": answered,
         "resident": helped(request.values.get("resident")) if look.helper else None,
         "joined": queries.by_id(matter.joined_id).code if matter.joined_id else "",
         "others": others,

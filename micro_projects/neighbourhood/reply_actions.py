@@ -49,8 +49,8 @@ def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor |
 def _require_reporter(by: Actor, matter: Matter, helper: Actor | None) -> None:
     permit(by, "matter.reply", matter.place_id, matter.path)
     require(by.person_id in queries.reporters(matter), rules.NOT_REPORTER)
-    if helper is not None:
-        require(helper.id not in queries.answerers(queries.turns(matter.id)), rules.OWN_ANSWER)
+    answered = queries.answerers(queries.turns(matter.id))
+    require(by.id not in answered and (helper is None or helper.id not in answered), rules.OWN_ANSWER)
 
 
 def _move(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:

@@ -22,7 +22,7 @@ from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.models import ListLine
 from micro_projects.neighbourhood.lists.rules import NO_LINE, meant
 from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.rules import HOLDING, MACHINE
+from micro_projects.neighbourhood.rules import HOLDING, MACHINE, OWN_ANSWER
 from micro_projects.neighbourhood.troubles import rules, signals
 from micro_projects.neighbourhood.troubles.rules import Spot
 from micro_projects.web.access import permit
@@ -98,6 +98,7 @@ def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | Non
     permit(by, "matter.report", other.place_id, other.path)
     require(other.about_id is None and other.state in (*HOLDING, "costly"), rules.NOT_OPEN)
     require(by.person_id not in queries.reporters(other), rules.YOURS_ALREADY)
+    require(by.person_id not in queries.answerers(queries.turns(other.id)), OWN_ANSWER)
     place = places.by_id(other.place_id)
     who = speaking(by, place.id, other.path, cycles.pack_of(place.id), now, stranger)
     made = register(

@@ -107,3 +107,24 @@ def test_what_is_late_at_the_district_is_not_said_to_have_gone_up(
     letters = visits.sees("resident05", "/letters")
     assert (letters.count("已经转给上一级"), letters.count("仍由区专员办理")) == (1, 2)
     assert "由上一级接着办" not in visits.sees("district", f"/matters/{matter.code}")
+
+
+def test_who_answered_does_not_become_a_reporter_by_a_press(here: Neighbourhood, visits: Visits) -> None:
+    matter = here.answer(here.trouble("太吵"), "worker1")
+    at = f"/matters/{matter.code}"
+    assert "我也遇到了" not in visits.sees("worker1", at)
+    visits.sends("worker1", f"{at}/also", 403)
+    visits.sends("worker1", f"{at}/reply", 403, solved="yes")
+    assert here.read(matter).state == "answered"
+
+
+def test_who_answered_is_not_asked_when_their_own_report_is_joined_to_it(
+    here: Neighbourhood, visits: Visits
+) -> None:
+    matter, own = here.answer(here.trouble("太吵"), "worker1"), here.trouble("太吵", "worker1")
+    at = f"/matters/{matter.code}"
+    visits.presses("worker2", f"/matters/{own.code}", "/join", other=matter.code)
+    visits.sends("worker1", f"{at}/reply", 403, solved="yes")
+    assert f"{at}/reply" not in visits.opens("worker1", at).html
+    assert at not in visits.opens("worker1", "/desk").html
+    assert "反映人说解决了" in visits.presses("resident05", at, "/reply", solved="yes").text
