@@ -32,9 +32,7 @@ def order(
     """The sub-district orders it; a worker of the community carries it, so that nobody gives themselves work."""
     permit(by, "proposal.urge", matter.place_id, matter.path)
     require(matter.about_id is None, rules.NOT_URGENT)
-    if matter.state == "dispatched":
-        note(matter, "price", by, now, fit(why), office="officer")
-        MACHINE.target(matter.state, "price")
+    note(matter, "price", by, now, fit(why), office="officer")
     cycle = found(cycles.current(matter.place_id), rules.NO_CYCLE)
     workers = people.holders(matter.home, now, ("worker",))
     carries = found(next((one.person_id for one in workers if one.person_id != by.id), None), rules.NO_WORKER)

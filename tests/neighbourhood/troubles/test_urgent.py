@@ -227,3 +227,12 @@ def test_what_is_on_notice_counts_against_the_reserve(here: Neighbourhood, clien
     again = client.post(f"/matters/{here.trouble('路灯不亮').code}/urgent", data={**WHY, **dear})
     assert again.status_code == 409
     assert "应急预备金还有" in text(again)
+
+
+def test_why_it_cannot_wait_is_public_also_of_what_was_too_dear_before(here: Neighbourhood, client) -> None:
+    here.begin()
+    at = f"/matters/{here.trouble().code}"
+    assert signed_in(client, "officer").post(f"{at}/price", data={"price-text": "两万多"}).status_code == 303
+    assert client.post(f"{at}/urgent", data=WHY).status_code == 303
+    for page in (at, "/proposals/FT-LH-2026-001"):
+        assert WHY["urgent-why"] in text(here.app.test_client().get(page))
