@@ -67,9 +67,11 @@ class Trouble(Report):
             return
         shown = self.width.data if self.width.data in SIZES else SIZES[0]
         per_pixel = map_.drawing.to.width / shown
-        self.lon.data, self.lat.data = map_.drawing.to.position(
-            (self.x.data + 0.5) * per_pixel, (self.y.data + 0.5) * per_pixel
-        )
+        self.mark(*map_.drawing.to.position((self.x.data + 0.5) * per_pixel, (self.y.data + 0.5) * per_pixel))
+
+    def mark(self, lon: int | None, lat: int | None) -> None:
+        """The position that the form carries from now on."""
+        self.lon.data, self.lat.data = lon, lat
         self.lon.raw_data = self.lat.raw_data = None  # else they are drawn as they came
 
     def spot(self) -> Spot:

@@ -13,6 +13,7 @@ from micro_projects.community.people.roll.search import Hit
 from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood import page_queries, queries, visiting
 from micro_projects.neighbourhood import rules as matter_rules
 from micro_projects.neighbourhood.actions import VISITOR, Stranger
@@ -22,6 +23,7 @@ from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.pages import matter_page
 from micro_projects.neighbourhood.troubles import actions
 from micro_projects.neighbourhood.troubles.forms import Trouble
+from micro_projects.neighbourhood.troubles.rules import NO_SPOT
 from micro_projects.proposals.points.forms import SIZES
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow, may
@@ -120,6 +122,9 @@ def _form(here: Place, **kwargs: Any) -> Trouble:
 
 def _page(here: Place, form: Trouble, extra: Any = ()) -> Any:
     map_, spot = map_queries.in_force(here.id), form.spot().at
+    if map_ and spot and not map_.map.extent.holds(*spot):
+        form.mark(None, None)  # these fields are hidden: nobody else can empty them
+        spot, extra = None, [*dict.fromkeys([*extra, *lines(Refused(NO_SPOT))])]
     answer = make_response(
         render_template(
             "neighbourhood/troubles/report.html",
@@ -127,7 +132,7 @@ def _page(here: Place, form: Trouble, extra: Any = ()) -> Any:
             form=form,
             extra=extra,
             map=map_,
-            dot=map_.drawing.to.place(*spot) if map_ and spot and map_.map.extent.holds(*spot) else None,
+            dot=map_.drawing.to.place(*spot) if map_ and spot else None,
             size=SIZES[0],
             lines=page_queries.troubles(here.id, 5),
             rules=matter_rules,

@@ -128,3 +128,18 @@ def test_who_answered_is_not_asked_when_their_own_report_is_joined_to_it(
     assert f"{at}/reply" not in visits.opens("worker1", at).html
     assert at not in visits.opens("worker1", "/desk").html
     assert "反映人说解决了" in visits.presses("resident05", at, "/reply", solved="yes").text
+
+
+def test_a_position_outside_the_community_is_taken_off_the_form(visits: Visits) -> None:
+    page = visits.presses("resident05", "/c/FT-LH/matters/new", "/new", 422, text="灯坏了", lon="1", lat="1")
+    assert "不在本社区" in page.text
+    assert "收到了" in visits.presses("resident05", page, "/new", grid="FT-LH-G2").text
+    assert (newest().lon, newest().about_title) == (None, "路灯不亮（第2网格）")
+
+
+def test_a_press_beside_the_grids_is_told_and_not_kept(visits: Visits) -> None:
+    beside = {"text": "灯坏了", "x": 0, "y": 0}
+    marked = visits.browser("resident05").post("/c/FT-LH/matters/new?map=1", data=beside)
+    page = Page(marked.request.url, marked.status_code, marked.text)
+    assert "不在本社区" in page.text
+    assert "收到了" in visits.presses("resident05", page, "/new").text
