@@ -24,7 +24,7 @@ from micro_projects.neighbourhood import forms, page_queries, queries, rules, vi
 from micro_projects.neighbourhood.dispatching import handles
 from micro_projects.neighbourhood.handling_actions import may_show
 from micro_projects.neighbourhood.models import Matter, MatterTurn
-from micro_projects.neighbourhood.troubles import handling, life, signals
+from micro_projects.neighbourhood.troubles import handling, life, positions, signals
 from micro_projects.neighbourhood.troubles import rules as trouble_rules
 from micro_projects.web.access import may
 from micro_projects.web.acting import me_or_none
@@ -118,6 +118,7 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         "matter": matter,
         "about": _about(matter),
         "neighbours": queries.joined(matter.id) if matter.about_id is None else 0,
+        "positions": positions.of(matter) if look.handles or "part" in offers else None,
         "life": life.line(matter),
         "in_charge": signals.in_charge(matter, now) if matter.kind == "signal" else (),
         "steps": list(trouble_rules.STEPS.values()),

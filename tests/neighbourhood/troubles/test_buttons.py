@@ -143,3 +143,14 @@ def test_a_press_beside_the_grids_is_told_and_not_kept(visits: Visits) -> None:
     page = Page(marked.request.url, marked.status_code, marked.text)
     assert "不在本社区" in page.text
     assert "收到了" in visits.presses("resident05", page, "/new").text
+
+
+def test_who_has_to_go_there_sees_the_position_and_neighbours_do_not(visits: Visits) -> None:
+    there = {"text": "井盖缺失", "lon": "114503000", "lat": "21906500"}
+    at = visits.presses("resident05", "/c/FT-LH/matters/new", "/new", **there).path
+    for holds_or_helps in ("worker1", "officer"):
+        page = visits.opens(holds_or_helps, at)
+        assert 'class="map-dot"' in page.html
+        assert "114.503000" in page.text
+    for other in ("", "resident07"):
+        assert "反映人标的位置" not in visits.opens(other, at).html

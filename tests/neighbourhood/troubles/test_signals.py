@@ -130,3 +130,10 @@ def test_long_reports_leave_room_for_the_reason(here: Neighbourhood) -> None:
     assert problem.startswith("井盖缺失5")
     assert problem.endswith(f"要换二十个\n（居民反映 {signal.code}）")
     assert len(problem) <= proposing_actions.LONGEST_TEXT
+
+
+def test_who_holds_a_signal_sees_where_each_report_was_marked(here: Neighbourhood, visits: Visits) -> None:
+    for number in range(5):
+        there = {"text": "井盖缺失", "lon": str(114_503_000 + number), "lat": "21906500"}
+        visits.sends(f"resident1{number}", "/c/FT-LH/matters/new", **there)
+    assert visits.opens("worker1", "/matters/FT-LH-M6").html.count('class="map-dot"') == 5

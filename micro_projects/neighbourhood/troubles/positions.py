@@ -1,0 +1,48 @@
+"""Where reporters marked a trouble, for whoever has to go there: a phone's position may be somebody's home."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from flask import url_for
+from sqlalchemy import select
+
+from micro_projects.community.places import map_queries
+from micro_projects.community.places.map_drawing import Dot, apart
+from micro_projects.community.places.map_rules import UNIT
+from micro_projects.extensions import db
+from micro_projects.neighbourhood.models import Matter
+
+MOST = 20
+
+
+class Positions(NamedTuple):
+    """Longitudes and latitudes as people read them; on the map, where there is one, under their numbers."""
+
+    degrees: list[tuple[str, str]]
+    map: map_queries.Edition | None
+    dots: list[Dot]
+
+
+def of(matter: Matter) -> Positions | None:
+    """Its own; of a signal those of the reports that raised it. No statement for a matter without one."""
+    reports = [matter]
+    if matter.kind == "signal":
+        query = select(Matter).where(Matter.signal_id == matter.id, Matter.lon.is_not(None))
+        reports = list(db.session.scalars(query.order_by(Matter.id).limit(MOST)))
+    marked = [
+        (one.code, (one.lon, one.lat)) for one in reports if one.lon is not None and one.lat is not None
+    ]
+    if not marked:
+        return None
+    degrees = [(f"{lon / UNIT:.6f}", f"{lat / UNIT:.6f}") for _code, (lon, lat) in marked]
+    map_ = map_queries.in_force(matter.place_id)
+    if map_ is None:
+        return Positions(degrees, None, [])
+    to = map_.drawing.to
+    dots = [
+        Dot(number, code, url_for("neighbourhood.matter", code=code), *to.place(*at))
+        for number, (code, at) in enumerate(marked, 1)
+        if to.extent.holds(*at)
+    ]
+    return Positions(degrees, map_, apart(dots, to))
