@@ -20,6 +20,7 @@ from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import found
+from micro_projects.neighbourhood.lists.queries import same_lines
 from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.neighbourhood.rules import HOLDING, MACHINE, NO_MATTER, OFFICES
 from micro_projects.statements import another, built_once, starts_with
@@ -147,7 +148,7 @@ def others_open(matter: Matter) -> Sequence[tuple[str, str]]:
     if matter.about_id is None:
         query = query.join(SubjectRow, SubjectRow.id == Matter.id)
         query = query.where(SubjectRow.place_id == matter.place_id, Matter.about_id.is_(None))
-        query = query.where(Matter.line_id == matter.line_id) if matter.line_id else query
+        query = query.where(Matter.line_id.in_(same_lines(matter.line_id))) if matter.line_id else query
     else:
         query = query.where(Matter.about_id == matter.about_id)
     if matter.about_id is not None and matter.kind != "concern":

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy import ColumnElement, Select, exists, func, select
 
 from micro_projects.community.people.queries import above
 from micro_projects.community.places.models import Place
@@ -116,3 +116,9 @@ def own_word(code: str, person_id: int) -> str:
     """What somebody said of a service last; empty for nothing."""
     query = select(ServiceRating.word).where(ServiceRating.code == code, ServiceRating.person_id == person_id)
     return db.session.scalar(query.order_by(ServiceRating.id.desc()).limit(1)) or ""
+
+
+def same_lines(line_id: int | None) -> Select[int]:
+    """For another statement: the keys that a line has in all editions."""
+    one = another(ListLine, "one")
+    return select(ListLine.id).join(one, one.code == ListLine.code).where(one.id == line_id)

@@ -118,4 +118,5 @@ def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | Non
     move(made, MACHINE, "join", by=who.reporter, at=now, other=other.code)
     made.due_at = None
     db.session.flush()
+    signals.watch(other, now)
     return made

@@ -16,7 +16,7 @@ from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.rules import LEVELS, NO_LINE
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import MACHINE
-from micro_projects.neighbourhood.troubles import rules
+from micro_projects.neighbourhood.troubles import rules, signals
 from micro_projects.web.access import permit
 
 
@@ -34,6 +34,7 @@ def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
     journal.write(by, "matter.sort", matter.ref, now, was=was, office=matter.office, line=line.code)
     if line.helper and line.helper != matter.office:
         invite(matter, line.helper, by, now)
+    signals.watch(matter, now)
 
 
 def ask_help(by: Actor, matter: Matter, office: str, now: datetime) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import Select, select, update
+from sqlalchemy import Select, func, select, update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
@@ -30,7 +30,7 @@ def watch(matter: Matter, now: datetime) -> Matter | None:
     if line is None:
         return None
     near = _alike(matter, now)
-    if len({one.reporter_id for one in near}) < rules.SIGNAL_FROM:
+    if _people(near, now) < rules.SIGNAL_FROM:
         return None
     place = places.by_id(matter.place_id)
     signal = register(
@@ -54,16 +54,27 @@ def watch(matter: Matter, now: datetime) -> Matter | None:
 
 
 def _alike(matter: Matter, now: datetime) -> Sequence[Matter]:
-    """Open matters of the same duty in the same community, reported lately."""
+    """Open matters of the same duty in the same community, reported or joined lately."""
+    since, neighbour = now - rules.SIGNAL_WITHIN, another(Matter, "neighbour")
+    joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.reported_at > since)
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
     query = query.where(
         SubjectRow.place_id == matter.place_id,
-        Matter.line_id == matter.line_id,
+        Matter.line_id.in_(lists.same_lines(matter.line_id)),
         Matter.kind == "trouble",
         Matter.state == "dispatched",
-        Matter.reported_at > now - rules.SIGNAL_WITHIN,
+        (Matter.reported_at > since) | joined.exists(),
     )
     return db.session.scalars(query.order_by(Matter.id).limit(rules.SIGNAL_MOST)).all()
+
+
+def _people(near: Sequence[Matter], now: datetime) -> int:
+    """How many reported these lately, in words or with one press."""
+    ids = [one.id for one in near]
+    query = select(func.count(Matter.reporter_id.distinct())).where(
+        Matter.id.in_(ids) | Matter.joined_id.in_(ids), Matter.reported_at > now - rules.SIGNAL_WITHIN
+    )
+    return db.session.scalars(query).one()
 
 
 def _bring(matter: Matter, signal: Matter, now: datetime) -> None:

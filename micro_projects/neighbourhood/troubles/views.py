@@ -151,7 +151,8 @@ def also(code: str) -> Any:
     def sent(made: Matter) -> str:
         if by is None:
             visiting.follow(made.reporter_id)
-        return url_for("neighbourhood.matter", code=code, sent=1)
+        goes_on = queries.by_id(made.joined_id or made.id)  # a signal, when this press raised one
+        return url_for("neighbourhood.matter", code=goes_on.code, sent=1)
 
     return handle_form(
         None,

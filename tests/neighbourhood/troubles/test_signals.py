@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import pytest
 
-from makers.troubles import Neighbourhood
+from makers.troubles import DUTIES, Neighbourhood
 from makers.visits import Visits
+from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import Contribution, WordsReview
 from micro_projects.deliberation.conduct.rules import GROUNDS
 from micro_projects.extensions import db
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.actions import Stranger
+from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.troubles import proposing_actions, signals
 from micro_projects.web.acting import act
@@ -25,11 +27,9 @@ def visits(here: Neighbourhood) -> Visits:
 
 
 def raised(here: Neighbourhood, text: str = "井盖缺失") -> Matter:
-    """Four more report what one has: the signal."""
-    for who in ("resident07", "resident09", "resident11", "resident13"):
-        last = here.read(here.trouble(text, who))
-    assert last.signal_id is not None
-    return queries.by_id(last.signal_id)
+    """More report what one has, until they are five: the signal."""
+    more = (here.read(here.trouble(text, f"resident{number:02d}")) for number in (7, 9, 11, 13))
+    return queries.by_id(next(one.signal_id for one in more if one.signal_id))
 
 
 def is_asked(here: Neighbourhood, visits: Visits, signal: Matter, who: str) -> None:
@@ -130,6 +130,42 @@ def test_long_reports_leave_room_for_the_reason(here: Neighbourhood) -> None:
     assert problem.startswith("井盖缺失5")
     assert problem.endswith(f"要换二十个\n（居民反映 {signal.code}）")
     assert len(problem) <= proposing_actions.LONGEST_TEXT
+
+
+@pytest.mark.each_database
+def test_who_presses_counts_like_who_writes_and_the_fifth_gets_their_code(
+    here: Neighbourhood, visits: Visits
+) -> None:
+    first = here.trouble("井盖缺失")
+    for who in ("resident07", "resident09", "resident11"):
+        visits.presses(who, f"/matters/{first.code}", "/also")
+    assert here.read(first).signal_id is None
+    page = visits.presses("", f"/matters/{first.code}", "/also")
+    signal = queries.by_id(here.read(first).signal_id or 0)
+    assert (page.path, len(queries.reporters(signal))) == (f"/matters/{signal.code}", 5)
+    assert "查询码：" in page.text
+
+
+def test_only_the_presses_of_a_week_count(here: Neighbourhood, visits: Visits) -> None:
+    first = here.trouble("太吵")
+    visits.presses("resident07", f"/matters/{first.code}", "/also")
+    visits.days(8)
+    for number in range(10, 15):
+        assert here.read(first).signal_id is None
+        visits.presses(f"resident{number}", f"/matters/{first.code}", "/also")
+    assert here.read(first).signal_id is not None
+
+
+def test_what_is_sorted_by_hand_counts_and_so_does_what_came_before_a_new_edition(
+    here: Neighbourhood, visits: Visits
+) -> None:
+    first, *_ = (here.trouble("井盖缺失", f"resident{number}") for number in range(10, 14))
+    with act() as now:
+        lists.publish(here.as_("officer"), places.place("FT"), "duties", DUTIES[1:], now)
+    assert first.code in dict(queries.others_open(here.trouble("井盖缺失", "resident10")))
+    last = here.trouble("地上有个洞")
+    visits.presses("worker1", f"/matters/{last.code}", "/sort", **{"sort-duty": "FT-D3"})
+    assert here.read(first).signal_id == here.read(last).signal_id is not None
 
 
 def test_who_holds_a_signal_sees_where_each_report_was_marked(here: Neighbourhood, visits: Visits) -> None:
