@@ -126,6 +126,8 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
         NoticeExtension.notice_id == Notice.id, NoticeExtension.reason.in_(("unposted", "posted_late"))
     )
     decided = and_(Notice.cycle_id == Cycle.id, Objection.state.in_(("upheld", "settled")))
+    # an urgent one is a project before the council has decided on it
+    born = select(Project.id).where(Project.proposal_id == Proposal.id).correlate(Proposal).exists()
     delivered = and_(Wait.what == "deliver", or_(Wait.met_at.is_not(None), Wait.overdue_at.is_not(None)))
     judged = and_(Evaluation.number == 1, Evaluation.solved.is_not(None))
     reported = and_(_in_year(Matter.reported_at, years_), Matter.joined_id.is_(None))
@@ -137,7 +139,9 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
         "turnout": _asked(select(TurnoutCell.voted).where(whole)),
         "of_turnout": _asked(select(TurnoutCell.on_roll).where(whole)),
         "approved": _of_cycle(Project),
-        "of_approved": _of_cycle(Proposal, Proposal.number.is_not(None), Proposal.state.in_(DECIDED)),
+        "of_approved": _of_cycle(
+            Proposal, Proposal.number.is_not(None), or_(Proposal.state.in_(DECIDED), born)
+        ),
         "notices_in_time": _asked(select(func.count(Notice.id)).where(period, ~unhung.exists())),
         "of_notices_in_time": _asked(select(func.count(Notice.id)).where(period)),
         # asked for as equal, all that were ever upheld would be read for each cycle

@@ -236,3 +236,13 @@ def test_why_it_cannot_wait_is_public_also_of_what_was_too_dear_before(here: Nei
     assert client.post(f"{at}/urgent", data=WHY).status_code == 303
     for page in (at, "/proposals/FT-LH-2026-001"):
         assert WHY["urgent-why"] in text(here.app.test_client().get(page))
+
+
+@pytest.mark.each_database
+def test_its_project_is_one_of_one_among_the_figures_before_the_council_met(
+    here: Neighbourhood, client
+) -> None:
+    here.begin()
+    ordered(here, client)
+    here.pass_days(8)
+    assert "approved,提案立了项,1,1" in text(client.get("/c/FT-LH/indicators.csv"))
