@@ -149,13 +149,49 @@ def partners(place_id: int) -> list[Standing]:
     return [Standing(*row) for row in db.session.execute(query)]
 
 
-def turns_for(standings: Sequence[Standing]) -> list[rules.Turn]:
-    """The same for the rota."""
+def organisations(standings: Sequence[Standing]) -> list[Standing]:
+    """The same, an agreement and its renewals as one."""
     return [
-        rules.Turn(p.name, _day(p.signed_at), _day(p.ended_at) if p.ended_at else None)
-        for p in (one.partner for one in standings)
-        if p.signed_at
+        Standing(_current(terms), sum(one.done for one in terms), sum(one.pleased for one in terms))
+        for terms in _renewed(standings)
     ]
+
+
+def turns_for(standings: Sequence[Standing]) -> list[rules.Turn]:
+    """The same for the rota: who renews keeps their place."""
+    ends = ((terms[0].partner, _current(terms).ended_at) for terms in _renewed(standings))
+    return [
+        rules.Turn(first.name, _day(first.signed_at), _day(ended) if ended else None)
+        for first, ended in ends
+        if first.signed_at
+    ]
+
+
+def _renewed(standings: Sequence[Standing]) -> list[list[Standing]]:
+    """Each first agreement with those that go on from it."""
+    found_: list[list[Standing]] = []
+    for one in standings:
+        before = (terms for terms in found_ if any(_goes_on(term.partner, one.partner) for term in terms))
+        if terms := next(before, None):
+            terms.append(one)
+        else:
+            found_.append([one])
+    return found_
+
+
+def _goes_on(earlier: Partner, later: Partner) -> bool:
+    same = (earlier.name, earlier.person_id) == (later.name, later.person_id)
+    return same and later.from_on <= _over_on(earlier) + timedelta(days=1)
+
+
+def _over_on(partner: Partner) -> date:
+    return min(partner.until_on, _day(partner.ended_at)) if partner.ended_at else partner.until_on
+
+
+def _current(terms: Sequence[Standing]) -> Partner:
+    """The first that has not ended, else the one that ended last."""
+    every = [one.partner for one in terms]
+    return next((one for one in every if one.ended_at is None), max(every, key=_over_on))
 
 
 def _day(at: datetime) -> date:

@@ -44,7 +44,7 @@ def exchange(place: str) -> Any:
         here=here,
         next_url=f"{here}?show={part}&after={page.next_key}" if page.next_key else "",
         offers=queries.offers(community.id, at),
-        partners=standings,
+        partners=queries.organisations(standings),
         counts=queries.counts(community.id),
         rules=rules,
         deputy=deputy,

@@ -336,3 +336,22 @@ def test_nor_is_who_left_the_roll(visits: Visits) -> None:
     counter.remove(visits, counter.person_of("resident05"))
     assert asked_to_propose(visits, at) == {False}
     assert "已经不在本社区的名册上" in visits.sees("resident05", at)
+
+
+@pytest.mark.parametrize("whose_turn", [0, 1])
+def test_a_renewed_partner_is_one_in_the_table_and_keeps_its_turn(visits: Visits, whose_turn: int) -> None:
+    for name in ("福田理发店", "莲花物业")[:: 1 if whose_turn else -1]:
+        partner(visits, name=name, end=10 if name == "福田理发店" else 375)
+    at = listed(visits)
+    visits.presses("contractor1", at, "/take")
+    visits.sends("contractor1", f"{at}/finish", text="理好了")
+    visits.sends("resident05", f"{at}/reply", done="3")
+    before = visits.sees("", "/c/FT-LH/exchange").partition("半年会议")[2]
+    renewed = partner(visits, start=10, end=375)
+    for days in (0, 11):
+        visits.days(days)
+        table, _, assembly = (
+            visits.sees("", "/c/FT-LH/exchange").partition("签过协议的单位")[2].partition("半年会议")
+        )
+        assert (table.count("福田理发店"), table.count(" 1 1 "), assembly) == (1, 1, before)
+    assert renewed in visits.opens("", "/c/FT-LH/exchange").html
