@@ -7,6 +7,7 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
+from micro_projects.community.files.preparing import taken
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
@@ -14,6 +15,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.proposals import late
 from micro_projects.proposals.blueprint import bp
+from micro_projects.proposals.photos import actions as photo_actions
 from micro_projects.proposals.proposal import actions, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import AppealForm, DraftForm, PlainForm, SecondForm, fill_from
 from micro_projects.proposals.proposal.models import Proposal
@@ -351,6 +353,7 @@ def carry(code: str) -> Any:
     proposal = queries.by_code(code)
     later = page_queries.next_cycle(proposal.place_id, queries.cycle_of(proposal).year)
     cycle = found(later, rules.NO_NEXT_CYCLE)
-    with publish() as at:
-        made = actions.carry(me(), proposal, cycle, at)
+    photos = photo_actions.copies(me(), proposal)
+    with taken(*(photo for photo, _shows in photos)), publish() as at:
+        made = actions.carry(me(), proposal, cycle, at, photos=photos)
     return redirect(address(made.code), 303)

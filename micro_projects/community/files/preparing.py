@@ -18,7 +18,7 @@ from zipfile import BadZipFile, ZipFile
 from PIL import Image, ImageOps
 
 from micro_projects.community.files import opening, rules, storage
-from micro_projects.community.files.models import DOCUMENT, PHOTO, WORKBOOK
+from micro_projects.community.files.models import DOCUMENT, PHOTO, WORKBOOK, File
 from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.web.acting import may_be_written
 from micro_projects.web.preview import Unseen
@@ -105,6 +105,12 @@ def prepare_as(media: str, body: bytes) -> Prepared:
     require(body, rules.EMPTY)
     require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
     return _stored(media, {"document": body}, body)
+
+
+def prepare_copy(photo: File) -> Prepared:
+    """A kept photo once more under a token of its own, for another subject; FileNotFoundError when it is lost."""
+    pictures = {str(width): storage.read(photo.token, str(width)) for width in rules.WIDTHS}
+    return _stored(PHOTO, pictures, pictures[str(rules.WIDTHS[-1])], photo.width, photo.height)
 
 
 def discard(*prepared: Prepared | None) -> None:

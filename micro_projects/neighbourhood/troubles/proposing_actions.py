@@ -94,7 +94,10 @@ def expire(by: Actor, matter: Matter, now: datetime) -> None:
 
 
 def proposal_moved(proposal: Proposal, act: str, now: datetime) -> None:
-    """The proposal that a matter became is a project now, or will never be one."""
+    """The proposal that a matter became is a project now, or will never be one, or goes on in the next cycle."""
+    if act == "submit" and proposal.carried_from_id is not None:
+        for matter in queries.proposed(proposal.carried_from_id):
+            matter.proposal_id = proposal.id
     if proposal.state not in PROPOSAL.finals or (
         proposal.state in ("ratified", "not_ratified") and act != "stop"
     ):

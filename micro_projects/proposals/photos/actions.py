@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from datetime import datetime
 
 from micro_projects.community.files.actions import keep
 from micro_projects.community.files.models import File
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import Prepared, prepare_copy
 from micro_projects.community.journal import actions as journal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -47,3 +48,13 @@ def publish_photos(proposal: Proposal) -> None:
     """With the text that is submitted; the caller's act says so."""
     for _number, file in queries.of(proposal.id):
         db.session.get_one(File, file.id).public = True
+
+
+def copies(by: Actor, proposal: Proposal) -> list[tuple[Prepared, str]]:
+    """Its pictures and what they show, for the proposal that carries it on. Slow: before the act."""
+    require_author(by, proposal)
+    made = []
+    for _number, file in queries.of(proposal.id):
+        with suppress(FileNotFoundError):  # a lost picture holds no proposal back
+            made.append((prepare_copy(file), file.alt))
+    return made

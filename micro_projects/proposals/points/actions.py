@@ -9,6 +9,7 @@ from micro_projects.community.places import map_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.proposals.points import queries
 from micro_projects.proposals.points import rules as point_rules
 from micro_projects.proposals.points.models import ProposalPoint
 from micro_projects.proposals.points.rules import Where
@@ -52,3 +53,15 @@ def set_point(by: Actor, proposal: Proposal, where: Where, now: datetime) -> Pro
         point=row.id,
     )
     return row
+
+
+def carry_point(by: Actor, old: Proposal, proposal: Proposal, now: datetime) -> None:
+    """What is carried on lies where it lay, as far as the map in force has that place."""
+    known = queries.newest(old.id)
+    if known is None:
+        return
+    map_ = map_queries.edition(known.map_id)
+    if known.lon is not None and known.lat is not None and map_.map.extent.holds(known.lon, known.lat):
+        set_point(by, proposal, Where((known.lon, known.lat)), now)
+    elif known.grid in map_.grids:
+        set_point(by, proposal, Where(grid=known.grid), now)

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Sequence
 from datetime import datetime
 
+from micro_projects.community.files.preparing import Prepared
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles import queries as cycles
@@ -20,7 +22,8 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_, found, require
-from micro_projects.proposals.photos.actions import publish_photos
+from micro_projects.proposals.photos.actions import add_photo, publish_photos
+from micro_projects.proposals.points.actions import carry_point
 from micro_projects.proposals.proposal import letters, queries, rules
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
@@ -174,8 +177,10 @@ def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
     letters.send([proposal.author_id], told, proposal, now)
 
 
-def carry(by: Actor, old: Proposal, cycle: Cycle, now: datetime) -> Proposal:
-    """Bring a deferred proposal into the next cycle of its community, its text and its seconds kept."""
+def carry(
+    by: Actor, old: Proposal, cycle: Cycle, now: datetime, *, photos: Sequence[tuple[Prepared, str]] = ()
+) -> Proposal:
+    """Bring a deferred proposal into the next cycle of its community, with its text, seconds, place and `photos`."""
     permit(by, "proposal.carry", old.place_id, old.path)
     behalf = require_author(by, old)
     require(queries.was_deferred(old), rules.NOT_DEFERRED)
@@ -189,9 +194,13 @@ def carry(by: Actor, old: Proposal, cycle: Cycle, now: datetime) -> Proposal:
     proposal = new_row(by, cycle, old.author_id, words, now)
     proposal.carried_from_id, proposal.similar_shown_at = old.id, now
     proposal.organisation, proposal.survey_answers = old.organisation, old.survey_answers
+    proposal.copied_from_id = old.copied_from_id
     _number(proposal, cycle, now)
     add_version(proposal, words, old.author_id, now)
     take(proposal, "submit", by=by, at=now, on_behalf_of=behalf, code=proposal.code, carried=old.code)
+    carry_point(by, old, proposal, now)
+    for photo, shows in photos:
+        add_photo(by, proposal, photo, shows, now)
     entries = queries.seconding_entries(old.id, cycle.place_id)
     db.session.add_all(Second(proposal_id=proposal.id, entry_id=entry, at=now) for entry in entries)
     proposal.seconds = len(entries)

@@ -1,0 +1,72 @@
+"""A proposal that is carried into the next cycle is the same proposal: its pictures, its place, its matter."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+import pytest
+from proposals.test_acts import _open_next
+
+from makers.pictures import picture
+from makers.troubles import Neighbourhood
+from makers.visits import Visits
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.calls import calls
+from micro_projects.proposals.photos import queries as photos
+from micro_projects.proposals.points import actions as point_actions
+from micro_projects.proposals.points import queries as points
+from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.proposal import actions
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.queries import by_code
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+NEW = "FT-LH-2027-001"
+
+
+@pytest.fixture
+def visits(here: Neighbourhood) -> Visits:
+    return Visits(here.app, here.clock)
+
+
+def carried(here: Neighbourhood, old: Proposal) -> Visits:
+    """Deferred, and brought into the next year by its author; everybody's browsers then."""
+    with act() as now:
+        calls("motion_decided", "proposal.advance", old.id, "defer", here.as_("moderator"), now)
+    _open_next(here)
+    later = Visits(here.app, here.clock)
+    later.sends("resident01", f"/proposals/{old.code}/carry")
+    later.days(0)
+    return later
+
+
+@pytest.mark.each_database
+def test_its_pictures_and_its_place_go_with_it(here: Neighbourhood, visits: Visits) -> None:
+    old = here.begin().deliberating()
+    for shows in ("灯杆歪了", "晚上的路口"):
+        photo = (BytesIO(picture()), "lamp.jpg")
+        visits.sends("resident01", f"/proposals/{old.code}/photos", photo=photo, shows=shows)
+    with act() as now:
+        point_actions.set_point(here.as_("worker1"), old, Where((114_503_000, 21_906_500)), now)
+    later, new = carried(here, old), by_code(NEW)
+    assert [file.alt for _number, file in photos.of(new.id)] == ["灯杆歪了", "晚上的路口"]
+    assert later.browser("").get(f"/files/{photos.of(new.id)[0][1].token}/480").mimetype == "image/jpeg"
+    assert points.of([NEW])[NEW][2:] == (114_503_000, 21_906_500, "FT-LH-G1")
+    later.sends("resident01", f"/proposals/{NEW}/photos/{photos.of(new.id)[0][0]}/remove")
+    later.days(0)
+    assert (len(photos.of(new.id)), len(photos.of(old.id))) == (1, 2)
+
+
+def test_the_matter_it_was_made_of_waits_for_it(here: Neighbourhood, visits: Visits) -> None:
+    matter = here.begin().trouble()
+    visits.sends("officer", f"/matters/{matter.code}/price", **{"price-text": "两万多"})
+    here.matter_code = here.read(matter).code
+    old = here.deliberating()
+    later = carried(here, old)
+    if old.state == "deferred":
+        with act() as now:
+            actions.lapse(CLOCK_ACTOR, old, now)
+    matter = here.read(matter)
+    assert (matter.state, matter.proposal_id) == ("proposed", by_code(NEW).id)
+    assert f"/matters/{matter.code}" in later.opens("", f"/proposals/{NEW}").html
