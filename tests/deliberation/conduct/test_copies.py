@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -105,3 +106,13 @@ def test_whoever_the_reported_words_spoke_of_stays_apart_after_a_correction(stor
     hides(visits, review)
     visits.presses("resident02", review, "/appeal", text="已经改了。")
     assert db.session.scalars(select(WordsReview.office)).one() == "officer"
+
+
+def test_a_reason_is_reported_with_the_comment_it_came_from(story: Story) -> None:
+    (proposal, token), visits = commented(story), Objecting(story)
+    at = f"/proposals/{proposal.code}"
+    visits.presses("resident02", f"{at}/comments/{token}/argument", "/argument")
+    [offered] = re.findall(r"/words/([^/]+)/report", visits.opens("resident03", f"{at}/arguments").html)
+    hides(visits, reported(visits, offered), "personal")
+    pages = (at, f"{at}/discussion", f"{at}/arguments")
+    assert [page for page in pages if WORDS in visits.sees("", page)] == []

@@ -70,6 +70,14 @@ def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[Shown]:
     return [Shown(*row) for row in db.session.execute(query)]
 
 
+def report_tokens(rows: Sequence[Shown]) -> dict[int, str]:
+    """By argument, what is reported of it: the comment it was taken from, so that both are hidden. One statement."""
+    said = {a.id: ("comment", a.comment_id) if a.comment_id else ("argument", a.id) for a, *_ in rows}
+    wanted = {kind: [one for its, one in said.values() if its == kind] for kind in ("comment", "argument")}
+    standing = conduct.standing_of(wanted)
+    return {one: standing[words].token for one, words in said.items() if words in standing}
+
+
 class OnPage(NamedTuple):
     """What a proposal's page shows: its arguments in order, and the newest conversation about it."""
 
