@@ -49,11 +49,6 @@ def arguments_said(ids: Sequence[int]) -> dict[int, Said]:
     }
 
 
-def on_card(ids: Sequence[int]) -> set[int]:
-    """Which comments are on the card of reasons already."""
-    return set(db.session.scalars(select(Argument.comment_id).where(Argument.comment_id.in_(ids))))
-
-
 def card_words(comment_id: int) -> list[str]:
     """What was put on the card of a comment."""
     return list(db.session.scalars(select(Argument.text).where(Argument.comment_id == comment_id)))
@@ -62,7 +57,7 @@ def card_words(comment_id: int) -> list[str]:
 ANSWERS = {
     ("card_words", "comment"): card_words,
     ("hidden_on_card", "proposal"): argument_queries.hidden_words,
-    ("on_card", "comment"): on_card,
+    ("on_card", "comment"): argument_queries.on_card,
     ("describe", "conversation"): describe,
     ("said", "statement"): statements_said,
     ("said", "argument"): arguments_said,

@@ -93,6 +93,7 @@ NOT_YOURS = Refusal(
     N_("您可以用自己的话写一条理由。"),
     403,
 )
+ON_CARD = Refusal("on_card", N_("这条评论已经列为理由。"), N_("每条评论只取一次，可以在理由页面看到。"))
 NOT_IN_COMMENT = Refusal(
     "not_in_comment",
     N_("理由要和评论里的原话一字不差，可以只取其中一段。"),

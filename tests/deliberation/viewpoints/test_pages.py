@@ -207,3 +207,14 @@ def test_english(talk: Talk, client: Client) -> None:
     assert "Group A" in page
     assert queries.conversation(talk.code).question in page
     assert client.get(f"/conversations/{talk.code}/answer?statement=1").status_code == 200
+
+
+def test_a_comment_comes_on_the_card_once(story: Story, client: Client) -> None:
+    here = f"/proposals/{story.deliberating().code}"
+    sign_in(client, "resident05")
+    client.post(f"{here}/comments", data={"stance": "against", "text": "太吵了。还挡路。"})
+    [pick] = re.findall(r'href="(/proposals/[^"]+/argument)"', client.get(f"{here}/arguments").text)
+    assert client.post(pick, data={"side": "against", "text": "太吵了。"}).status_code == 303
+    sign_in(client, "moderator")
+    late = client.post(pick, data={"side": "against", "text": "还挡路。"})
+    assert (late.status_code, "这条评论已经列为理由" in late.text) == (409, True)

@@ -44,6 +44,7 @@ def pick(by: Actor, proposal: Proposal, comment: Comment, side: str, words: str,
     require(convener or comment.author_id == by.person_id, rules.NOT_YOURS)
     require(comment.proposal_id == proposal.id, rules.NO_COMMENT)
     require(comment.id not in hidden_words.hidden("comment", [comment.id]), rules.HIDDEN)
+    require(not argument_queries.on_card([comment.id]), rules.ON_CARD)
     words, said = line(words), line(comment_queries.newest_text(comment.id).text)
     require(words in said, rules.NOT_IN_COMMENT)
     if comment.author_id != by.person_id:  # it goes into the notice under somebody else's name

@@ -46,6 +46,11 @@ def is_hidden(row: Argument) -> bool:
     return db.session.scalar(select(Argument.id).where(Argument.id == row.id, _not_hidden())) is None
 
 
+def on_card(ids: Sequence[int]) -> set[int]:
+    """Which comments are on the card of reasons already."""
+    return set(db.session.scalars(select(Argument.comment_id).where(Argument.comment_id.in_(ids))))
+
+
 def hidden_words(ids: Sequence[int]) -> dict[int, list[str]]:
     """Passages of comments that were hidden on the cards of proposals, for no notice to quote: one statement."""
     query = select(Argument.proposal_id, Argument.text).where(Argument.proposal_id.in_(ids))
