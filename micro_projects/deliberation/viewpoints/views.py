@@ -13,7 +13,7 @@ from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.viewpoints import actions, queries, rules
 from micro_projects.deliberation.viewpoints.blueprint import bp
 from micro_projects.deliberation.viewpoints.forms import ConversationForm
-from micro_projects.deliberation.viewpoints.groups import results
+from micro_projects.deliberation.viewpoints.groups import representing, results
 from micro_projects.deliberation.viewpoints.groups.picture import NAMES, picture
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.kernel.actor import Actor
@@ -113,6 +113,7 @@ def conversation(code: str) -> Any:
         mine=queries.mine(c.id, entry) if entry is not None and c.state == "open" else None,
         worker=may(actor, "conversation.answer_for", c.place_id, c.path),
         fewest=rules.FEWEST,
+        smallest=representing.FEWEST,
     )
 
 

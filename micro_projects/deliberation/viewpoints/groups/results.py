@@ -110,14 +110,25 @@ def shown(result: Result) -> Shown:
         )
         return Line(result.numbers[statement], SIDE_CODES[side], tenths, away)
 
+    def heard(statement: int, *among: Counts) -> bool:
+        return all(counts[statement].sum() >= representing.FEWEST for counts in among)
+
     apart = representing.spread(table)
     order = sorted(range(len(result.numbers)), key=lambda n: (-apart[n], n)) if apart else []
     return Shown(
         result.sizes,
         result.left_out,
-        [line(one.statement, one.side, everybody) for one in representing.shared(table)],
         [
-            [line(one.statement, one.side, table[group], everybody - table[group]) for one in lines]
+            line(one.statement, one.side, everybody)
+            for one in representing.shared(table)
+            if heard(one.statement, everybody)
+        ],
+        [
+            [
+                line(one.statement, one.side, table[group], everybody - table[group])
+                for one in lines
+                if heard(one.statement, table[group], everybody - table[group])
+            ]
             for group, lines in enumerate(representing.typical(table))
         ],
         [_row(result, statement) for statement in order],
@@ -137,7 +148,7 @@ def _row(result: Result, statement: int) -> Row:
 
 def published(result: Result) -> dict[str, canonical.Value]:
     """Group sizes and counts for the log, small ones left out; nothing where too few took part."""
-    few = rules.missing(result.participants) > 0
+    few = rules.missing(result.participants) > 0 or sum(result.sizes) < representing.FEWEST
     rows = [] if few else sorted(shown(result).rows, key=lambda row: row.number)
     return {
         "ungrouped": result.left_out if result.left_out >= representing.FEWEST else None,

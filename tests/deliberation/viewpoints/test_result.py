@@ -1,0 +1,56 @@
+"""What a conversation's result says, and of how few people it says nothing."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from deliberation.viewpoints.conftest import SEEDS, Talk
+
+from makers.objecting import Objecting
+from makers.pressing import Person
+from micro_projects.deliberation.conduct.models import WordsReview
+from micro_projects.deliberation.viewpoints import actions, queries
+from micro_projects.deliberation.viewpoints.groups import results
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+from support.client import Client
+
+pytestmark = pytest.mark.founded
+
+
+def test_one_who_answered_everything_is_no_majority(talk: Talk, client: Client) -> None:
+    for n in range(1, 21):
+        talk.answer(f"resident{n:02d}", s1="disagree")
+    talk.answer("resident21", **{f"s{n}": "agree" for n in range(1, 9)})
+    talk.pass_time(days=11)
+    page = client.get(f"/conversations/{talk.code}").text
+    assert "答得够多的人不到 5 位" in page
+    assert not [words for words in ("多数都同意", "正在统计") if words in page]
+    found = queries.sheet(talk.code).read
+    assert found is not None
+    assert results.published(found)["sizes"] == []
+
+
+def test_what_few_have_answered_neither_joins_nor_parts_the_groups(talk: Talk, client: Client) -> None:
+    talk.two_camps(26)
+    with act() as now:
+        for words in ("楼道要装摄像头。", "楼道要装喷淋。"):
+            actions.say(talk.as_("resident02"), talk.row, words, now)
+    talk.answer("resident01", s9="agree", s10="agree")
+    talk.answer("resident20", s9="agree", s10="disagree")
+    talk.pass_time(minutes=1)
+    lines = client.get(f"/conversations/{talk.code}").text.partition("每条观点、每一组各有多少人")[0]
+    assert (SEEDS[1] in lines, "摄像头" in lines, "喷淋" in lines) == (True, False, False)
+
+
+def test_a_hidden_statement_leaves_no_verdict_behind(talk: Talk, client: Client) -> None:
+    talk.two_camps(26)
+    talk.pass_time(minutes=1)
+    here, visits = f"/conversations/{talk.code}", Objecting(talk)
+    for report in re.findall(r"/words/[^/]+/report", Person(talk.app, "resident03").open(here).html)[:2]:
+        visits.sends("resident03", report, ground="insult", text="这是骂人。")
+    for review in [f"/words/reviews/{one.token}" for one in db.session.query(WordsReview)]:
+        visits.presses("affairs", review, "/decide", outcome="hide", ground="insult", reason="不合规定。")
+    page = client.get(here).text
+    assert (SEEDS[0] in page, SEEDS[1] in page, "<li><p></p>" in page) == (False, False, False)
