@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.seats.models import ByElection, Candida
 from micro_projects.deliberation.council.seats.queries import Standing
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
 from micro_projects.deliberation.council.seats.writing import of_seat
-from micro_projects.deliberation.council.sessions import queries, rules
+from micro_projects.deliberation.council.sessions import rules
 from micro_projects.disclosure.facts.own_parts import person, said
 from micro_projects.disclosure.log import disclosing
 from micro_projects.extensions import db
@@ -107,9 +107,9 @@ def announce(
 
 
 def _eligible(place: Place, seat: CouncilSeat, logins: Sequence[str], on: date) -> list[int]:
-    """The candidates' persons: residents the seat speaks for, not in office."""
+    """The candidates' persons: residents the seat speaks for, neither in office nor about to be."""
     require(logins, seat_rules.NO_CANDIDATES)
-    sitting = {m.person_id for m in queries.members(place.id, on)}
+    sitting = seat_queries.in_office(place.id, on, None)
     listed: list[int] = []
     for line, login in enumerate(logins, 1):
         account = people.account(login)

@@ -50,6 +50,7 @@ def add_member(
     require(seat.place_id == place.id, seat_rules.NO_SEAT)
     vacancy = seat_queries.open_vacancy(seat.id)
     require(vacancy is None or not vacancy.early, seat_rules.BY_ELECTION_ONLY)
+    require(vacancy is None or seat_queries.running(vacancy.id) is None, seat_rules.BY_ELECTION_RUNS)
     return seat_member(by, place, person_id, seat, chosen, from_on, until_on, now)
 
 
@@ -65,7 +66,7 @@ def seat_member(
 ) -> CouncilMember:
     """A member takes a seat for a term: the role, the public row, the disclosure. Called by acts that permit."""
     require(until_on is None or until_on > from_on, WRONG_TERM)
-    require(queries.holding(place.id, person_id, from_on) is None, refusals.ALREADY_MEMBER)
+    require(person_id not in seat_queries.in_office(place.id, from_on, until_on), refusals.ALREADY_MEMBER)
     require(not seat_queries.sits(seat.id, from_on, until_on), seat_rules.SEAT_TAKEN)
     holding = people_actions.hold(by, place.id, person_id, "council_member", from_on, until_on, now)
     db.session.flush()

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import NamedTuple
 
-from sqlalchemy import Executable, Select, and_, func, or_, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, func, or_, select
 
 from micro_projects.community.journal.waiting import Day
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
@@ -56,16 +56,22 @@ def sits(seat_id: int, from_on: date, until_on: date | None) -> bool:
     query = (
         select(CouncilMember.holding_id)
         .join(RoleHolding, RoleHolding.id == CouncilMember.holding_id)
-        .where(
-            CouncilMember.seat_id == seat_id,
-            RoleHolding.from_on < (until_on or LATEST),
-            or_(
-                RoleHolding.until_on.is_(None),
-                and_(RoleHolding.until_on > from_on, RoleHolding.until_on > RoleHolding.from_on),
-            ),
-        )
+        .where(CouncilMember.seat_id == seat_id, _during(from_on, until_on))
     )
     return db.session.scalar(query.limit(1)) is not None
+
+
+def in_office(place_id: int, from_on: date, until_on: date | None) -> set[int]:
+    """Who is a member of a council, on whichever seat, at any time of a term."""
+    query = select(RoleHolding.person_id).where(
+        RoleHolding.place_id == place_id, RoleHolding.role == "council_member", _during(from_on, until_on)
+    )
+    return set(db.session.scalars(query))
+
+
+def _during(from_on: date, until_on: date | None) -> ColumnElement[bool]:
+    lasts = and_(RoleHolding.until_on > from_on, RoleHolding.until_on > RoleHolding.from_on)
+    return and_(RoleHolding.from_on < (until_on or LATEST), or_(RoleHolding.until_on.is_(None), lasts))
 
 
 class Term(NamedTuple):

@@ -1,0 +1,46 @@
+"""Where terms meet: two seats, two ways to fill one, a day that is past, the days between two members."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+import pytest
+from deliberation.council.test_members import announce, done, leave, refused, seat, today
+
+from makers.council import Council
+from makers.pressing import Person
+from micro_projects.deliberation.council.seats import actions as seat_actions
+from micro_projects.deliberation.council.seats import election_actions, member_actions
+from micro_projects.deliberation.council.seats.models import ByElection
+
+pytestmark = pytest.mark.founded
+
+
+def elect(council: Council, row: ByElection) -> None:
+    """The first candidate wins, and that is certified."""
+    place = council.founded.place()
+    done(election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 40}, "")
+    done(election_actions.certify, council.as_("affairs"), place, row)
+
+
+def test_whoever_is_to_take_one_seat_gets_no_other(council: Council) -> None:
+    done(member_actions.resign, council.member(5), council.founded.place(), today(council) + timedelta(30))
+    leave(council, 7)
+    later, at_once = announce(council, 5, "resident05"), announce(council, 7, "resident05")
+    council.clock.forward(timedelta(days=3))
+    elect(council, later)
+    with refused("already_member"):
+        elect(council, at_once)
+    done(election_actions.void, council.as_("affairs"), council.founded.place(), at_once, "已当选第5席")
+    with refused("not_eligible"):
+        announce(council, 7, "resident05")
+
+
+def test_nobody_is_registered_for_a_seat_whose_by_election_runs(council: Council) -> None:
+    place, admin = council.founded.place(), council.as_("admin")
+    done(seat_actions.add_seat, admin, place, 30, "group", "商户", None, today(council))
+    council.tick()
+    announce(council, 30, "resident05")
+    term = ("organisation", today(council), date(2030, 1, 1))
+    with refused("by_election_runs"):
+        done(member_actions.add_member, admin, place, council.as_("resident09").id, seat(council, 30), *term)
