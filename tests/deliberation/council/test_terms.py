@@ -44,3 +44,17 @@ def test_nobody_is_registered_for_a_seat_whose_by_election_runs(council: Council
     term = ("organisation", today(council), date(2030, 1, 1))
     with refused("by_election_runs"):
         done(member_actions.add_member, admin, place, council.as_("resident09").id, seat(council, 30), *term)
+
+
+def test_between_two_members_a_seat_names_none_as_sitting(council: Council) -> None:
+    place, name = council.founded.place(), council.member(5).name
+    done(member_actions.resign, council.member(5), place, today(council) + timedelta(days=30))
+    row = announce(council, 5, "resident05")
+    council.clock.forward(timedelta(days=3))
+    elect(council, row)
+    here = "/c/FT-LH/council/seats/5"
+    assert f"现任成员是{name}" in Person(council.app, "worker1").open(here).text
+    leave(council, 5, why="deceased")
+    council.pass_days(1)
+    page = Person(council.app, "worker1").open(here).text
+    assert ("现任成员" in page, "现在没有成员" in page) == (False, True)
