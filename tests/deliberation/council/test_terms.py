@@ -58,3 +58,21 @@ def test_between_two_members_a_seat_names_none_as_sitting(council: Council) -> N
     council.pass_days(1)
     page = Person(council.app, "worker1").open(here).text
     assert ("现任成员" in page, "现在没有成员" in page) == (False, True)
+
+
+def test_leaving_does_not_reach_back_into_a_session_that_was_held(council: Council) -> None:
+    council.convene("楼道堆物")
+    council.open(16)
+    council.put_off()
+    council.close()
+    place, held, member = council.founded.place(), today(council), Person(council.app, "council05")
+    resign = "/c/FT-LH/council/resign"
+    assert "出席过" in member.press(resign, "辞去席位", 422, on=str(held)).text
+    council.pass_days(5)
+    member = Person(council.app, "council05")
+    assert "今天或以后" in member.press(resign, "辞去席位", 422, on=str(held + timedelta(days=1))).text
+    ending = (member_actions.end_member, council.as_("admin"), place, council.member(5).id)
+    with refused("left_before_session"):
+        done(*ending, held - timedelta(days=1))
+    done(*ending, held + timedelta(days=1))
+    assert len(council.hall.members) == 21

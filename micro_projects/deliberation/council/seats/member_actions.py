@@ -6,7 +6,7 @@ its day, by resignation, by leaving the roll, by death.
 
 from __future__ import annotations
 
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
@@ -14,6 +14,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import WRONG_TERM
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
+from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilMember, CouncilSeat
@@ -26,6 +27,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
+from micro_projects.web.show import ZONE
 
 SEATED = N_("%(name)s担任居民议事会第%(number)d席（%(seat)s）成员，任期从%(since)s开始。")
 LEFT = {
@@ -107,12 +109,16 @@ def end_member(
 def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
     """A member gives the seat up from a day on."""
     permit(by, "council.resign", place.id, place.path)
+    require(on >= now.astimezone(ZONE).date(), seat_rules.RESIGNED_IN_PAST)
     _leave(by, place, by.id, on, "resigned", now)
 
 
 def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: datetime) -> None:
     holding = found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
     require(on > holding.from_on, WRONG_TERM)
+    if last := member_queries.last_attended(place.id, person_id):  # its base is the members of its day
+        first = queries.day_of(last) + timedelta(days=last.ended_at is not None)
+        require(on >= first, seat_rules.LEFT_BEFORE_SESSION, session=last.code)
     holding.until_on = on
     journal.write(by, "council.end_member", None, now, person=person_id, place=place.id, why=why)
     calls.emit("role_ended", "person", holding, now)

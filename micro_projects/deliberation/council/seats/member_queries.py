@@ -5,12 +5,18 @@ from __future__ import annotations
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, select
+from sqlalchemy import Executable, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.deliberation.council.sessions.models import AgendaItem, Challenge, CouncilSession, Recusal
+from micro_projects.deliberation.council.sessions.models import (
+    AgendaItem,
+    Attendance,
+    Challenge,
+    CouncilSession,
+    Recusal,
+)
 from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.extensions import db
 from micro_projects.statements import built_once
@@ -35,6 +41,15 @@ def signers(session: CouncilSession, round_: int) -> list[queries.SignLine]:
     lines = [one for one in queries.sign_lines(session.id) if one.round == round_]
     names = names_in(session)
     return [one._replace(name=names.get(one.person_id, one.name)) for one in lines]
+
+
+def last_attended(place_id: int, person_id: int) -> CouncilSession | None:
+    """The latest session that was opened and to which a member came."""
+    came = exists().where(Attendance.session_id == CouncilSession.id, Attendance.person_id == person_id)
+    query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
+    query = query.where(SubjectRow.place_id == place_id, SubjectRow.kind == CouncilSession.KIND)
+    query = query.where(CouncilSession.opened_at.is_not(None), came)
+    return db.session.scalar(query.order_by(CouncilSession.starts_at.desc()).limit(1))
 
 
 class Aside(NamedTuple):

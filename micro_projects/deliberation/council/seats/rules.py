@@ -96,6 +96,15 @@ NOT_SIX_DICE = Refusal(
 SAME_CERTIFIER = Refusal(
     "same_certifier", N_("录入结果的人不能自己确认。"), N_("请由居务监督委员会的另一个人确认。"), 403
 )
+RESIGNED_IN_PAST = Refusal(
+    "resigned_in_past", N_("辞去席位不能从过去的日子算起。"), N_("请填写今天或以后的日期。"), 422
+)
+LEFT_BEFORE_SESSION = Refusal(
+    "left_before_session",
+    N_("这位成员出席过会议%(session)s，开会那天还在任。"),
+    N_("请填写那次会议以后的日期。"),
+    422,
+)
 NOT_OFF_ROLL = Refusal(
     "not_off_roll", N_("此人还在本社区名册上。"), N_("因离开社区而离任的，请先更新名册。"), 422
 )
