@@ -156,11 +156,14 @@ def new_participant(
     return row
 
 
+def _tell_authors(forum: Forum, told: Sentence, now: datetime) -> None:
+    if forum.about_id is not None and calls.knows("interested", "proposal"):
+        inbox.send(sorted(calls("interested", "proposal", forum.about_id)), told, url(forum), now)
+
+
 def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
     starts = {"moment": forum.starts_at.isoformat()}
-    if forum.about_id is not None and calls.knows("interested", "proposal"):
-        told = Sentence(letters.ABOUT_YOURS, {"at": starts, "venue": forum.venue})
-        inbox.send(sorted(calls("interested", "proposal", forum.about_id)), told, url(forum), now)
+    _tell_authors(forum, Sentence(letters.ABOUT_YOURS, {"at": starts, "venue": forum.venue}), now)
     facts: dict[str, Any] = {
         "about": plan.about or None,
         "balanced_by": forum.dimensions.split(),
@@ -183,7 +186,7 @@ def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
 
 
 def cancel(by: Actor, forum: Forum, reason: str, now: datetime) -> None:
-    """Call it off before its time, with a reason; disclosed, participants told."""
+    """Call it off before its time, with a reason; disclosed, participants and the proposal's authors told."""
     permit(by, "forum.cancel", forum.place_id, forum.path)
     require(reason, refusals.EMPTY_WHY)
     require(now < forum.starts_at, refusals.STARTED)
@@ -195,6 +198,7 @@ def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     journal.move(forum, rules.FORUM, act, by=by, at=now)
     told = say(letters.CANCELLED, reason=reason)
     tell_participants(forum, told, now)
+    _tell_authors(forum, say(letters.YOURS_CANCELLED, reason=reason), now)
     sentence = say(CANCELLED, forum=forum.code, reason=reason)
     disclose_of(forum, "forum.cancelled", sentence, now, {"forum": forum.code, "reason": reason})
 

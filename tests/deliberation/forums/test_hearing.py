@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from makers import conditions
+from makers.pressing import Person
 from makers.proposals import Story
 from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries
 from micro_projects.extensions import db
@@ -111,3 +112,9 @@ def test_a_high_risk_is_heard_before_the_ballot(story: Story) -> None:
     with act() as now:
         take(proposal, "ballot", by=CLOCK_ACTOR, at=now)  # the database's own guard agrees
     assert proposals.by_id(proposal.id).state == "on_ballot"
+
+
+def test_an_author_who_was_asked_to_come_hears_that_it_is_called_off(story: Story) -> None:
+    code = called(story, story.deliberating(), "talk")
+    done(actions.cancel, story.as_("worker1"), again(code), "台风")
+    assert "谈您的提案的协商会取消：台风" in Person(story.app, "resident01").open("/letters").text
