@@ -66,6 +66,7 @@ def test_what_was_approved_stays_and_keeps_its_group_off_the_next_ballot(story: 
         True,
     ]
     assert "“夜间照明”不参加重新表决" in told
+    assert "有关提案会重新投票" in sees("resident01", "/rounds/FT-LH-2026-R1")
     assert "所以它不参加重新表决" in sees("resident01", f"/proposals/{b}")
     entries = notices.entries_of(queries.round_or_404("FT-LH-2026-R1").ref)
     voided = next(one for one in entries if one.kind == "round.voided")
@@ -88,6 +89,7 @@ def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, s
     story.pass_days(1)
     assert (story.round.number, story.codes, proposals.by_code(b).state) == (2, [c], ends)
     assert "“夜间照明”不参加重新表决" in sees("resident01", "/letters")
+    assert "和它互斥的提案已经立项" in sees("resident01", f"/proposals/{b}")
 
 
 def test_voters_are_told_of_a_void_and_never_that_their_ballot_counts(voting: Story, client, sees) -> None:

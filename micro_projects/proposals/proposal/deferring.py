@@ -20,6 +20,7 @@ BY_COUNCIL = N_("居民议事会决定顺延，理由见会议纪要。")
 RESULT_UPHELD = N_("对决议公开的异议成立，所以顺延；钱留在资金池，不由别的提案递补。")
 OBJECTED = N_("定投票名单时，异议%(codes)s还没有办结，所以顺延。")
 ON_NOTICE = N_("定投票名单时，商议公开还没有期满，所以顺延。")
+EXCLUDED = N_("定投票名单时，和它互斥的提案已经立项或者还可能经复议立项，所以顺延。")
 INCOMPLETE = N_("定投票名单时，表决条件还没有齐，所以顺延。")
 
 
@@ -29,6 +30,8 @@ def why(proposal: Proposal) -> Sentence | None:
         return None
     steps = [e for e in journal.history(proposal.ref) if e.act in ("proposal.defer", "proposal.defer_again")]
     facts: Any = canonical.load(steps[-1].facts.encode()) if steps else {}
+    if facts.get("excluded"):
+        return say(EXCLUDED)
     before = facts.get("from")
     if before == "selected":
         return say(RESULT_UPHELD)

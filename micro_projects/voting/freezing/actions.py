@@ -118,7 +118,8 @@ def _leave_off(by: Actor, others: Sequence[Candidate], now: datetime) -> None:
     held = [c for c in others if c.proposal.state == "advanced"]
     out = [c.proposal for c in others if c.proposal.state == "on_ballot"]
     with together():
-        take_each([c.proposal for c in held], "defer", by=by, at=now)
+        take_each([c.proposal for c in held if not c.standing.excluded], "defer", by=by, at=now)
+        take_each([c.proposal for c in held if c.standing.excluded], "defer", by=by, at=now, excluded=True)
         for late in held:
             letters.deferred(late.proposal, late.standing, now)
         take_each(out, "not_fund", by=by, at=now, holder=rules.COUNT)
