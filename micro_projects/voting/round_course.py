@@ -75,12 +75,13 @@ def _waiting(round_id: int) -> Select[VoidRequest, int, bool]:
     return query.limit(1)
 
 
-def staying(round_: Round) -> list[str]:
-    """Titles of what was approved before the round was voided."""
+def after_void(round_: Round) -> tuple[list[str], bool]:
+    """Titles of what was approved before the round was voided; whether anything of it is to be voted on again."""
     if round_.void_ground != UPHELD:
-        return []
-    approved = [one for one in queries.proposals_of(round_.id) if one.state == "approved"]
-    return [one.title for one in approved if one.state_since <= round_.state_since]
+        return [], True
+    every = queries.proposals_of(round_.id)
+    stay = [one.title for one in every if one.state == "approved" and one.state_since <= round_.state_since]
+    return stay, any(one.state == "on_ballot" for one in every)
 
 
 def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: datetime) -> list[Step]:

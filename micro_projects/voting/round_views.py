@@ -58,6 +58,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
     needs_consent = motion is not None and queries.needs_consent(round_, motion)
     steps = round_course.course(round_, by_channel, waiting, now())
     lines = queries.projects(round_.id)
+    staying, again = round_course.after_void(round_)
     return render_template(
         "voting/round.html",
         round=round_,
@@ -68,7 +69,8 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         map=ballot_map.on_page(lines),
         held=waiting.held,
         roll_until=roll_until(round_),
-        staying=round_course.staying(round_),
+        staying=staying,
+        again=again,
         may_recount=round_.state in rules.COUNTED
         and round_.ballots is not None
         and may(actor, "round.recount", round_.place_id, round_.path),

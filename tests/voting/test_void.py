@@ -154,3 +154,14 @@ def test_and_goes_back_to_deliberating_when_the_councils_vote_is_void(story: Sto
     voids.uphold(story, voids.object_to(story, notices.newest(one.id, "D2")[0]))
     story.pass_days(14)
     assert "正在商量" in sees("resident02", "/c/FT-LH/2026")
+
+
+def test_a_void_that_puts_nothing_back_promises_no_vote(voting: Story, sees) -> None:
+    notice = voids.adopted(voting, [[code] for code in voting.codes for _ in range(7)])
+    one, other = voids.object_to(voting, notice), voids.object_to(voting, notice, "", "resident03")
+    voids.uphold(voting, one, "substance")
+    voids.uphold(voting, other)
+    page = sees("resident02", f"/rounds/{voting.round.code}")
+    assert ("这一轮已经作废" in page, "会重新投票" in page) == (True, False)
+    [voided] = [one for one in notices.entries_of(voting.round.ref) if one.kind == "round.voided"]
+    assert "没有提案回到待投票状态" in voided.sentence
