@@ -109,6 +109,11 @@ def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     return (_result(cycle_id) | _some(cycle_id, rules.AFTER_BALLOT)) & ~_some(cycle_id, ("on_ballot",))
 
 
+def is_counted(cycle_id: int) -> bool:
+    """The same of one cycle, now."""
+    return bool(db.session.scalar(select(round_over(literal(cycle_id)))))
+
+
 def has_result(cycle_id: int) -> bool:
     """Whether the result of a round that is not void was disclosed."""
     return bool(db.session.scalar(select(_result(literal(cycle_id)))))

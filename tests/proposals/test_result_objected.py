@@ -9,18 +9,21 @@ from sqlalchemy import literal, select
 
 from makers import conditions
 from makers.objecting import Objecting, newest
+from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import answers, due_queries
 from micro_projects.proposals.proposal import actions, queries
+from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.acting import act
 from support import voids
-from support.voting import Story
+from support.voting import CONDITIONS, Story
 
 pytestmark = pytest.mark.founded
 
@@ -142,3 +145,32 @@ def test_a_text_that_was_rightly_objected_to_is_not_approved_for_being_on_the_ba
     with act() as now:
         decision_actions.decide(year.actor("officer"), queries.by_code(code), refusal, now)
     assert queries.by_code(code).state == "refused"
+
+
+def deferred_and_voted_without(year: Story) -> tuple[Notice, str]:
+    """Of three on one D1, one wins, one lacks the conditions and is deferred, one is still deliberated."""
+    year.open_cycle()
+    wins, lacks, _ = made = [year.propose(title, 40_000) for title in ("长者饭堂", "夜间照明", "健身角")]
+    year.deliberate(made)
+    with act() as now:
+        journal.move_all([wins, lacks], MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+        year.meet([wins], CONDITIONS, now)
+    year.disclose("D2", [wins, lacks])
+    year.freeze()
+    return voted(year, 20), lacks.code
+
+
+def test_what_is_deferred_stays_so_when_no_vote_can_follow(year: Story) -> None:
+    (_result, code), visits = deferred_and_voted_without(year), Objecting(year)
+    visits.decides(visits.takes_up(visits.letter(newest(queries.by_code(code), "D1"), "procedure")))
+    deferred = queries.by_code(code)
+    assert (queries.waits_to_be_carried(deferred), queries.never_rewritten(deferred.id)) == (True, True)
+    assert "退回商议" not in visits.sees("resident01", f"/proposals/{code}")
+
+
+def test_nor_does_a_fault_of_the_council_cost_it_its_seconds(year: Story) -> None:
+    deferred = queries.by_code(deferred_and_voted_without(year)[1])
+    with act() as now:
+        upheld = (newest(deferred, "D2"), "procedure", year.actor("officer"), now)
+        calls("objection_upheld", "proposal", deferred.id, *upheld)
+    assert (queries.waits_to_be_carried(deferred), queries.never_rewritten(deferred.id)) == (True, False)

@@ -73,7 +73,12 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
 def proposals_moved(proposals: Sequence[Any], act: str, by: Actor, now: datetime) -> None:
     """Proposals returned to deliberation (D2 upheld): what the council decided about them is void."""
     if act == "return":
-        vote_effects.void_about_each(by, [one.id for one in proposals], now)
+        decisions_void(proposals, by, now)
+
+
+def decisions_void(proposals: Sequence[Any], by: Actor, now: datetime) -> None:
+    """The same of proposals that stay where they are."""
+    vote_effects.void_about_each(by, [one.id for one in proposals], now)
 
 
 def proposal_moved(proposal: Any, act: str, now: datetime) -> None:
@@ -108,6 +113,7 @@ ANSWERS = {
 LISTENS = (
     ("lot_drawn", LOT_PURPOSE, minutes_actions.signers_drawn),
     ("proposals_moved", "proposal", proposals_moved),
+    ("decisions_void", "proposal", decisions_void),
     ("role_given", "person", live.members_changed),
     ("role_ended", "person", live.members_changed),
 )

@@ -23,6 +23,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
+from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import letters, page_queries, queries, rules, urgent_actions
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
@@ -220,8 +221,7 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
         _supplements(by, "D1", _in(proposals, "screened_in", "deliberating"), now, "procedure")
     elif notice.kind in ("D1", "D2"):
         _owe(proposals if outcome == "substance" else [], notice, now)
-        back = _in(proposals, "advanced", "deferred")
-        take_each(back, "return", by=by, at=now, notice=notice.code, outcome=outcome)
+        _return(_in(proposals, "advanced", "deferred"), notice, outcome, by, now)
     elif outcome == "substance":
         take_each(selected := _in(proposals, "selected"), "defer", by=by, at=now, notice=notice.code)
         _tell_authors(selected, letters.DEFERRED, now)
@@ -232,6 +232,15 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
 
 def _in(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
     return [one for one in proposals if one.state in states]
+
+
+def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
+    """Back to deliberation. Once the vote is counted none can follow: what is deferred stays so, for the next cycle."""
+    staying = _in(proposals, "deferred")
+    if staying and due_queries.is_counted(queries.cycle_of(staying[0]).id):
+        calls.emit("decisions_void", "proposal", staying, by, now)
+        proposals = _in(proposals, "advanced")
+    take_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
 
 
 def _owe(proposals: Sequence[Proposal], notice: Notice, now: datetime) -> None:
