@@ -174,3 +174,24 @@ def test_nor_does_a_fault_of_the_council_cost_it_its_seconds(year: Story) -> Non
         upheld = (newest(deferred, "D2"), "procedure", year.actor("officer"), now)
         calls("objection_upheld", "proposal", deferred.id, *upheld)
     assert (queries.waits_to_be_carried(deferred), queries.never_rewritten(deferred.id)) == (True, False)
+
+
+def test_a_void_keeps_the_money_of_what_the_district_may_still_approve(year: Story) -> None:
+    year.open_cycle(pool=500_000_00)
+    a, b = (one.code for one in year.advance({"长者饭堂": 300_000, "夜间照明": 250_000}))
+    year.freeze()
+    notice = voted(year, 20)
+    voids.take_up_last(year, objection := voids.object_to(year, notice, b))
+    year.to(notice.gate_unconfirmed_at)
+    with act() as now:
+        no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
+        decision_actions.decide(year.actor("officer"), queries.by_code(a), no, now)
+        decision_actions.asked(queries.by_code(a).id, True, year.actor("moderator"), now)
+    voids.uphold(year, objection)
+    year.pass_days(1)
+    assert year.round.budget.fen == 150_000_00
+    year.to(voids.adopted(year, [[b]] * 20).gate_unconfirmed_at)
+    with act() as now:
+        yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
+        decision_actions.decide_finally(year.actor("district"), queries.by_code(a), yes, now)
+    assert queries.by_code(a).state == "approved"

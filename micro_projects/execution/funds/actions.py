@@ -170,9 +170,10 @@ def reserve(
 
 
 def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
-    """P12: a voided round's budget goes back whole; freezing it again reserves it anew."""
+    """P12: a voided round's budget goes back, but for what the district may still approve."""
     assert subject.cycle_id is not None
-    amount = queries.balance(subject.cycle_id, "reserved")
+    reserved = queries.balance(subject.cycle_id, "reserved")
+    amount = reserved - min(reserved, queries.under_review(subject.cycle_id))
     post(by, "release", subject, [("reserved", "pool", amount)], say(VOIDED, amount=amount), now)
 
 

@@ -21,7 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once
-from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.models import Round, RoundProject
 
 WAITING = ("on_ballot", "selected", "refused", "reconsidering")
 """Proposals that may still claim a part of the round's budget."""
@@ -242,6 +242,15 @@ def _rests() -> Select[int, int, datetime | None]:
         )
         .group_by(LedgerAccount.cycle_id, Posting.id)
     )
+
+
+def under_review(cycle_id: int) -> Money:
+    """What was resolved for proposals that are refused, and that the district may still approve."""
+    query = select(Proposal.id, RoundProject.cost).join(RoundProject, RoundProject.proposal_id == Proposal.id)
+    query = query.join(SubjectRow, SubjectRow.id == Proposal.id)
+    query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.state.in_(("refused", "reconsidering")))
+    newest = {row[0]: row[1] for row in db.session.execute(query.order_by(RoundProject.round_id))}
+    return Money.sum(newest.values())
 
 
 def is_unfinished(cycle_id: int) -> bool:
