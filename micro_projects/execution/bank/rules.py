@@ -123,6 +123,11 @@ def order_code(place: str, number: int) -> str:
     return f"{place}-F{number}"
 
 
+def is_order_code(code: str) -> bool:
+    """Whether one of `codes_in` names a whole order, and no single payment or refund."""
+    return code.rpartition("-")[2].startswith("F")
+
+
 _CODE = re.compile(r"(?<![A-Z0-9])([A-Z][A-Z0-9]*(?:-[A-Z0-9]+)*-[PRF][0-9]{1,6})(?![0-9])")
 
 

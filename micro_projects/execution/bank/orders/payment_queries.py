@@ -53,7 +53,17 @@ def way(payment_id: int) -> Way | None:
 def _way(payment_id: int) -> Executable:
     debit, back = aliased(LedgerAccount), aliased(Posting)
     ordered = and_(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.dropped_at.is_(None))
-    returned: Any = select(func.max(BankLine.booked_on)).where(BankLine.returned_id == PaymentRequest.id)
+    said, meant = aliased(BankMatch), aliased(Posting)
+    otherwise = (  # finance found the line to be something else
+        select(said.id)
+        .outerjoin(meant, meant.id == said.posting_id)
+        .where(said.line_id == BankLine.id, said.undone_at.is_(None))
+        .where(meant.act.is_distinct_from("reverse") | (meant.voucher_id != BankLine.returned_id))
+        .correlate(BankLine)
+    )
+    returned: Any = select(func.max(BankLine.booked_on)).where(
+        BankLine.returned_id == PaymentRequest.id, ~otherwise.exists()
+    )
     line = aliased(BankLine)
     return (
         select(

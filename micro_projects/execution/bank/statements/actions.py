@@ -13,7 +13,7 @@ from micro_projects import bulk, early
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank import letters, queries, refusals
+from micro_projects.execution.bank import letters, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankStatement, PayingAccount
 from micro_projects.execution.bank.statements import known_queries, ledger_queries, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
@@ -123,18 +123,25 @@ def _row(key: int, line: Columns, of: tuple[int, int], returned_id: int | None) 
 
 
 def _came_back(place: Place, back: Sequence[Columns], now: datetime) -> dict[bytes, int]:
-    """Which payment the bank sent back with which line (退汇): the one it names, else the only one that it can be."""
+    """Which payment the bank sent back with which line (退汇): the one it names, else the only one that it can be.
+
+    What the ledger has taken back since, and may have paid anew, can be it as well.
+    """
     if not back:
         return {}
     sent = statement_queries.sent_out(place.path, {line["amount"] for line in back})
     names = ledger_queries.names({payment.project_id for payment in sent})
+    reversals = [one for one in ledger_queries.movements(place.path) if one.act == "reverse"] if sent else []
     found = {}
     for line in back:
         same = [payment for payment in sent if payment.amount == line["amount"]]
-        named = [payment for payment in same if payment.code in line["codes"].split()]
+        codes = [code for code in line["codes"].split() if not rules.is_order_code(code)]
         indexes = {line["name_index"], line["number_index"]} - {None}
-        near = [payment for payment in same if indexes & names.get(payment.project_id, frozenset())]
-        choice = named or near
+        since = [one for one in reversals if one.amount == line["amount"] and one.on >= line["booked_on"]]
+        if codes or any(indexes & one.names for one in since):
+            choice = [payment for payment in same if payment.code in codes]
+        else:
+            choice = [payment for payment in same if indexes & names.get(payment.project_id, frozenset())]
         if len(choice) == 1:
             found[line["mark"]] = choice[0].id
             _tell(choice[0], now)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import Executable, and_, exists, select
+from sqlalchemy import Executable, and_, exists, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -14,9 +14,9 @@ from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPay
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.project.models import PaymentRequest, Project
+from micro_projects.execution.project.models import AdvanceOwed, PaymentRequest, Project, Termination
 from micro_projects.extensions import db
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.statements import another, built_once, starts_with
 
 
@@ -36,8 +36,12 @@ class SentOut(NamedTuple):
 
 
 def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
-    """Payments of these sums that were not reversed, in a place and below it."""
+    """Payments of these sums in a place and below it, but those reversed and advances that a firm is to pay back."""
     debit, back = another(LedgerAccount, "debit"), another(Posting, "back")
+    asked_back = or_(
+        exists().where(AdvanceOwed.contract_id == PaymentRequest.contract_id),
+        exists().where(Termination.project_id == PaymentRequest.project_id, Termination.reclaim > ZERO),
+    )
     query = (
         select(
             PaymentRequest.id,
@@ -53,6 +57,7 @@ def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
             SubjectRow.path.startswith(path, autoescape=True),
             Posting.amount.in_(amounts),
             ~exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id),
+            ~and_(PaymentRequest.kind == "advance", asked_back),
         )
     )
     return [SentOut(*row) for row in db.session.execute(query)] if amounts else []

@@ -1,0 +1,47 @@
+"""退汇: which payment came back is never guessed, for whoever reverses the wrong one pays twice."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.bank import NUMBERS, Bank, Entry, csv_of, name
+from makers.project_pages import ProjectPages
+from makers.visits import Visits
+from micro_projects.kernel.money import Money
+
+pytestmark = pytest.mark.founded
+OPENING, ADVANCE = Money.yuan(90_000), Money.yuan(4_000)
+
+
+@pytest.mark.parametrize("words", ["退汇 户名不符", "退汇 {code}-P1"])
+def test_a_return_that_was_reversed_and_paid_again_is_not_the_new_payments(bank: Bank, words: str) -> None:
+    """Finance saw it in online banking; the month's statement comes when all is done."""
+    bank.paid_advance().taken_back().paid("advance", 4_000)
+    first, second = (Entry(bank.today(), -ADVANCE, text=f"{bank.code}-P{n}") for n in (1, 2))
+    back = Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], words.format(code=bank.code))
+    bank.imported(csv_of([first, back, second], OPENING))
+    pages = ProjectPages(bank)
+    assert "确认收到¥4,000.00" in pages.read("contractor1", "/payments/2")
+    assert "第2号请款的¥4,000.00被银行退回" not in pages.letters("contractor1")
+    assert "流水都已核对" in Visits(bank.app, bank.clock).sees("finance", "/c/FT-LH/bank")
+
+
+def test_an_advance_that_a_replaced_firm_pays_back_is_no_return(bank: Bank) -> None:
+    bank.paid_advance().replaced()
+    out = Entry(bank.today(), -ADVANCE, text=f"{bank.code}-P1")
+    bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], "退回预付款")], OPENING))
+    pages = ProjectPages(bank)
+    assert "退回了这笔款" not in pages.read("", "/payments/1")
+    assert "被银行退回" not in pages.letters("contractor1")
+
+
+@pytest.mark.each_database
+def test_what_finance_found_to_be_something_else_did_not_come_back(bank: Bank) -> None:
+    out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
+    back = Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], "退回押金")
+    bank.imported(csv_of([out, back, Entry(bank.today(), Money(-500), text="手续费")], OPENING))
+    pages = ProjectPages(bank)
+    assert "退回了这笔款" in pages.read("", "/payments/1")
+    said = {"what": "other_money", "reason": "是办公室装修的押金"}
+    Visits(bank.app, bank.clock).sends("finance", "/c/FT-LH/bank/statements/1/2", **said)
+    assert "确认收到¥4,000.00" in pages.read("contractor1", "/payments/1")
