@@ -66,6 +66,16 @@ def kept_from(contract_id: int) -> Sequence[str]:
     return db.session.scalars(query.order_by(PaymentRequest.number)).all()
 
 
+def still_kept(contract_id: int) -> Money:
+    """What of a project's retention is this contract's: kept back from it, and not paid out."""
+    paid_out = func.sum(PaymentRequest.amount).filter(PaymentRequest.kind.in_(KEPT))
+    query = select(func.sum(PaymentRequest.withheld), paid_out).where(
+        PaymentRequest.contract_id == contract_id, PaymentRequest.state == "released"
+    )
+    kept, paid = db.session.execute(query).one()
+    return (kept or ZERO) - (paid or ZERO)
+
+
 def reversed_before(request: PaymentRequest) -> Sequence[int]:
     """Reversed requests for the same thing as this one: what is asked for again."""
     query = select(PaymentRequest.id).where(

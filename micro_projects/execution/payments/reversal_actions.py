@@ -17,7 +17,6 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import person, said
 from micro_projects.execution.funds import project_actions as funds
-from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.project import parties, queries, refusals, waiting
@@ -74,7 +73,7 @@ def propose_reversal(
 
 def _require_possible(project: Project, request: PaymentRequest) -> None:
     """Refuse what another step took back already: retention paid out since, an advance reclaimed."""
-    kept = ledger.balance(project.id, "retention")
+    kept = payment_queries.still_kept(request.contract_id)
     require(request.withheld <= kept, refusals.RETENTION_GONE, withheld=request.withheld)
     owed = _reclaimed(project, request) if request.kind == "advance" else None
     require(not owed, refusals.ADVANCE_RECLAIMED, reclaim=owed)

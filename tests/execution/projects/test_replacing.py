@@ -117,3 +117,14 @@ def test_an_account_settled_with_an_earlier_waiver_reads_as_it_was_settled(
     account = pages.read("", "/account")
     assert "连日暴雨" in account
     assert "¥75.00" not in account
+
+
+def test_no_payment_is_reversed_out_of_another_contracts_retention(works: Works, pages: ProjectPages) -> None:
+    """The ¥90 of the first contract are paid out; the ¥330 that are left belong to the second."""
+    works.to_execution().verified(1).paid("milestone", 3_000, 1).paid("advance", 1_200).replaced()
+    pages.next_firm("contractor1", 11_000)
+    works.verified(1).accepted().paid("milestone", 11_000, 1, invoice="A2").settled().pass_days(400)
+    paid(works, pages, what="retention@1", amount="90", number="")
+    said = {"cause": "mistake", "reason": "付错了"}
+    assert "请先冲回退还质保金的那一笔" in pages.press("finance", "/payments/1/reverse", 409, **said)
+    pages.press("finance", "/payments/3/reverse", **said)
