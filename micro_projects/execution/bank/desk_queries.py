@@ -11,6 +11,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
+from micro_projects.execution.bank.accounts.queries import counts
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -20,7 +21,7 @@ from micro_projects.execution.bank.models import (
     PayingAccount,
     PaymentOrder,
 )
-from micro_projects.execution.bank.queries import LIVE, PAID_OUT, in_places, left_to_order, refunds_to_order
+from micro_projects.execution.bank.queries import PAID_OUT, in_places, left_to_order, refunds_to_order
 from micro_projects.execution.bank.statements.queries import unmatched
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.pledges.models import Pledge
@@ -200,7 +201,7 @@ def _accounts(place_id: int) -> Executable:
 
 def lacks_account(by: Actor) -> bool:
     """Whether somebody's firm has a contract, but nowhere to be paid."""
-    live = exists().where(PayeeAccount.contractor_id == Contractor.id, PayeeAccount.state.in_(LIVE))
+    live = exists().where(PayeeAccount.contractor_id == Contractor.id, counts(Contractor.name))
     query = (
         select(Contractor.id)
         .join(Contract, Contract.contractor_id == Contractor.id)
@@ -225,7 +226,7 @@ def to_enter(by: Actor) -> Sequence[ToEnter]:
 
 @built_once
 def _to_enter(actor: Actor) -> Executable:
-    live = exists().where(PayeeAccount.pledge_id == Pledge.id, PayeeAccount.state.in_(LIVE))
+    live = exists().where(PayeeAccount.pledge_id == Pledge.id, counts(Pledge.name))
     return (
         refunds_to_order()
         .with_only_columns(Pledge.name, SubjectRow.code, Project.title, Pledge.number)

@@ -13,6 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
 from micro_projects.community.places.models import Place
+from micro_projects.execution.bank.accounts.queries import usable
 from micro_projects.execution.bank.models import (
     BankMatch,
     BankStatement,
@@ -211,7 +212,7 @@ def left_to_order() -> Select[*tuple[Any, ...]]:
         .join(Project, Project.id == PaymentRequest.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
-        .outerjoin(account, (account.contractor_id == Contractor.id) & (account.state == "confirmed"))
+        .outerjoin(account, (account.contractor_id == Contractor.id) & usable(account, Contractor.name))
         .where(PaymentRequest.state == "released", ~ordered, ~reversed_, ~SHOWN)
         .order_by(PaymentRequest.due_at, PaymentRequest.id)
     )
@@ -244,7 +245,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
         .join(debit, (debit.id == Posting.debit_id) & (debit.kind == "contributed"))
         .join(Project, Project.id == Pledge.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .outerjoin(account, (account.pledge_id == Pledge.id) & (account.state == "confirmed"))
+        .outerjoin(account, (account.pledge_id == Pledge.id) & usable(account, Pledge.name))
         .where(PledgeMove.id.in_(went_back), ~ordered, ~SHOWN)  # begun with these, not with the whole ledger
         .order_by(PledgeMove.id)
     )

@@ -6,12 +6,14 @@ import pytest
 
 from makers.bank import NUMBERS, OWN, Bank, name, refused
 from makers.projects import credit
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.places import queries as places
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
 
@@ -103,3 +105,19 @@ def test_money_of_a_place_goes_through_one_account(bank: Bank) -> None:
     first = bank.account.id
     bank.with_account()
     assert bank.account.id != first
+
+
+@pytest.mark.each_database
+def test_a_firm_with_a_new_name_is_asked_for_its_account_and_is_in_no_order_until_then(bank: Bank) -> None:
+    bank.paid_advance()
+    visits, new = Visits(bank.app, bank.clock), "青禾建设有限公司"
+    with act() as now:
+        firm_actions.register_contractor(bank.as_("contractor1"), bank.firm(1, name=new), now)
+    assert "现在没有可以付的款" in visits.sees("finance", "/c/FT-LH/bank/orders/new")
+    assert "填写单位的收款账户" in visits.sees("contractor1", "/desk")
+    assert "款项付到尾号" not in visits.sees("contractor1", "/contractor/account")
+    visits.sends("contractor1", "/contractor/account", holder=new, bank=BANK, number=NUMBERS[1])
+    assert "冒名更换账户" in visits.sees("finance", f"/contractors/{credit(1)}/account")
+    confirm(bank, NUMBERS[1])
+    bank.ordered(1)
+    visits.sends("finance", "/c/FT-LH/bank/orders/1/file", 200, form="xml")

@@ -9,8 +9,9 @@ import pytest
 
 from makers.bank import Bank, Entry, csv_of, refused
 from makers.pressing import Pressing
+from micro_projects.community.people.models import PersonKey
 from micro_projects.cycles import queries as cycles
-from micro_projects.execution.bank import queries
+from micro_projects.execution.bank import desk_queries, queries
 from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.differences import queries as difference_queries
@@ -21,6 +22,7 @@ from micro_projects.execution.bank.statements import line_words, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.pledges import actions as pledge_actions
 from micro_projects.execution.funds.pledges import queries as pledge_queries
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from support.people import People
@@ -172,3 +174,12 @@ def test_whoever_entered_an_account_that_did_not_pass_reads_why(owing: Bank, cli
     assert said in people.send(form, reason="报的是另一个账号").text
     assert "请照出资协议重新登记" in people.as_("worker1").get("/letters")
     assert said in people.follow(sources, "登记收款账户").text
+
+
+def test_an_account_that_was_erased_with_whoever_entered_it_is_asked_for_again(owing: Bank) -> None:
+    enter(owing)
+    confirm(owing)
+    with act():
+        db.session.get_one(PersonKey, owing.as_("worker1").id).wrapped = None
+    assert [one.is_ready for one in queries.to_order(owing.place.path)] == [False]
+    assert [one.name for one in desk_queries.to_enter(owing.as_("officer"))] == [PHARMACY]

@@ -1,11 +1,33 @@
-"""What became of an account that is not in use."""
+"""Whether an account can be paid to, and what became of one that is not in use."""
 
 from __future__ import annotations
 
-from sqlalchemy import select
+from typing import Any
 
+from sqlalchemy import ColumnElement, and_, exists, select
+
+from micro_projects.community.people.models import PersonKey
 from micro_projects.execution.bank.models import PayeeAccount
 from micro_projects.extensions import db
+
+
+def usable(account: Any, payee: Any) -> ColumnElement[bool]:
+    """It is confirmed, in its payee's name of today, and its number was not erased with whoever entered it."""
+    key = exists().where(PersonKey.person_id == account.person_id, PersonKey.wrapped.is_not(None))
+    return and_(account.state == "confirmed", account.holder == payee, key.correlate(account))
+
+
+def counts(payee: Any) -> ColumnElement[bool]:
+    """Of a `PayeeAccount` in a query: it is usable, or waits for its call."""
+    return (PayeeAccount.state == "entered") | usable(PayeeAccount, payee)
+
+
+def counting(
+    payee: str, *, contractor: int | None = None, pledge: int | None = None
+) -> dict[str, PayeeAccount]:
+    """Those of a firm or a contribution, by state."""
+    whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
+    return {one.state: one for one in db.session.scalars(select(PayeeAccount).where(whose, counts(payee)))}
 
 
 def refused(*, contractor: int | None = None, pledge: int | None = None) -> PayeeAccount | None:

@@ -49,7 +49,7 @@ def refund_account(code: str, number: int) -> Any:
         lambda: url_for("bank.refund_account", code=code, number=number),
         pledge=pledge,
         sources=url_for("funds.sources", code=code),
-        live=queries.live_accounts(pledge=pledge.id),
+        live=account_queries.counting(pledge.name, pledge=pledge.id),
         refused=account_queries.refused(pledge=pledge.id),
         states=PAYEE_ACCOUNT_STATES,
     )
@@ -60,7 +60,7 @@ def refund_account(code: str, number: int) -> Any:
 def check_refund_account(code: str, number: int) -> Any:
     """Finance calls the contributor back."""
     project, pledge = _mine(code, number, "bank.check_account")
-    live = queries.live_accounts(pledge=pledge.id)
+    live = account_queries.counting(pledge.name, pledge=pledge.id)
     said = {"pledge": pledge, "live": live, "sources": url_for("funds.sources", code=code)}
     waiting = live.get("entered")
     if waiting is None and request.method == "GET":

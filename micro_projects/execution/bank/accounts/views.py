@@ -39,7 +39,7 @@ def firm_account() -> Any:
         lambda now: actions.enter_account(me(), form.holder.data or "", _details(form), now),
         lambda: url_for("bank.firm_account"),
         firm=firm,
-        live=queries.live_accounts(contractor=firm.id),
+        live=account_queries.counting(firm.name, contractor=firm.id),
         refused=account_queries.refused(contractor=firm.id),
         states=PAYEE_ACCOUNT_STATES,
     )
@@ -56,7 +56,7 @@ def check_account(credit_code: str) -> Any:
         return render_template(
             "execution/bank/accounts/check_account.html",
             firm=firm.firm,
-            live=live,
+            live=account_queries.counting(firm.firm.name, contractor=firm.firm.id),
             waiting=None,
             refused=account_queries.refused(contractor=firm.firm.id),
         )
