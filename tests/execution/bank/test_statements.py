@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 from sqlalchemy import select
 
-from makers.bank import NUMBERS, Bank, Entry, csv_of, name, refused
+from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
 from micro_projects.community.letters.models import Letter
 from micro_projects.execution.bank.models import BankLine, PayingAccount
 from micro_projects.execution.bank.orders import actions as order_actions
@@ -220,3 +220,17 @@ def test_a_file_with_a_statement_for_each_day(bank: Bank) -> None:
     assert sum(one.startswith("SELECT") for one in asked) < 20
     with refused("known_statement"), act() as now:
         statement_actions.import_statement(by, place, account, ready, now)
+
+
+def test_an_account_entered_again_with_its_number_has_each_line_once(bank: Bank, client: Client) -> None:
+    """Finance corrects the name of the branch: at the bank it is the same account."""
+    bank.to_execution().advanced(1_500, 2_500).with_account().confirmed()
+    fee, people = Entry(bank.today(), Money(-500), text="手续费"), People(client).as_("finance")
+    bank.imported(csv_of([fee], OPENING))
+    people.post("/c/FT-LH/bank/account", holder="莲花社区居委会", bank="工商银行莲花北支行", number=OWN)
+    bank.ordered(1, 2)
+    people.post("/c/FT-LH/bank/orders/1/sent")
+    file = csv_of([fee, Entry(bank.today(), ADVANCE, text="批量代付")], OPENING)
+    people.post("/c/FT-LH/bank/statements/new", file=(io.BytesIO(file), "statement.csv"))
+    assert "2笔流水等着核对" in people.get("/c/FT-LH/bank")
+    people.post("/c/FT-LH/bank/statements/2/2", what="FT-LH-F1", reason="看过回单")

@@ -14,7 +14,7 @@ from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.seals import Words
 from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.statements import csv as csv_statement
-from micro_projects.execution.bank.statements import ledger_queries, queries
+from micro_projects.execution.bank.statements import known_queries, ledger_queries, queries
 from micro_projects.execution.bank.statements import xml as xml_statement
 from micro_projects.execution.bank.statements.rules import Line, Read, Statement, is_of, marks
 from micro_projects.kernel.money import Money
@@ -71,14 +71,16 @@ def known(account: PayingAccount, found: Sequence[Statement]) -> int:
 
 
 def account_of(accounts: Sequence[PayingAccount], found: Sequence[Statement], chosen: str) -> PayingAccount:
-    """Whose statements these are: as the file says; else as was chosen; else the account in use, which is the first."""
+    """Whose statements these are: as the file says; else as was chosen; else the account in use, which is the first.
+
+    An account that was entered more than once keeps all its lines in one place: where they are, else with the oldest.
+    """
+    numbers = {one.id: seals.details(one.wrapped, seals.OWN, one.sealed).number for one in accounts}
     said = next((one for one in accounts if str(one.id) == chosen), accounts[0])
-    if any(one.account for one in found):
-        for account in (said, *accounts):
-            own = seals.details(account.wrapped, seals.OWN, account.sealed).number
-            if all(is_of(one.account, own) for one in found):
-                return account
-    return said
+    named = (one for one in (said, *accounts) if all(is_of(its.account, numbers[one.id]) for its in found))
+    number = numbers[next(named, said).id]
+    same = {one.id: one for one in accounts if numbers[one.id] == number}
+    return same[(len(same) > 1 and known_queries.last_used(list(same))) or min(same)]
 
 
 def is_own(account: PayingAccount, found: Sequence[Statement]) -> None:

@@ -17,6 +17,12 @@ def statements(account_id: int, digests: Sequence[bytes]) -> dict[bytes, int]:
     return {row[0]: row[1] for row in db.session.execute(query.where(BankStatement.digest.in_(digests)))}
 
 
+def last_used(account_ids: Sequence[int]) -> int | None:
+    """Which of these accounts has the newest statement."""
+    query = select(BankStatement.account_id).where(BankStatement.account_id.in_(account_ids))
+    return db.session.scalar(query.order_by(BankStatement.id.desc()).limit(1))
+
+
 def marks(account_id: int, since: date, until: date) -> set[bytes]:
     """The lines of these days that are there; a line's day is part of its mark."""
     query = select(BankLine.mark).where(

@@ -48,7 +48,8 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
 def open_movements(account: PayingAccount) -> list[Movement]:
     """What a line of the account may be: single movements, and orders that the bank booked as one sum."""
     single = ledger_queries.movements(account.path)
-    return single + ledger_queries.whole_orders(account.id, single)
+    those = queries.accounts(account.place_id) if account.closed_at else [account]  # it may be entered again
+    return single + [order for one in those for order in ledger_queries.whole_orders(one.id, single)]
 
 
 def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: datetime) -> None:
