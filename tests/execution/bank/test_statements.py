@@ -222,6 +222,25 @@ def test_a_file_with_a_statement_for_each_day(bank: Bank) -> None:
         statement_actions.import_statement(by, place, account, ready, now)
 
 
+def test_of_a_file_with_a_statement_for_each_day_the_days_that_are_known_are_passed_over(bank: Bank) -> None:
+    bank.with_account()
+    days = [Entry(bank.today() - timedelta(days=3 - n), Money.yuan(n), "某公司") for n in (1, 2, 3)]
+    files = [csv_of([one], OPENING) for one in days]
+    read = [statement_file.read(data, bank.today(), None, None).statements[0] for data in files]
+
+    def brought(file: bytes, since: int, until: int) -> int:
+        ready = statement_file.ready(bank.account, file, read[since:until])
+        with act() as now:
+            given = (bank.as_("finance"), bank.place, bank.account, ready, now)
+            return statement_actions.import_statement(*given).number
+
+    assert brought(b"first", 0, 2) == 2
+    assert brought(b"second", 1, 3) == 3
+    assert undecided(bank) == [Money.yuan(n) for n in (1, 2, 3)]
+    with refused("nothing_new"):
+        brought(b"third", 0, 3)
+
+
 def test_an_account_entered_again_with_its_number_has_each_line_once(bank: Bank, client: Client) -> None:
     """Finance corrects the name of the branch: at the bank it is the same account."""
     bank.to_execution().advanced(1_500, 2_500).with_account().confirmed()

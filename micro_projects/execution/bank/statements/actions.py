@@ -73,13 +73,15 @@ def write_lines(
     days = [line["booked_on"] for one in ready for line in one.lines]
     there = known_queries.marks(account.id, min(days), max(days)) if days else set()
     kept: list[tuple[BankStatement, list[Columns]]] = []
-    for number, one in enumerate(ready, first):
+    for one in ready:
         require(one.digest not in known, refusals.KNOWN_STATEMENT, number=known.get(one.digest))
         fresh = [line for line in one.lines if line["mark"] not in there]
-        require(fresh or not one.lines, refusals.NOTHING_NEW, count=len(one.lines))
+        if one.lines and not fresh:
+            continue
         repeated = Money.sum(line["amount"] for line in one.lines if line["mark"] in there)
         there.update(line["mark"] for line in fresh)
-        kept.append((_statement(by, place, account, one, number, repeated, now), fresh))
+        kept.append((_statement(by, place, account, one, first + len(kept), repeated, now), fresh))
+    require(not days or any(fresh for _one, fresh in kept), refusals.NOTHING_NEW, count=len(days))
     return _keep(kept)
 
 
