@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Integer, and_, cast, exists, func, null, select, union_all
+from sqlalchemy import ColumnElement, Executable, Integer, case, cast, exists, func, null, select, union_all
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -92,10 +92,6 @@ def _kept(by: Actor) -> ColumnElement[bool]:
     return in_or_below(PayingAccount.path, by.paths("finance"))
 
 
-def _mine(by: Actor) -> ColumnElement[bool]:
-    return and_(PayingAccount.closed_at.is_(None), _kept(by))
-
-
 class ToPay(NamedTuple):
     """Payments that wait at one place, and whether there is an account to pay them from."""
 
@@ -107,24 +103,32 @@ class ToPay(NamedTuple):
 
 
 def to_order(by: Actor) -> Sequence[ToPay]:
-    """What waits for an order, by the account that pays it; without one by the office that must open it."""
+    """What waits for an order, by the account that pays it; without one by the place that can open it.
+
+    That is the office, or the community where others of the office have accounts of their own.
+    """
     return [ToPay(*row) for row in db.session.execute(*_to_order(by))]
 
 
 @built_once
 def _to_order(actor: Actor) -> Executable:
+    where = (SubjectRow.path, SubjectRow.place_id)
     left = union_all(
-        left_to_order().with_only_columns(SubjectRow.path, PaymentRequest.due_at).order_by(None),
-        refunds_to_order().with_only_columns(SubjectRow.path, null()).order_by(None),
+        left_to_order().with_only_columns(*where, PaymentRequest.due_at).order_by(None),
+        refunds_to_order().with_only_columns(*where, null()).order_by(None),
     ).subquery()
-    office = aliased(Place)
+    office, other = aliased(Place), aliased(PayingAccount)
+    apart = exists().where(other.closed_at.is_(None), starts_with(other.path, office.path)).correlate(office)
     name, code = func.coalesce(Place.name, office.name), func.coalesce(Place.code, office.code)
     return (
         select(name, code, func.count(), func.min(left.c.due_at), func.max(PayingAccount.id).is_not(None))
         .select_from(left)
         .join(office, starts_with(left.c.path, office.path) & office.path.in_(actor.paths("finance")))
-        .outerjoin(PayingAccount, starts_with(left.c.path, PayingAccount.path) & _mine(actor))
-        .outerjoin(Place, Place.id == PayingAccount.place_id)
+        .outerjoin(
+            PayingAccount, starts_with(left.c.path, PayingAccount.path) & PayingAccount.closed_at.is_(None)
+        )
+        .outerjoin(Place, Place.id == func.coalesce(PayingAccount.place_id, case((apart, left.c.place_id))))
+        .where(PayingAccount.id.is_(None) | _kept(actor))
         .group_by(name, code)
     )
 

@@ -121,3 +121,26 @@ def test_a_firm_with_a_new_name_is_asked_for_its_account_and_is_in_no_order_unti
     confirm(bank, NUMBERS[1])
     bank.ordered(1)
     visits.sends("finance", "/c/FT-LH/bank/orders/1/file", 200, form="xml")
+
+
+@pytest.mark.each_database
+def test_the_desk_leads_to_where_a_paying_account_can_be_entered(bank: Bank) -> None:
+    """The sub-district's, while none of its communities has one; else that of the community that lacks one."""
+    bank.to_execution().paid("advance", 4_000)
+    visits, typed = Visits(bank.app, bank.clock), {"holder": "居委会", "bank": BANK, "number": OWN}
+    assert "/c/FT/bank/account" in visits.opens("finance", "/desk").html
+    visits.sends("finance", "/c/FT-XM/bank/account", **typed)
+    assert "/c/FT-LH/bank/account" in visits.opens("finance", "/desk").html
+    visits.sends("finance", "/c/FT-LH/bank/account", **typed)
+    assert "/c/FT-LH/bank/orders/new" in visits.opens("finance", "/desk").html
+
+
+def test_what_is_paid_from_an_account_above_is_not_on_the_desk_below(bank: Bank) -> None:
+    bank.to_execution().paid("advance", 4_000)
+    with act() as now:
+        person = bank.as_("worker9").id
+        people_actions.hold(bank.as_("admin"), bank.place.id, person, "finance", bank.today(), None, now)
+    visits = Visits(bank.app, bank.clock)
+    visits.sends("finance", "/c/FT/bank/account", holder="街道办", bank=BANK, number=OWN)
+    assert "/c/FT/bank/orders/new" in visits.opens("finance", "/desk").html
+    assert "/bank/" not in visits.opens("worker9", "/desk").html
