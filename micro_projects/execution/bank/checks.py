@@ -62,11 +62,12 @@ def matches() -> Iterator[Finding]:
 
 
 def orders() -> Iterator[Finding]:
-    """An order's total is its payments'; those of one in use were not dropped."""
+    """An order's total is its payments'; of one in use none was dropped but what the bank did not pay."""
+    counts = or_(OrderedPayment.dropped_at.is_(None), OrderedPayment.unpaid != "")
     query = (
         select(PaymentOrder.id, PaymentOrder.total, func.coalesce(func.sum(OrderedPayment.amount), 0))
         .outerjoin(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
-        .where(or_(PaymentOrder.state == "called_off", OrderedPayment.dropped_at.is_(None)))
+        .where(or_(PaymentOrder.state == "called_off", counts))
         .group_by(PaymentOrder.id, PaymentOrder.total)
     )
     for order, total, summed in db.session.execute(query):

@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, refused
 from micro_projects.community.letters.models import Letter
-from micro_projects.execution.bank import queries
+from micro_projects.execution.bank import checks, queries
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.extensions import db
@@ -104,6 +104,7 @@ def test_what_the_bank_did_not_pay_is_ordered_anew(bank: Bank) -> None:
         left = order_actions.take_file(finance, bank.place, order, "csv", now)
     assert [one.code for one in left.transfers] == [f"{bank.code}-P2"]
     assert bank.ordered(1).total == Money.yuan(1_000)
+    assert list(checks.orders()) == []
 
 
 def test_an_order_refused_whole_is_over(bank: Bank) -> None:
