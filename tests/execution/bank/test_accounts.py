@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from makers.bank import NUMBERS, OWN, Bank, name, refused
+from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
 from makers.projects import credit
 from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
@@ -15,6 +15,7 @@ from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -144,3 +145,17 @@ def test_what_is_paid_from_an_account_above_is_not_on_the_desk_below(bank: Bank)
     visits.sends("finance", "/c/FT/bank/account", holder="街道办", bank=BANK, number=OWN)
     assert "/c/FT/bank/orders/new" in visits.opens("finance", "/desk").html
     assert "/bank/" not in visits.opens("worker9", "/desk").html
+
+
+def test_letters_of_the_bank_go_to_whoever_speaks_for_the_firm_now(bank: Bank) -> None:
+    bank.paid_advance().entered(number="755900000000099999")
+    visits, page = Visits(bank.app, bank.clock), f"/contractors/{credit(1)}/speaker"
+    visits.presses("officer", page, "/speaker", account="contractor4", reason="原经办人离职")
+    visits.presses("finance", page, "/confirm")
+    confirm(bank, "755900000000099999")
+    bank.imported(
+        csv_of([Entry(bank.today(), Money.yuan(-4_000), text=f"{bank.code}-P1")], Money.yuan(9_000))
+    )
+    for words in ("（尾号9999）已经核实", "银行已经付出"):
+        assert words in visits.sees("contractor4", "/letters")
+        assert words not in visits.sees("contractor1", "/letters")

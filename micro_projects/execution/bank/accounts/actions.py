@@ -138,8 +138,10 @@ def refuse_account(
 def _tell(
     whose: queries.Served | SubjectRow, account: PayeeAccount, sentence: Sentence, now: datetime
 ) -> None:
-    page = f"/projects/{whose.code}/sources" if isinstance(whose, SubjectRow) else "/contractor/account"
-    inbox.send([account.person_id], sentence, page, now)
+    if isinstance(whose, SubjectRow):
+        inbox.send([account.person_id], sentence, f"/projects/{whose.code}/sources", now)
+    else:
+        inbox.send([whose.firm.person_id], sentence, "/contractor/account", now)
 
 
 def open_account(by: Actor, place: Place, holder: str, details: Details, now: datetime) -> PayingAccount:

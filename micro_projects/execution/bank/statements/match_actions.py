@@ -61,19 +61,19 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
         return
     db.session.execute(insert(BankMatch), rows)
     parts = [part for _line, one in lines for part in one.parts or (one,)]
-    asked_by = statement_queries.requested_by({part.payment_id for part in parts if part.payment_id})
+    payees = statement_queries.payees({part.payment_id for part in parts if part.payment_id})
     with inbox.together():
         for part in parts:
             if part.refund_id is not None:
                 _tell_back(part, now)
             elif part.payment_id is not None and part.amount < ZERO:
-                _tell(part, asked_by[part.payment_id], now)
+                _tell(part, payees[part.payment_id], now)
 
 
-def _tell(movement: Movement, asked_by: int, now: datetime) -> None:
+def _tell(movement: Movement, payee: int, now: datetime) -> None:
     code, _, number = movement.code.rpartition("-P")
     sentence = say(letters.SENT, title=movement.title, number=int(number), amount=-movement.amount)
-    inbox.send([asked_by], sentence, f"/projects/{code}/payments/{number}", now)
+    inbox.send([payee], sentence, f"/projects/{code}/payments/{number}", now)
 
 
 def _tell_back(movement: Movement, now: datetime) -> None:

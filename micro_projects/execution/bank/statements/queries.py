@@ -28,7 +28,7 @@ from micro_projects.execution.bank.statements.ledger_queries import names as nam
 from micro_projects.execution.bank.statements.ledger_queries import of_cycle as of_cycle
 from micro_projects.execution.bank.statements.ledger_queries import whole_orders as whole_orders
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.project.models import PaymentRequest, Project
+from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
@@ -44,9 +44,13 @@ def is_known(account_id: int, digest: bytes) -> int | None:
     )
 
 
-def requested_by(payment_ids: Collection[int]) -> dict[int, int]:
-    """Who asked for each of these payments."""
-    query = select(PaymentRequest.id, PaymentRequest.requested_by).where(PaymentRequest.id.in_(payment_ids))
+def payees(payment_ids: Collection[int]) -> dict[int, int]:
+    """Who speaks now for the firm of each of these payments."""
+    query = (
+        select(PaymentRequest.id, Contractor.person_id)
+        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .where(PaymentRequest.id.in_(payment_ids))
+    )
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
