@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from sqlalchemy import select
 
+from makers.project_pages import ProjectPages
 from makers.projects import Works, credit
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as residents
@@ -249,6 +250,12 @@ def test_a_payment_that_came_back_is_taken_back_and_asked_for_again(works: Works
     assert held(works) == before
     assert "request_again" not in {w.what for w in queries.waits(works.project.id)}
     assert ledger.reconcile() == []
+
+
+def test_whoever_confirms_looks_for_the_sum_that_left_the_account(works: Works, pages: ProjectPages) -> None:
+    """Of ¥3,000 the retention of ¥90 never went to the firm."""
+    proposed(works.to_execution().verified(1).paid("milestone", 3_000, 1), 1)
+    assert "¥2,910.00确实回来了" in pages.read("officer", "/payments/1/reverse/confirm")
 
 
 def test_what_did_not_come_back_stands(works: Works) -> None:
