@@ -121,3 +121,17 @@ def test_the_message_for_programs() -> None:
     amounts = at(f"{transfer}/Amt/InstdAmt")
     assert [(one.text, one.get("Ccy")) for one in amounts] == [("4000.50", "CNY"), ("0.01", "CNY")]
     assert [one.text for one in at("GrpHdr/CtrlSum") + at("PmtInf/CtrlSum")] == ["4000.51", "4000.51"]
+
+
+def test_a_form_with_merged_cells_is_filled_in_below_its_headings() -> None:
+    book, empty = openpyxl.Workbook(), io.BytesIO()
+    for row in (["序号", "收款账号", "金额"], [], ["说明：金额保留两位小数"]):
+        book.active.append(row)
+    for cells in ("A1:A2", "B1:B2", "C1:C2", "A3:C3"):
+        book.active.merge_cells(cells)
+    book.save(empty)
+    filled = openpyxl.load_workbook(io.BytesIO(layout.read(empty.getvalue()).filled(ORDER))).active
+    assert list(filled.iter_rows(min_row=3, values_only=True)) == [
+        ("1", "755900000000011111", "4000.50"),
+        ("2", "755900000000022222", "0.01"),
+    ]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from micro_projects.execution.bank.orders.files import Order, Transfer
 from micro_projects.kernel import workshop
@@ -64,20 +65,35 @@ class Form:
 
         book = openpyxl.load_workbook(io.BytesIO(self.data))
         sheet = book[self.sheet]
-        for row in range(self.below, sheet.max_row + 1):  # an example that stood there
+        below = self._made_free(sheet)
+        for row in range(below, sheet.max_row + 1):  # an example that stood there
             for column in self.places:
                 sheet.cell(row, column + 1).value = None
         for number, one in enumerate(order.transfers, 1):
             cells = _cells(order, one, number)
             for column, field in self.places.items():
-                cell = sheet.cell(self.below + number - 1, column + 1, cells[field])
+                cell = sheet.cell(below + number - 1, column + 1, cells[field])
                 cell.data_type, cell.number_format = "s", "@"
         return saved(book)
+
+    def _made_free(self, sheet: Any) -> int:
+        """Part the merged cells that payments go into; their first row, below headings that are higher than one."""
+        merged = [
+            cells
+            for cells in sheet.merged_cells.ranges
+            if cells.max_row >= self.below
+            and any(cells.min_col <= at + 1 <= cells.max_col for at in self.places)
+        ]
+        below = max((cells.max_row + 1 for cells in merged if cells.min_row < self.below), default=self.below)
+        for cells in merged:
+            if cells.min_row >= self.below:
+                sheet.unmerge_cells(cells.coord)
+        return below
 
 
 def read(data: bytes) -> Form:
     """Find the columns of a bank's form; refused when it is none, or no XLSX."""
-    require(data.startswith(b"PK"), NO_FORM)
+    require(data.startswith(b"PK") and b"xl/workbook.xml" in data, NO_FORM)
     for sheet in read_workbook(data).sheets:
         for row, cells in enumerate(sheet.rows[:WITHIN]):
             places = _places(cells)
