@@ -55,6 +55,7 @@ class _Tables(HTMLParser):
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         said = dict(attrs)
         if tag in ("table", "ss:table"):
+            self._end_cell()
             self._open.append([])
             self._spanned = {}
         elif not self._open:

@@ -73,6 +73,11 @@ def test_any_encoding_and_mark(encoding, mark):
         (
             "<html><body><table>" + "".join(f"<tr><td>{'<td>'.join(row)}</tr>" for row in ROWS) + "</table>"
         ).encode("gbk"),
+        (
+            "<table><tr><td>名册<table>"
+            + "".join(f"<tr><td>{'<td>'.join(row)}</tr>" for row in ROWS)
+            + "</table></td></tr></table>"
+        ).encode(),
         LINES.replace("姓名", "姓 名*").replace("证件号码", "身份证号（必填）").encode(),
         ("莲花社区居民名册,,,\n填表说明：电话可空；户号必填,,,\n" + LINES).encode(),
         ("sep=;\n" + LINES.replace(",", ";")).encode(),
