@@ -15,7 +15,14 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.rules import Condition
 from micro_projects.execution.project import parties, queries, rules
-from micro_projects.execution.project.models import Contract, Mending, Milestone, PaymentRequest, Project
+from micro_projects.execution.project.models import (
+    Contract,
+    Mending,
+    Milestone,
+    PaymentRequest,
+    Project,
+    Variation,
+)
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
@@ -148,7 +155,11 @@ def payable(milestone: Milestone) -> Money:
 
 def in_question(milestone: Milestone) -> Money:
     """What an open variation would take from a milestone: that much is not asked for until it is decided."""
-    variation = queries.open_variation(milestone.project_id)
+    return taken_by(queries.open_variation(milestone.project_id), milestone)
+
+
+def taken_by(variation: Variation | None, milestone: Milestone) -> Money:
+    """The same where the open variation is known."""
     return max(-variation.amount, ZERO) if variation and variation.milestone_id == milestone.id else ZERO
 
 

@@ -180,8 +180,10 @@ def _payable(project: Project, contract: Contract) -> list[Payable]:
     """What a firm may ask for under one contract; the retention once its date has come."""
     left = payment_conditions.advance_left(contract)
     found = [Payable("advance", _("预付款，还可请%(left)s", left=left), left)]
-    for milestone, unasked in payment_queries.payables(contract.id):
-        left = unasked - payment_conditions.in_question(milestone) if unasked else unasked
+    milestones = [(one, unasked) for one, unasked in payment_queries.payables(contract.id) if unasked]
+    variation = queries.open_variation(project.id) if milestones and not contract.ended_at else None
+    for milestone, unasked in milestones:
+        left = unasked - payment_conditions.taken_by(variation, milestone)
         words = _("节点“%(title)s”，还可请%(left)s", title=milestone.title, left=left)
         found.append(Payable(f"milestone:{milestone.number}", words, left))
     if project.retention_until and project.retention_until <= now().astimezone(ZONE).date():

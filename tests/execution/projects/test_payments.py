@@ -29,6 +29,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.web.acting import act
+from support.statements import counted
 
 pytestmark = pytest.mark.founded
 
@@ -156,6 +157,17 @@ def test_no_more_than_the_contract_holds(works: Works) -> None:
     assert not left.met
     assert payment_rules.money_there(Money.yuan(9), Money.yuan(9)).met
     assert payment_conditions.shown(left) == "合同里只剩¥9.00没有付，不够付这笔¥10.00。"
+
+
+def test_the_form_asks_once_for_the_open_variation(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1)
+    pages.vary(-500)
+    works.verified(2)
+    with counted() as asked_:
+        form = pages.read("contractor1", "/payments/new")
+    assert "节点“第1步”，还可请¥3,000.00" in form
+    assert "节点“第2步”，还可请¥6,500.00" in form
+    assert sum("FROM variation" in one and "variation.state IN" in one for one in asked_) == 1
 
 
 def test_the_retention_waits_for_its_day_and_for_open_findings(
