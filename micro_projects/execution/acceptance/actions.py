@@ -153,13 +153,15 @@ def _post(
 
 def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
     """An objection to E3 was upheld: posted again; or what it names is mended; or the whole list again."""
-    if project.state != "accepted" or not is_of_the_last(notice, project):
+    if not MACHINE.can(project.state, "accept_again") or not is_of_the_last(notice, project):
         return
     last = found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
     if outcome == "fact":
         _post(by, project, last, now, notice)
         return
     take(project, "return_to_rectify" if outcome == "substance" else "accept_again", by=by, at=now)
+    for what in ("settle", "reply_account", "answer_account", "decide_account"):
+        waiting.meet(project, what, now)
     photos = (last.before_file_id, last.after_file_id)
     again = _begin(project, last.requested_by, last.text, photos, now, outcome)
     if outcome == "substance":

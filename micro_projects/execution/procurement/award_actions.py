@@ -134,8 +134,10 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
 
     Upheld against the substance another quotation may be chosen; against the procedure all of them are void. Of a
     terminated project nothing is posted again, and nobody else is chosen. An award that fell already takes no later
-    one with it, unless both rest on the invitation whose procedure was wrong.
+    one with it, unless both rest on the invitation whose procedure was wrong. None falls from under a contract.
     """
+    if project.state != "terminated" and queries.contract(project.id) is not None:
+        return
     made, over = queries.award(project.id), project.state == "terminated"
     if made is None or not is_of_the_last(notice, project):
         invitation = _standing_invitation(project, notice)

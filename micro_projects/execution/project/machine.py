@@ -6,6 +6,8 @@ from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_
 
 _STOPPABLE = ("funded", "procuring", "contracted", "executing", "suspended", "acceptance", "rectifying")
+_OBJECTABLE = ("accepted", "settling")
+"""A timely letter may be found when the account is drafted already."""
 
 MACHINE = Machine(
     "project",
@@ -23,8 +25,8 @@ MACHINE = Machine(
         step("rectifying", "rectified", "acceptance", "supervisor", "X8"),
         step("acceptance", "accept", "accepted", "officer", "X8"),
         # an upheld objection to E3
-        step("accepted", "return_to_rectify", "rectifying", "officer district panel", "E3"),
-        step("accepted", "accept_again", "acceptance", "officer district panel", "E3"),
+        *(step(s, "return_to_rectify", "rectifying", "officer district panel", "E3") for s in _OBJECTABLE),
+        *(step(s, "accept_again", "acceptance", "officer district panel", "E3") for s in _OBJECTABLE),
         step("accepted", "begin_settling", "settling", CLOCK, "E3"),
         step("settling", "settle", "settled", "finance", "X9"),
         step("settled", "begin_evaluation", "evaluating", CLOCK, "X10"),

@@ -38,6 +38,7 @@ DRAFTED_LATE = N_(
     "项目%(code)s“%(title)s”验收公示期满，开始决算：逾期%(days)d天，违约金%(penalty)s，应付承接单位%(due)s，"
     "已付%(paid)s。承接单位可以在%(at)s前核对。"
 )
+TAKEN_UP = N_("项目%(code)s“%(title)s”重新验收的公示期满，继续决算。")
 SETTLED = N_("项目%(code)s“%(title)s”决算：已拨付%(paid)s，质保金%(retention)s另存，结余%(remainder)s退回。")
 SETTLED_EVEN = N_("项目%(code)s“%(title)s”决算：已拨付%(paid)s，质保金%(retention)s另存，没有结余。")
 SETTLED_OWING = N_(
@@ -57,7 +58,27 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
     permit(by, "project.begin_settling", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E3", now)
     move(project, MACHINE, "begin_settling", by=by, at=now)
-    _draft(project, now)
+    if draft := settlement_queries.draft(project.id):
+        _take_up(project, draft, now)
+    else:
+        _draft(project, now)
+
+
+def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
+    """Accepted anew after a late objection: the draft goes on where it stood, and its turn has its whole time."""
+    days = pack_of(project).settle_days
+    waiting.begin(project, "settle", "finance", now, due=places.due_after(now, days))
+    if draft.state in rules.TURNS:
+        draft.due_at = places.due_after(now, rules.reply_days(days))
+        waiting.begin(project, *rules.TURNS[draft.state], now, due=draft.due_at)
+    if draft.state in rules.SILENT:
+        firm = queries.firm_person(parties.contract_in_force(project).contractor_id)
+        words = say(ACCOUNT_DRAFTED, title=project.title, at=draft.due_at)
+        inbox.send([firm], words, f"/projects/{project.code}/account", now)
+    words = say(TAKEN_UP, code=project.code, title=project.title)
+    disclose(
+        project, "moved", words, now, {"became": project.state, "project": project.code, "was": "accepted"}
+    )
 
 
 def draft_missing(now: datetime) -> None:

@@ -94,6 +94,13 @@ DRAFT_STATES = {
 assert DRAFT.states == set(DRAFT_STATES)
 SILENT = ("drafted", "answered")
 """States in which the contractor's silence, once the limit is over, leaves the account as it is."""
+TURNS = {
+    "drafted": ("reply_account", "contractor"),
+    "disputed": ("answer_account", "officer"),
+    "answered": ("reply_account", "contractor"),
+    "insisted": ("decide_account", "officer"),
+}
+"""What a draft waits for, and on whom."""
 POINTS = {
     "delay": N_("逾期天数或违约金"),
     "work": N_("核实的工作或金额"),

@@ -38,7 +38,10 @@ def account(code: str) -> Any:
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),
         firm=by is not None and whole.contractor is not None and whole.contractor.person_id == by.person_id,
-        too_late=draft is not None and draft.state in rules.SILENT and now() >= draft.due_at,
+        too_late=project.state == "settling"
+        and draft
+        and draft.state in rules.SILENT
+        and now() >= draft.due_at,
         states=rules.DRAFT_STATES,
         abouts=rules.POINTS,
         hows=rules.DECIDED,

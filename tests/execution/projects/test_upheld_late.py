@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 import sqlalchemy as sa
 
+from makers.objecting import Objecting, newest
 from makers.projects import credit
 from makers.visits import Visits
 from makers.warranty import firm, under_mending
@@ -16,7 +17,9 @@ from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.firms import queries as firms
 from micro_projects.execution.project import queries
+from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
 from micro_projects.web.acting import act
 
 if TYPE_CHECKING:
@@ -33,9 +36,8 @@ def visits(works: Works) -> Visits:
 
 
 def objects(works: Works, who: str, kind: str) -> str:
-    people, newest = visits(works), notices.newest(works.project.id, kind)
-    assert newest
-    form = people.opens(who, f"/notices/{newest[0].code}/object")
+    people = visits(works)
+    form = people.opens(who, f"/notices/{newest(works.project, kind).code}/object")
     more = {"affected": "说的是我们单位"} if 'name="affected"' in form.html else {}
     return people.presses(who, form, "/object", text="公示的内容不对", **more).path.rpartition("/")[2]
 
@@ -131,3 +133,43 @@ def test_the_next_acceptance_stands(works: Works, pages: ProjectPages) -> None:
         acceptance_actions.accept(works.as_("officer"), works.project, works.hand_over(), now)
     decided(works, late, "procedure")
     assert works.project.state == "accepted"
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(
+    ("outcome", "state", "agreed"),
+    [("fact", "settling", True), ("substance", "rectifying", False), ("procedure", "acceptance", True)],
+)
+def test_a_letter_found_while_the_account_is_drafted_has_its_effect(
+    works: Works, pages: ProjectPages, outcome: str, state: str, agreed: bool
+) -> None:
+    works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1)
+    works.accepted().paid("milestone", 7_000, 2).pass_days(14)
+    if agreed:
+        pages.press("contractor1", "/account/agree")
+    people = Objecting(works)
+    people.decides(people.takes_up(people.letter(newest(works.project, "E3"), "procedure")), outcome)
+    assert works.project.state == state
+    if state != "settling":
+        assert not {"settle", "reply_account"} & set(pages.waits())
+        works.accepted()
+    works.pass_days(14)
+    if not agreed:
+        pages.press("contractor1", "/account/agree")
+    assert pages.waits() == ["settle"]
+    with act() as now:
+        settlement_actions.settle(works.as_("finance"), works.project, "账目核对一致", now)
+    assert works.project.state == "settled"
+
+
+def test_an_award_does_not_fall_from_under_its_contract(works: Works, pages: ProjectPages) -> None:
+    works.born().registered().procuring().quoted()
+    pages.press("officer", "/award", contractor=firm(works, 1).id, reason="最低")
+    first = newest(works.project, "E1")
+    decided(works, objects(works, "contractor2", "E1"), "fact")
+    works.pass_days(14)
+    works.contracted().executing()
+    with act() as now:
+        calls("objection_upheld", "project", works.project.id, first, "substance", works.as_("officer2"), now)
+    assert queries.award(works.project.id) is not None
+    assert "award" not in pages.waits()
