@@ -9,13 +9,13 @@ from micro_projects.community.people.queries import vault
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import found, require
 from micro_projects.supervision.audits import disclosing, letters, queries, rules
 from micro_projects.supervision.audits.machine import AUDIT
 from micro_projects.supervision.audits.models import Audit, AuditResponse
-from micro_projects.web.access import permit
+from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.show import ZONE
 
 
@@ -98,9 +98,16 @@ def resume(by: Actor, audit: Audit, now: datetime) -> None:
     letters.to_audited(audit, letters.RESUMED, now, by=by)
 
 
+def heard_as(by: Actor, audit: Audit) -> Holding | None:
+    """The office in which somebody is audited: of the place, above it or below."""
+    offices = (h for h in by.holdings if h.role in rules.HEARD_ARE)
+    return next((h for h in offices if rules.overlap(audit.path, h.path)), None)
+
+
 def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     """Somebody audited answers to the draft."""
-    permit(by, "audit.respond", audit.place_id, audit.path)
+    office = found(heard_as(by, audit), NOT_ALLOWED)
+    permit(by, "audit.respond", office.place_id, office.path)
     require(audit.state == "hearing", rules.NO_DRAFT)
     require(not rules.heard(0, audit.hear_until, now), rules.HEARING_OVER)
     require(text.strip(), rules.SAYS_NOTHING)
@@ -117,6 +124,8 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     require(text.strip(), rules.SAYS_NOTHING)
     said = queries.responses(audit.id)
     AUDIT.target(audit.state, "report")
+    if rules.of_several(audit.path):
+        require(rules.heard(0, audit.hear_until, now), rules.HEARING_ALL, until=audit.hear_until)
     to_this_draft = sum(one.response.at >= audit.state_since for one in said)
     require(rules.heard(to_this_draft, audit.hear_until, now), rules.STILL_HEARING, until=audit.hear_until)
     audit.report, audit.reported_at = text, now

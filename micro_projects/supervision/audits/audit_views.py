@@ -119,7 +119,7 @@ KINDS = {
 def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200) -> Any:
     who = me_or_none()
     audits_it = may(who, "audit.sample", one.place_id, one.path)
-    heard = one.state == "hearing" and may(who, "audit.respond", one.place_id, one.path)
+    heard = one.state == "hearing" and who is not None and actions.heard_as(who, one) is not None
     names = OWN_FORMS[one.state] if audits_it else ()
     in_time = heard and not rules.heard(0, one.hear_until, now())
     open_forms = [*names, *(("respond",) if in_time else ())]

@@ -14,6 +14,7 @@ from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.audits import rules
+from micro_projects.supervision.audits.flags.scope import overlapping
 from micro_projects.supervision.audits.models import Audit, AuditResponse, FollowUp
 from micro_projects.web.show import ZONE
 
@@ -23,7 +24,7 @@ WAITS = N_("审计%(code)s“%(title)s”：报告草稿征求意见中")
 REPORT = N_("审计%(code)s“%(title)s”：可以公开报告了")
 AGAIN = N_("审计%(code)s：%(n)d条发现事项该做后续检查了")
 HEARD = N_("对审计%(code)s的报告草稿提书面意见")
-HEARD_ARE = ("officer", "worker", "district")
+HEARD_ARE = rules.HEARD_ARE
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
@@ -35,7 +36,8 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     for audit, answers in db.session.execute(*_running(actor, now)):
         facts, where = {"code": audit.code, "title": audit.title}, {"code": audit.code}
         if any(audit.path.startswith(path) for path in audits_in):
-            waits = audit.state == "hearing" and not rules.heard(answers, audit.hear_until, now)
+            enough = 0 if rules.of_several(audit.path) else answers
+            waits = audit.state == "hearing" and not rules.heard(enough, audit.hear_until, now)
             until = audit.hear_until if waits else audit.ends_at
             what = WAITS if waits else RUNS if audit.state == "open" else REPORT
             items.append(DeskItem(what, "audits.audit", where, until, facts, waits=waits))
@@ -71,7 +73,7 @@ def _running(actor: Actor, now: datetime) -> Select[Audit, int]:
     return (
         select(Audit, answers.scalar_subquery())
         .join(SubjectRow, SubjectRow.id == Audit.id)
-        .where(audits | (asked & in_or_below(SubjectRow.path, actor.paths(*HEARD_ARE))))
+        .where(audits | (asked & overlapping(SubjectRow.path, actor.paths(*HEARD_ARE))))
         .order_by(Audit.id.desc())
         .limit(MOST)
     )

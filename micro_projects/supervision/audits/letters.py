@@ -9,8 +9,10 @@ from micro_projects.community.letters.actions import send
 from micro_projects.community.people.queries import holders
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.audits import queries
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.web.sentence import say
+from micro_projects.web.show import ZONE
 
 OPENED = N_("审计%(code)s已开始，到%(ends)s为止；范围和要回答的问题见公开页。")
 HEAR = N_("审计%(code)s的报告草稿征求您的意见，请在%(until)s前书面答复；意见全文随报告公开。")
@@ -23,8 +25,8 @@ LOOK = N_("审计%(code)s有一条发现事项到了后续检查的日期。")
 
 
 def to_audited(audit: Audit, msgid: str, now: datetime, *, by: Actor, **facts: Any) -> None:
-    """To the officers and workers of the place, and the district above."""
-    people = {h.person_id for h in holders(audit.path, now, ("officer", "worker", "district"))} - {by.id}
+    """To the officers and workers of the place, and of those above and below it."""
+    people = queries.audited(audit, now.astimezone(ZONE).date()) - {by.id}
     send(people, say(msgid, code=audit.code, **facts), url(audit), now)
 
 

@@ -9,14 +9,15 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people.models import Person
+from micro_projects.community.people.models import Person, RoleHolding
+from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log import queries as log
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.supervision.audits import rules
-from micro_projects.supervision.audits.flags.scope import within
+from micro_projects.supervision.audits.flags.scope import overlapping, within
 from micro_projects.supervision.audits.models import (
     Audit,
     AuditFinding,
@@ -96,6 +97,13 @@ def listed(path: str, after: int, limit: int, *, running: bool = False) -> list[
 def places_below(paths: Sequence[str]) -> Sequence[Place]:
     """What an auditor may choose as scope: the places audited and all below, widest first."""
     return db.session.scalars(select(Place).where(within(Place.path, paths)).order_by(Place.path)).all()
+
+
+def audited(audit: Audit, today: date) -> set[int]:
+    """Who is heard: the officers and workers of the place, and of those above and below it."""
+    there = select(Place.id).where(overlapping(Place.path, [audit.path]))
+    query = select(RoleHolding.person_id).where(RoleHolding.place_id.in_(there), in_force(today))
+    return set(db.session.scalars(query.where(RoleHolding.role.in_(rules.HEARD_ARE))))
 
 
 def samples(audit_id: int) -> Sequence[AuditSample]:

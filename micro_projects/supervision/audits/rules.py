@@ -21,6 +21,8 @@ TOLERABLE = 5
 HANDLES = frozenset("worker officer district finance moderator contractor committee admin".split())
 """Whoever holds one of these in the place handles what is audited there."""
 
+HEARD_ARE = ("officer", "worker", "district")
+"""Whoever holds one of these in the place audited, above or below it, is heard on the draft."""
 OUTCOMES = {"clean": N_("没有问题"), "exception": N_("有例外"), "unseen": N_("无法核实")}
 KEPT = {"kept": N_("整改保持住了"), "relapsed": N_("问题又出现了")}
 
@@ -72,6 +74,11 @@ STILL_HEARING = Refusal(
     N_("被审计单位还没有书面意见，征求意见的时间也没有到。"),
     N_("请等到%(until)s，或等对方提交意见。"),
 )
+HEARING_ALL = Refusal(
+    "still_hearing",
+    N_("这项审计涉及多个社区，各自都可以答复，征求意见的时间还没有到。"),
+    N_("请等到%(until)s。"),
+)
 NO_DRAFT = Refusal(
     "not_running", N_("现在没有征求意见的报告草稿。"), N_("草稿收回了的，有了新的草稿会再给您来信。")
 )
@@ -104,9 +111,17 @@ def term_ok(ends: date, today: date) -> bool:
 
 def independent(path: str, holdings: Iterable[tuple[str, str]]) -> bool:
     """Whether who holds these (role, path of the place) may audit `path`: not what they handle, there or below."""
-    return not any(
-        role in HANDLES and (path.startswith(where) or where.startswith(path)) for role, where in holdings
-    )
+    return not any(role in HANDLES and overlap(path, where) for role, where in holdings)
+
+
+def overlap(one: str, other: str) -> bool:
+    """Whether of two places one is the other, or lies in it."""
+    return one.startswith(other) or other.startswith(one)
+
+
+def of_several(path: str) -> bool:
+    """Whether a place lies above the communities: then nobody's answer ends the hearing for the others."""
+    return path.count("/") < 3
 
 
 def heard(responses: int, hear_until: datetime | None, now: datetime) -> bool:

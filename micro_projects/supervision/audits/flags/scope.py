@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import ColumnElement, case, func, select
+from sqlalchemy import ColumnElement, case, func, or_, select
 
 from micro_projects.community.places.models import Place
-from micro_projects.statements import another, in_or_below
+from micro_projects.statements import another, in_or_below, starts_with
 
 
 def within(column: ColumnElement[str] | object, paths: Sequence[str]) -> ColumnElement[bool]:
     """Rows of the places audited."""
     return in_or_below(column, paths)
+
+
+def overlapping(column: ColumnElement[str] | object, paths: Sequence[str]) -> ColumnElement[bool]:
+    """Rows of these places, of those below them and of those above."""
+    return or_(in_or_below(column, paths), *(starts_with(path, column) for path in paths))
 
 
 def place_name() -> ColumnElement[str]:

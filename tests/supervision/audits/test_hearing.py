@@ -1,0 +1,36 @@
+"""Who is heard on a draft, what of that becomes public, and who never reads the papers."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from io import BytesIO
+
+import pytest
+from supervision.audits.test_audit import opened, part
+
+from makers.oversight import Watched
+from makers.pictures import picture
+from makers.visits import Visits
+from micro_projects.community.people import actions as people_actions
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.mark.each_database
+def test_an_audit_of_a_district_hears_the_offices_below_and_waits_for_all(works: Watched) -> None:
+    visits, today = Visits(works.app, works.clock), works.today()
+    term = {"since": today - timedelta(days=9), "until": today, "ends": today + timedelta(days=60)}
+    said = {"place": "QH", "title": "全区抽查", "questions": "有没有拆分？"}
+    at = visits.sends("auditor", "/audits/new", **said, **{k: v.isoformat() for k, v in term.items()})
+    visits.presses("auditor", at, "/hear", draft="莲花社区拆分了合同")
+    for who in ("officer", "worker1"):
+        assert "征求您的意见" in visits.sees(who, "/letters")
+        assert "提书面意见" in visits.sees(who, "/desk")
+        visits.presses(who, at, "/respond", text=f"{who}不同意")
+    assert "拆分了合同" not in visits.sees("resident05", at)
+    assert "各自都可以答复" in visits.presses("auditor", at, "/report", 409, report="拆分了").text
+    assert "征求意见中" in visits.sees("auditor", "/desk")
+    works.pass_days(20)
+    page = Visits(works.app, works.clock).presses("auditor", at, "/report", report="拆分了")
+    assert "worker1不同意" in page.text
