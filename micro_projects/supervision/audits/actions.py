@@ -126,8 +126,7 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     AUDIT.target(audit.state, "report")
     if rules.of_several(audit.path):
         require(rules.heard(0, audit.hear_until, now), rules.HEARING_ALL, until=audit.hear_until)
-    to_this_draft = sum(one.response.at >= audit.state_since for one in said)
-    require(rules.heard(to_this_draft, audit.hear_until, now), rules.STILL_HEARING, until=audit.hear_until)
+    require(rules.heard(len(said), audit.hear_until, now), rules.STILL_HEARING, until=audit.hear_until)
     audit.report, audit.reported_at = text, now
     journal.move(audit, AUDIT, "report", by=by, at=now)
     disclosing.reported(audit, said, now)

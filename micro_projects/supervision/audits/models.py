@@ -50,7 +50,7 @@ class Audit(IsSubject, HasState, Base):
 
 
 class AuditResponse(Base):
-    """What somebody audited answers to the draft; disclosed in full with the report."""
+    """What somebody audited answers to the draft; disclosed in full with the report, if it was the last draft."""
 
     __tablename__ = "audit_response"
 

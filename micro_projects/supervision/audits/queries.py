@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from sqlalchemy import func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
@@ -152,11 +152,14 @@ class Said(NamedTuple):
 
 
 def responses(audit_id: int) -> list[Said]:
-    """What those audited answered, in order."""
+    """What those audited answered to the last draft, in order."""
+    sent = select(func.max(JournalEntry.at)).where(
+        JournalEntry.subject_id == audit_id, JournalEntry.act == "audit.hear"
+    )
     query = (
         select(AuditResponse, Person.public_name)
         .join(Person, Person.id == AuditResponse.by_id)
-        .where(AuditResponse.audit_id == audit_id)
+        .where(AuditResponse.audit_id == audit_id, AuditResponse.at >= sent.scalar_subquery())
         .order_by(AuditResponse.id)
     )
     return [Said(row[0], row[1]) for row in db.session.execute(query)]

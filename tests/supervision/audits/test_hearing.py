@@ -34,3 +34,18 @@ def test_an_audit_of_a_district_hears_the_offices_below_and_waits_for_all(works:
     works.pass_days(20)
     page = Visits(works.app, works.clock).presses("auditor", at, "/report", report="拆分了")
     assert "worker1不同意" in page.text
+
+
+def test_what_was_answered_to_a_withdrawn_draft_is_not_published(works: Watched) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+    visits.presses("auditor", at, "/hear", draft="初稿：没有问题")
+    visits.presses("officer", at, "/respond", text="完全同意")
+    works.clock.forward(timedelta(minutes=5))
+    assert "完全同意" in visits.presses("auditor", at, "/resume").text
+    visits.presses("auditor", at, "/hear", draft="二稿：合同拆分了")
+    visits.presses("worker1", at, "/respond", text="没有拆分")
+    works.clock.forward(timedelta(minutes=5))
+    visits.presses("auditor", at, "/report", report="合同拆分了")
+    assert part("audit.reported", "response-1") == "没有拆分"
+    assert "没有拆分" in visits.sees("", at)
+    assert "完全同意" not in visits.sees("", at)
