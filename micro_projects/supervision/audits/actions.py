@@ -9,7 +9,7 @@ from micro_projects.community.people.queries import vault
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import found, require
 from micro_projects.supervision.audits import disclosing, letters, queries, rules
@@ -98,15 +98,9 @@ def resume(by: Actor, audit: Audit, now: datetime) -> None:
     letters.to_audited(audit, letters.RESUMED, now, by=by)
 
 
-def heard_as(by: Actor, audit: Audit) -> Holding | None:
-    """The office in which somebody is audited: of the place, above it or below."""
-    offices = (h for h in by.holdings if h.role in rules.HEARD_ARE)
-    return next((h for h in offices if rules.overlap(audit.path, h.path)), None)
-
-
 def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     """Somebody audited answers to the draft."""
-    office = found(heard_as(by, audit), NOT_ALLOWED)
+    office = found(queries.heard_as(by, audit), NOT_ALLOWED)
     permit(by, "audit.respond", office.place_id, office.path)
     require(audit.state == "hearing", rules.NO_DRAFT)
     require(not rules.heard(0, audit.hear_until, now), rules.HEARING_OVER)

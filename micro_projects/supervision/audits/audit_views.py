@@ -26,7 +26,7 @@ from micro_projects.supervision.audits.models import Audit
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.rules import SEVERITIES
 from micro_projects.web import paging
-from micro_projects.web.access import allow, may
+from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
@@ -118,8 +118,8 @@ KINDS = {
 
 def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200) -> Any:
     who = me_or_none()
-    audits_it = may(who, "audit.sample", one.place_id, one.path)
-    heard = one.state == "hearing" and who is not None and actions.heard_as(who, one) is not None
+    audits_it = queries.audits(who, one)
+    heard = one.state == "hearing" and who is not None and queries.heard_as(who, one) is not None
     names = OWN_FORMS[one.state] if audits_it else ()
     in_time = heard and not rules.heard(0, one.hear_until, now())
     open_forms = [*names, *(("respond",) if in_time else ())]

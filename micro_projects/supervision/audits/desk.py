@@ -13,7 +13,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.statements import built_once, in_or_below
-from micro_projects.supervision.audits import rules
+from micro_projects.supervision.audits import queries, rules
 from micro_projects.supervision.audits.flags.scope import overlapping
 from micro_projects.supervision.audits.models import Audit, AuditResponse, FollowUp
 from micro_projects.web.show import ZONE
@@ -33,15 +33,15 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     audits_in = actor.paths("auditor")
     if not actor.paths("auditor", *HEARD_ARE):
         return items
-    for audit, answers in db.session.execute(*_running(actor, now)):
+    for audit, answers, asked in db.session.execute(*_running(actor, now)):
         facts, where = {"code": audit.code, "title": audit.title}, {"code": audit.code}
-        if any(audit.path.startswith(path) for path in audits_in):
+        if queries.audits(actor, audit):
             enough = 0 if rules.of_several(audit.path) else answers
             waits = audit.state == "hearing" and not rules.heard(enough, audit.hear_until, now)
             until = audit.hear_until if waits else audit.ends_at
             what = WAITS if waits else RUNS if audit.state == "open" else REPORT
             items.append(DeskItem(what, "audits.audit", where, until, facts, waits=waits))
-        else:
+        elif asked:
             items.append(DeskItem(HEARD, "audits.audit", where, audit.hear_until, facts))
     if audits_in:
         for code, number in db.session.execute(*_to_look_again(audits_in, now.astimezone(ZONE).date())):
@@ -62,18 +62,19 @@ def _to_look_again(below: Sequence[str], today: date) -> Select[str, int]:
 
 
 @built_once
-def _running(actor: Actor, now: datetime) -> Select[Audit, int]:
-    """With how many answered the draft. Who is heard has it until they answer, or the time is over."""
+def _running(actor: Actor, now: datetime) -> Select[Audit, int, bool]:
+    """With how many answered the draft, and whether one is asked to: until one has, or the time is over."""
     answers = select(func.count()).where(
         AuditResponse.audit_id == Audit.id, AuditResponse.at >= Audit.state_since
     )
     own = answers.where(AuditResponse.by_id == actor.person_id).scalar_subquery()
     audits = Audit.state.in_(("open", "hearing")) & in_or_below(SubjectRow.path, actor.paths("auditor"))
     asked = (Audit.state == "hearing") & (Audit.hear_until > now) & (own == 0)
+    asked &= overlapping(SubjectRow.path, actor.paths(*HEARD_ARE))
     return (
-        select(Audit, answers.scalar_subquery())
+        select(Audit, answers.scalar_subquery(), asked.label("asked"))
         .join(SubjectRow, SubjectRow.id == Audit.id)
-        .where(audits | (asked & overlapping(SubjectRow.path, actor.paths(*HEARD_ARE))))
+        .where(audits | asked)
         .order_by(Audit.id.desc())
         .limit(MOST)
     )

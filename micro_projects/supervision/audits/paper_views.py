@@ -10,7 +10,7 @@ from micro_projects.kernel.refusal import Refused, found
 from micro_projects.supervision.audits import forms, queries, rules, sample_actions
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.models import Audit
-from micro_projects.web.access import allow, may
+from micro_projects.web.access import allow
 from micro_projects.web.acting import adding, me
 from micro_projects.web.answering import handle_form
 from micro_projects.web.numbers import whole
@@ -34,7 +34,7 @@ def _paper_form() -> forms.Paper:
 
 
 def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None) -> str:
-    found(one if may(me(), "audit.sample", one.place_id, one.path) else None, rules.NOT_IN_SCOPE)
+    found(one if queries.audits(me(), one) else None, rules.NOT_IN_SCOPE)
     asked = _item()
     drawn = [i for i in queries.items(one.id, asked[0]) if i.rank == asked[1]] if asked else []
     item = found(drawn[0] if drawn else None, rules.NO_SAMPLE) if asked else None
@@ -81,7 +81,7 @@ def write_paper(code: str) -> Any:
 def papers(code: str) -> Any:
     """All working papers in order, for printing: not public."""
     one = queries.audit(code)
-    found(one if may(me(), "audit.sample", one.place_id, one.path) else None, rules.NOT_IN_SCOPE)
+    found(one if queries.audits(me(), one) else None, rules.NOT_IN_SCOPE)
     return render_template(
         "supervision/audits/papers.html",
         audit=one,

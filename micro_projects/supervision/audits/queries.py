@@ -14,7 +14,7 @@ from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log import queries as log
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import found
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.scope import overlapping, within
@@ -104,6 +104,19 @@ def audited(audit: Audit, today: date) -> set[int]:
     there = select(Place.id).where(overlapping(Place.path, [audit.path]))
     query = select(RoleHolding.person_id).where(RoleHolding.place_id.in_(there), in_force(today))
     return set(db.session.scalars(query.where(RoleHolding.role.in_(rules.HEARD_ARE))))
+
+
+def heard_as(by: Actor, audit: Audit) -> Holding | None:
+    """The office in which somebody is audited: of the place, above it or below."""
+    offices = (h for h in by.holdings if h.role in rules.HEARD_ARE)
+    return next((h for h in offices if rules.overlap(audit.path, h.path)), None)
+
+
+def audits(by: Actor | None, audit: Audit) -> bool:
+    """Whether somebody audits its place and does not handle it: nobody else reads samples and papers."""
+    if by is None or not by.holds(frozenset({"auditor"}), audit.path):
+        return False
+    return rules.independent(audit.path, [(h.role, h.path) for h in by.bound_by])
 
 
 def samples(audit_id: int) -> Sequence[AuditSample]:

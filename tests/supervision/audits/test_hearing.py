@@ -49,3 +49,22 @@ def test_what_was_answered_to_a_withdrawn_draft_is_not_published(works: Watched)
     assert part("audit.reported", "response-1") == "没有拆分"
     assert "没有拆分" in visits.sees("", at)
     assert "完全同意" not in visits.sees("", at)
+
+
+@pytest.mark.each_database
+def test_an_auditor_who_handles_the_place_is_heard_and_reads_no_papers(works: Watched) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+    paper = {"title": "怀疑拆分", "text": "两份合同同一天签", "document": (BytesIO(picture()), "a.jpg")}
+    visits.sends("auditor", f"{at}/papers/new", **paper)
+    with act() as now:
+        place, person = works.founded.community, works.person("officer")
+        people_actions.hold(works.as_("admin"), place, person, "auditor", works.today(), None, now)
+    for tail in ("/papers", "/papers/new"):
+        visits.sees("officer", at + tail, 404)
+    assert "/papers" not in visits.opens("officer", at).html
+    assert "怀疑拆分" in visits.sees("auditor", "/audit/files")
+    assert "怀疑拆分" not in visits.sees("officer", "/audit/files")
+    assert "合同抽查" not in visits.sees("officer", "/desk")
+    visits.presses("auditor", at, "/hear", draft="初稿")
+    assert "提书面意见" in visits.sees("officer", "/desk")
+    assert "/report" not in visits.opens("officer", at).html

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, func, or_, select
+from sqlalchemy import ColumnElement, exists, func, or_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
@@ -18,8 +18,8 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.supervision.audits import rules
-from micro_projects.supervision.audits.flags.scope import within
-from micro_projects.supervision.audits.models import Unmasking
+from micro_projects.supervision.audits.flags.scope import overlapping, within
+from micro_projects.supervision.audits.models import Audit, Unmasking
 
 FEW = 1000
 """Subjects: a community has fewer in a year."""
@@ -145,9 +145,13 @@ def _line(row: Any) -> Line:
     )
 
 
-def hidden_files(paths: Sequence[str], before: int, limit: int) -> Sequence[File]:
-    """Files that are not public, newest first."""
+def hidden_files(
+    paths: Sequence[str], before: int, limit: int, *, handled: Sequence[str] = ()
+) -> Sequence[File]:
+    """Files that are not public, newest first; but none of an audit of what the reader has `handled`."""
     query = select(File).where(File.public.is_(False), within(File.path, paths))
+    if handled:
+        query = query.where(~(overlapping(File.path, handled) & exists().where(Audit.id == File.subject_id)))
     if before:
         query = query.where(File.id < before)
     return db.session.scalars(query.order_by(File.id.desc()).limit(limit)).all()

@@ -146,7 +146,8 @@ def hidden_files() -> Any:
 
 def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
     paths = desk_reading.audited(me())
-    rows = desk_reading.hidden_files(paths, paging.after_id(), paging.SIZE + 1)
+    handled = [h.path for h in me().bound_by if h.role in rules.HANDLES]
+    rows = desk_reading.hidden_files(paths, paging.after_id(), paging.SIZE + 1, handled=handled)
     page = render_template(
         "supervision/audits/flags/hidden_files.html",
         page=paging.page(rows, lambda row: row.id),
