@@ -21,6 +21,7 @@ from micro_projects.execution.project.models import (
     Suspension,
 )
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor, Holding
 
 HOLDERS = "firm_holders"
 
@@ -134,6 +135,13 @@ def open_change(contractor_id: int) -> SpeakerChange | None:
     """Who was named to speak for a firm, while finance has not decided."""
     query = select(SpeakerChange).where(SpeakerChange.contractor_id == contractor_id)
     return db.session.scalar(query.where(SpeakerChange.confirmed.is_(None)))
+
+
+def office_for(by: Actor, firm: Contractor) -> Holding | None:
+    """In which office somebody names who speaks for a firm: one that gave it work; any, while none has."""
+    paths = [project.path for project in works_in(firm.id)]
+    offices = (h for h in by.holdings if h.role == "officer")
+    return next((h for h in offices if not paths or any(path.startswith(h.path) for path in paths)), None)
 
 
 def compared_in(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:

@@ -56,6 +56,12 @@ NOT_APART = Refusal(
     N_("请由另一位有权限的人办理。"),
     403,
 )
+WORKS_ELSEWHERE = Refusal(
+    "speaker_elsewhere",
+    N_("这家单位承接的项目都不在您的辖区。"),
+    N_("请由它承接过项目的街道更换经办人。"),
+    403,
+)
 NAMED_ALREADY = Refusal(
     "speaker_named", N_("已经提出了新的经办人，正在等财务确认。"), N_("要改的，请先退回那一次。")
 )
@@ -66,7 +72,8 @@ NOBODY_NAMED = Refusal(
 
 def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime) -> SpeakerChange:
     """An officer names the account, with a reason. Nothing changes yet; who speaks for the firm now is told."""
-    office = found(next((h for h in by.holdings if h.role == "officer"), None), NOT_ALLOWED)
+    require("officer" in by.roles, NOT_ALLOWED)
+    office = found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
     permit(by, "project.propose_speaker", office.place_id, office.path)
     require(firm_queries.open_change(firm.id) is None, NAMED_ALREADY)
     require(reason.strip(), refusals.REASON_NEEDED)

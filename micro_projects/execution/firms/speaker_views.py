@@ -28,13 +28,15 @@ def speaker(credit_code: str) -> Any:
 
     def page(refused: Refused | None) -> str:
         change = firm_queries.open_change(firm.id)
+        elsewhere = "officer" in by.roles and not change and firm_queries.office_for(by, firm) is None
         return render_template(
             "execution/speaker.html",
             firm=firm,
             form=form,
             change=change,
             names=people.names([firm.person_id, *([change.new_id, change.proposed_by] if change else [])]),
-            proposes="officer" in by.roles,
+            proposes="officer" in by.roles and not elsewhere,
+            elsewhere=elsewhere,
             confirms=change
             and by.id != change.proposed_by
             and may(by, "project.confirm_speaker", change.place_id, change.path),

@@ -162,7 +162,8 @@ def _return(
         title=milestone.title,
     )
     words = say(RETURNED, title=project.title, milestone=milestone.title, reason=reason)
-    inbox.send([milestone.delivered_by], words, url(project), now)
+    firm = queries.firm_person(parties.contract_in_force(project).contractor_id)
+    inbox.send([firm], words, url(project), now)
     words = say(NOT_PASSED, code=project.code, title=project.title, milestone=milestone.title, reason=reason)
     disclose(project, "milestone_returned", words, now, {"milestone": milestone.number})
     if untrue:

@@ -129,3 +129,25 @@ def test_the_firm_is_compared_anew(works: Works, visits: Visits, pages: ProjectP
     visits.presses("finance", PAGE, "/confirm")
     assert "由同一个人代表" in pages.read("", "/procurement")
     visits.sends("worker1", f"/projects/{works.code}/payments/{number}/verify", 403)
+
+
+def test_only_an_office_that_gave_it_work_names_who_speaks_for_a_firm(works: Works, visits: Visits) -> None:
+    with act() as now:
+        person, place = works.as_("worker9").id, works.founded.other
+        people_actions.hold(works.as_("admin"), place, person, "officer", works.today(), None, now)
+    works.registered(1)
+    form = visits.opens("worker9", PAGE)
+    works.to_execution()
+    visits = Visits(works.app, works.clock)
+    assert 'name="account"' in form.html
+    assert 'name="account"' not in visits.opens("worker9", PAGE).html
+    assert "都不在您的辖区" in visits.sends("worker9", PAGE, 403, account="contractor4", reason="换人")
+
+
+def test_the_successor_hears_of_a_milestone_sent_back(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().delivered(1)
+    visits = Visits(works.app, works.clock)
+    named(visits)
+    visits.presses("finance", PAGE, "/confirm")
+    pages.press(SUPERVISOR, "/milestones/1/inspect", passed="no", text="螺丝没有拧紧")
+    assert "螺丝没有拧紧" in pages.letters("contractor4")
