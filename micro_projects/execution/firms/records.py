@@ -88,6 +88,7 @@ def _steps() -> Select[Any]:
         .where(
             Wait.holder == "contractor",
             Wait.what.not_in((*ASKS, "mend")),  # another firm mends
+            or_(Wait.what != "reclaim", Wait.ref_id == 0),  # a replaced firm pays back
             Wait.due_at.is_not(None),
             or_(_during(Wait.met_at), left),
         )
@@ -107,7 +108,8 @@ def _findings() -> Any:
     """Counted by oversight, which stands above this package."""
     if not calls.knows("finding_count", "project"):
         return literal(0)
-    return _of(select(func.sum(calls("finding_count", "project", Contract.project_id))).select_from(Contract))
+    counted = calls("finding_count", "project", Contract.project_id, _during)
+    return _of(select(func.sum(counted)).select_from(Contract))
 
 
 def _record(*counted: Any) -> Record:

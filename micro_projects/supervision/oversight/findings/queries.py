@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, ScalarSelect, func, select
 
@@ -63,9 +63,13 @@ def open_rows(about_id: int) -> Sequence[Finding]:
     return db.session.scalars(query.order_by(Finding.id)).all()
 
 
-def count_about(project_id: ColumnElement[int]) -> ScalarSelect[int]:
-    """How many defects were found in the project of a row: for a firm's record, within its one statement."""
+def count_about(
+    project_id: ColumnElement[int], during: Callable[[Any], ColumnElement[bool]] | None = None
+) -> ScalarSelect[int]:
+    """How many defects were found in the project of a row, `during` a contract: within a record's one statement."""
     query = select(func.count()).select_from(Finding).where(Finding.about_id == project_id)
+    if during is not None:
+        query = query.where(during(Finding.raised_at))
     query = query.where((Finding.state != "closed") | (Finding.answers > 0))  # not those taken back
     return query.where(Finding.severity.in_(("defect", "serious"))).scalar_subquery()
 
