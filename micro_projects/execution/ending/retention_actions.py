@@ -83,6 +83,7 @@ def order_mending(
     open_ = {one.defect.id: one for one in retention_queries.defects(project, days)}
     defect, mend_until = found(open_.get(defect_id), NO_DEFECT)
     require(not defect.mended, SAID_TO_BE_MENDED)
+    mend_until = found(mend_until, NO_DEFECT)
     require(now >= mend_until, STILL_TIME, at=mend_until)
     contract = found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
     require(firm.id != contract.contractor_id, OWN_FIRM)

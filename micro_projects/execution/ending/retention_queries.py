@@ -26,8 +26,8 @@ class Defect(NamedTuple):
     """Of its subject."""
     title: str
     url: str
-    since: datetime
-    """When it became somebody's turn to mend it, the last time."""
+    since: datetime | None
+    """When it became somebody's turn to mend it, the last time; None while it is nothing for the contractor to mend."""
     mended: bool = False
     """The contractor says so; whoever reported it has not answered yet."""
 
@@ -36,7 +36,7 @@ class Open(NamedTuple):
     """A defect, and until when the contractor may mend it before somebody else does."""
 
     defect: Defect
-    mend_until: datetime
+    mend_until: datetime | None
 
 
 def defects(project: Project, days: int) -> list[Open]:
@@ -44,7 +44,8 @@ def defects(project: Project, days: int) -> list[Open]:
     told: list[Defect] = [
         one for some in calls.emit("project_defects", "project", project.id) for one in some
     ]
-    return [Open(one, places.due_after(one.since, days)) for one in sorted(told, key=lambda one: one.since)]
+    in_order = sorted(told, key=lambda one: one.id)
+    return [Open(one, places.due_after(one.since, days) if one.since else None) for one in in_order]
 
 
 def mendings(project_id: int) -> Sequence[tuple[Mending, Contractor]]:

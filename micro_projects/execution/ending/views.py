@@ -212,7 +212,7 @@ def order_mending(code: str) -> Any:
     project, form = queries.project(code), settlement_forms.Mend()
     open_ = retention_queries.defects(project, pack_of(project).defect_days)
     firms = retention_queries.other_firms(project.id)
-    form.defect.choices = [SelectChoice(one.defect.id, one.defect.title) for one in open_]
+    form.defect.choices = [SelectChoice(one.defect.id, one.defect.title) for one in open_ if one.mend_until]
     form.firm.choices = [SelectChoice(firm.id, firm.name) for firm in firms]
 
     def do(at: Any) -> None:

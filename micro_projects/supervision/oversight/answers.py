@@ -15,8 +15,9 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.ending.retention_queries import Defect
 from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import MACHINE as PROJECT
-from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.models import Contract, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
@@ -94,10 +95,19 @@ def open_findings(project_id: int) -> list[int]:
 
 def project_defects(project_id: int) -> list[Defect]:
     """The same with their names: what keeps a project's retention."""
+    rows = finding_queries.open_rows(project_id)
+    contract = projects.contract(project_id) if rows and projects.by_id(project_id).retention_until else None
     return [
-        Defect(f.id, _("发现事项%(code)s", code=f.code), f"/findings/{f.code}", f.raised_at)
-        for f in finding_queries.open_rows(project_id)
+        Defect(f.id, _("发现事项%(code)s", code=f.code), f"/findings/{f.code}", _to_mend_since(f, contract))
+        for f in rows
     ]
+
+
+def _to_mend_since(finding: Finding, contract: Contract | None) -> datetime | None:
+    """Only a defect of the ended work, found under its last contract and waiting for an answer, is the firm's."""
+    if finding.state != "raised" or finding.severity not in rules.DEFECTS or finding.payment is not None:
+        return None
+    return finding.state_since if contract and contract.at <= finding.raised_at else None
 
 
 def project_findings(project_id: int) -> list[dict[str, Any]]:

@@ -51,6 +51,8 @@ SEVERITIES = {
     "serious": N_("严重问题"),
     "question": N_("书面提问"),
 }
+DEFECTS = ("defect", "serious")
+"""Severities that count against a firm."""
 RAISED_AS = {"supervisor": N_("居民监督员"), "auditor": N_("审计员"), "affairs": N_("居务监督委员会")}
 CHECKS = {
     "as_resolved": N_("做的和居民表决通过的文本一致"),

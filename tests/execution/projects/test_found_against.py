@@ -48,3 +48,35 @@ def test_each_firm_answers_for_its_own_time(works: Works, pages: ProjectPages) -
     counted = records.records([one, other])
     assert (counted[one].findings, counted[other].findings) == (len(earlier), 1)
     assert counted[other].steps == steps
+
+
+def test_only_a_defect_of_the_work_goes_to_another_firm(works: Works, pages: ProjectPages) -> None:
+    finished(works)
+    others = [found(works, "note"), found(works, payment=1)]
+    works.pass_days(20)
+    page = pages.opens("officer", "/warranty")
+    assert "还有2件没有办完" in page.text
+    assert "前修好" not in page.text
+    assert "/warranty/mend" not in page.html
+    assert [refusal(works, one) for one in others] == ["no_such_defect"] * 2
+
+
+def test_a_firm_that_answered_has_its_time_again(works: Works, pages: ProjectPages) -> None:
+    finished(works)
+    defect = found(works)
+    with act() as now:
+        findings.answer(works.as_("contractor1"), defect, "已经修好", now)
+    works.pass_days(20)
+    assert refusal(works, defect) == "no_such_defect"
+    with act() as now:
+        findings.send_back(works.as_("affairs"), defect, "还是松的", now)
+    assert refusal(works, defect) == "contractor_has_time"
+    works.pass_days(20)
+    assert "已交给青禾2号工程有限公司代修" in given_to(pages, 2, 100)
+
+
+def test_nothing_is_mended_from_the_retention_while_the_work_goes_on(works: Works) -> None:
+    works.to_execution().verified(1).paid("milestone", 3_000, 1)
+    defect = found(works)
+    works.pass_days(20)
+    assert refusal(works, defect) == "no_such_defect"

@@ -71,7 +71,7 @@ def count_about(
     if during is not None:
         query = query.where(during(Finding.raised_at))
     query = query.where((Finding.state != "closed") | (Finding.answers > 0))  # not those taken back
-    return query.where(Finding.severity.in_(("defect", "serious"))).scalar_subquery()
+    return query.where(Finding.severity.in_(rules.DEFECTS)).scalar_subquery()
 
 
 def below(path: str, limit: int, *, after: int = 0, open_only: bool = False) -> Sequence[Shown]:
