@@ -202,6 +202,9 @@ def seats_shown(project_id: int) -> Sequence[Seat]:
 def overdue_lots(now: datetime) -> Sequence[Supervision]:
     """Calls whose lot was not prepared in time, nor disclosed as late yet."""
     query = select(Supervision).where(Supervision.lot_due_at <= now, Supervision.overdue_at.is_(None))
+    query = query.join(Project, Project.id == Supervision.project_id).where(
+        Project.state.not_in(PROJECT.finals)
+    )
     return db.session.scalars(query.order_by(Supervision.lot_due_at)).all()
 
 

@@ -18,6 +18,7 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.refusals import NOT_RUNNING
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -46,13 +47,12 @@ def prepare_lot(
     """Freeze who takes part, name the public number; the lot's own page draws once two people entered it."""
     permit(by, "supervision.prepare_lot", project.place_id, project.path)
     call = queries.supervision(project.id)
+    require(project.state not in PROJECT.finals, NOT_RUNNING)
     require(now >= call.consent_until, rules.CALL_RUNNING, until=call.consent_until)
     require(number_due_at > now, rules.NUMBER_KNOWN)
     require(all(lot.drawn_at for lot in queries.lots(project.id)), rules.LOT_WAITS)
     seats = queries.seats(project.id)
-    free = rules.SEATS - sum(seat.state == "serving" for seat in seats)
-    waiting = {seat.person_id for seat in seats if seat.state == "reserve"}
-    require(free > 0 and not waiting - seat_queries.full(waiting, call.load), rules.NO_SEAT)
+    require(sum(seat.state == "serving" for seat in seats) < rules.SEATS, rules.NO_SEAT)
     tiers = _population(project, {seat.person_id for seat in seats}, call.load, now)
     require(tiers, rules.NOBODY)
     lot = lots.prepare(by, queries.PURPOSE, project.subject, sorted(tiers), number_source, number_due_at, now)
@@ -148,26 +148,28 @@ def _replace(by: Actor, project: Project, seats: Sequence[Supervisor], reason: s
     for seat in seats:
         _end(by, seat, reason, now)
     seated = _fill(by, project, now)
-    if seated < len(seats):  # nobody stands by any more: a new lot
-        call = queries.supervision(project.id)
-        call.lot_due_at, call.overdue_at = places.due_after(now, rules.LOT_DAYS), None
     _disclose_seats(project, REPLACED, now, left=len(seats), seated=seated)
 
 
 def _fill(by: Actor, project: Project, now: datetime) -> int:
-    """Seat those standing by while a seat is free, as the rules say; how many."""
+    """Seat those standing by while a seat is free, as the rules say; how many. For one left free a lot is due."""
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
     kept_out = interested(project)
     for seat in seats.values():
         if seat.state == "reserve" and seat.person_id in kept_out:
             _end(by, seat, "conflict", now)
     known = seat_queries.drawn(project.id)
-    full = seat_queries.full(seats, queries.supervision(project.id).load)
+    call = queries.supervision(project.id)
+    full = seat_queries.full(seats, call.load)
     serving = [known[who].standing for who, seat in seats.items() if seat.state == "serving"]
     waiting = [one.standing for who, one in known.items() if _waits(seats.get(who)) and who not in full]
     chosen = seat_rules.seated(waiting, serving, max(0, rules.SEATS - len(serving)))
     for one in chosen:
         _seat(by, project, seats[int(one.who)], now)
+    if len(serving) + len(chosen) >= rules.SEATS:
+        call.lot_due_at = call.overdue_at = None
+    elif all(lot.drawn_at for lot in queries.lots(project.id)):
+        call.lot_due_at, call.overdue_at = places.due_after(now, rules.LOT_DAYS), None
     return len(chosen)
 
 

@@ -10,6 +10,7 @@ from flask import redirect, render_template, url_for
 from micro_projects.community.letters.queries import follows
 from micro_projects.community.people.queries import names
 from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import forms, queries, rules
@@ -63,7 +64,8 @@ def _mine(about: Project, seats: Any) -> dict[str, bool]:
     return {
         "serves": serves,
         "raises": serves or (who is not None and who.holds(office, about.path)),
-        "prepares": may(who, "supervision.prepare_lot", about.place_id, about.path),
+        "prepares": about.state not in PROJECT.finals
+        and may(who, "supervision.prepare_lot", about.place_id, about.path),
         "follows": who is not None and follows(who.id, about.id),
         "on_roll": may(who, "supervision.consent", about.place_id, about.path),
     }

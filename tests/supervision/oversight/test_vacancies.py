@@ -1,0 +1,86 @@
+"""A seat is never left empty unseen, and nobody loses theirs for a silence that was not theirs."""
+
+from __future__ import annotations
+
+import pytest
+from supervision.oversight.test_draw import kinds
+
+from makers.oversight import VOLUNTEERS, Watched
+from makers.visits import Visits
+from micro_projects.community.people import actions as people_actions
+from micro_projects.execution.ending import termination_actions
+from micro_projects.extensions import db
+from micro_projects.supervision.oversight.supervisors import seat_actions
+from micro_projects.web.acting import act
+from support.desks import desk_lines
+
+pytestmark = pytest.mark.founded
+FOUR = VOLUNTEERS[:4]
+
+
+def lot_is_due(works: Watched) -> bool:
+    return bool(desk_lines(works.as_("worker1"), works.now, "的监督员抽签"))
+
+
+def resigns(works: Watched, login: str) -> None:
+    with act() as now:
+        seat_actions.leave(works.as_(login), works.project, now)
+
+
+def becomes_worker(works: Watched, *logins: str) -> None:
+    with act() as now:
+        for person in map(works.person, logins):
+            since, place = works.today(), works.founded.community
+            people_actions.hold(works.as_("admin"), place, person, "worker", since, None, now)
+
+
+def terminated(works: Watched) -> None:
+    works.terminating()
+    with act() as now:
+        termination_actions.terminate(works.as_("officer"), works.project, now)
+
+
+def test_a_lot_that_leaves_a_seat_empty_is_followed_by_another(works: Watched) -> None:
+    lot = works.called(FOUR).prepared()
+    becomes_worker(works, *FOUR)
+    works.numbered(lot)
+    assert works.seated() == []
+    assert lot_is_due(works)
+    works.numbered(works.prepared())
+    assert len(works.seated()) == 2
+    assert not lot_is_due(works)
+
+
+def test_no_lot_is_due_once_the_one_that_waited_has_filled_the_seats(works: Watched) -> None:
+    works.drawn(FOUR)
+    for _ in range(3):
+        resigns(works, works.seated()[0])
+    lot = works.prepared()
+    resigns(works, works.seated()[0])
+    assert not lot_is_due(works)
+    works.numbered(lot).pass_days(20)
+    assert "supervision.overdue" not in kinds(works)
+
+
+def test_who_stands_by_and_is_free_again_blocks_no_lot(works: Watched) -> None:
+    works.drawn(FOUR)
+    first, waiting = works.code, works.standing_by()
+    works.drawn(tuple(waiting))
+    with act():
+        db.session.execute(db.text("UPDATE supervision SET load = 1"))
+    second, works.code = works.code, first
+    for login in works.seated():
+        resigns(works, login)
+    works.code = second
+    terminated(works)
+    works.code = first
+    works.numbered(works.prepared())
+    assert works.seated() == waiting
+
+
+def test_no_lot_is_asked_for_a_project_that_is_over(works: Watched) -> None:
+    terminated(works.called())
+    works.pass_days(20)
+    assert "supervision.overdue" not in kinds(works)
+    page = Visits(works.app, works.clock).sees("worker1", f"/projects/{works.code}/oversight")
+    assert "准备监督员抽签" not in page
