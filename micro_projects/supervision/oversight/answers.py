@@ -138,11 +138,8 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
 
 def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
     """Supervisors let a limit pass (X8): as many are replaced as stand by; without any, those in office stay."""
-    seats = queries.seats(project_id)
-    standing_by = sum(seat.state == "reserve" for seat in seats)
-    out = [seat.person_id for seat in seats if seat.state == "serving"][:standing_by]
-    if out:
-        seat_actions.replace(by, project_id, out, "silent", now)
+    began = [wait.since for wait in projects.late(project_id, now) if wait.what == what]
+    seat_actions.replace_silent(by, projects.by_id(project_id), max(began, default=now), now)
 
 
 def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> None:

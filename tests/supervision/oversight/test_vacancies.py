@@ -84,3 +84,26 @@ def test_no_lot_is_asked_for_a_project_that_is_over(works: Watched) -> None:
     assert "supervision.overdue" not in kinds(works)
     page = Visits(works.app, works.clock).sees("worker1", f"/projects/{works.code}/oversight")
     assert "准备监督员抽签" not in page
+
+
+def test_who_came_to_handle_projects_while_standing_by_is_not_seated(works: Watched) -> None:
+    following, other = works.drawn(FOUR).standing_by()
+    becomes_worker(works, following)
+    resigns(works, works.seated()[0])
+    assert works.seated()[1:] == [other]
+
+
+def test_two_late_inspections_do_not_dismiss_who_took_over_at_the_first(works: Watched) -> None:
+    works.drawn(()).registered().procuring().quoted().awarded().contracted().executing()
+    silent = works.seated()
+    works.delivered(1).delivered(2).pass_days(12)
+    assert not set(silent) & set(works.seated())
+    assert kinds(works).count("supervision.seats") == 2
+
+
+def test_the_silent_stay_where_those_standing_by_cannot_take_over(works: Watched) -> None:
+    works.drawn(FOUR).registered().procuring().quoted().awarded().contracted().executing()
+    silent = works.seated()
+    becomes_worker(works, *works.standing_by())
+    works.delivered(1).pass_days(12)
+    assert works.seated() == silent

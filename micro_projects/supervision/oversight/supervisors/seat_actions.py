@@ -75,7 +75,7 @@ def _population(project: Project, taken: set[int], load: int, now: datetime) -> 
         "neighbour": queries.neighbouring_council(project.path, now),
     }
     everybody = set().union(*by_tier.values())
-    kept_out = interested(project) | queries.busy(project.path, now) | seat_queries.full(everybody, load)
+    kept_out = _kept_out(project, now) | seat_queries.full(everybody, load)
     free = {tier: sorted(people - kept_out) for tier, people in by_tier.items()}
     return seat_rules.population(free, taken, rules.POPULATION)
 
@@ -114,7 +114,7 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     if project.state in PROJECT.finals:
         return
     tiers = queries.candidates(lot.id)
-    kept_out = interested(project) | queries.busy(project.path, now)
+    kept_out = _kept_out(project, now)
     first = len(queries.seats(project.id)) + 1
     order = [person for person in seat_rules.ranked(members, tiers) if person not in kept_out]
     since = SEAT.start, bulk.stored(now)
@@ -137,6 +137,17 @@ def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, 
     _replace(by, project, seats, reason, now)
 
 
+def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) -> None:
+    """Who was in office `since` the wait began gives way, as far as somebody can take over."""
+    seats = queries.seats(project.id)
+    ready = {seat.person_id for seat in seats if seat.state == "reserve"} - _kept_out(project, now)
+    if ready:
+        ready -= seat_queries.full(ready, queries.supervision(project.id).load)
+    silent = [seat.person_id for seat in seats if seat.state == "serving" and seat.state_since <= since]
+    if silent and ready:
+        replace(by, project.id, silent[: len(ready)], "silent", now)
+
+
 def discharge(by: Actor, seat: Supervisor, now: datetime) -> None:
     """The project is final: its supervisors' term ends."""
     project = db.session.get_one(Project, seat.project_id)
@@ -154,7 +165,7 @@ def _replace(by: Actor, project: Project, seats: Sequence[Supervisor], reason: s
 def _fill(by: Actor, project: Project, now: datetime) -> int:
     """Seat those standing by while a seat is free, as the rules say; how many. For one left free a lot is due."""
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
-    kept_out = interested(project)
+    kept_out = _kept_out(project, now)
     for seat in seats.values():
         if seat.state == "reserve" and seat.person_id in kept_out:
             _end(by, seat, "conflict", now)
@@ -171,6 +182,11 @@ def _fill(by: Actor, project: Project, now: datetime) -> int:
     elif all(lot.drawn_at for lot in queries.lots(project.id)):
         call.lot_due_at, call.overdue_at = places.due_after(now, rules.LOT_DAYS), None
     return len(chosen)
+
+
+def _kept_out(project: Project, now: datetime) -> set[int]:
+    """Who has an interest in a project, or handles or audits it."""
+    return interested(project) | queries.busy(project.path, now)
 
 
 def _waits(seat: Supervisor | None) -> bool:
