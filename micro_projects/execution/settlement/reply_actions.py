@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from datetime import date, datetime
 from typing import Any
 
+from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
@@ -102,7 +103,8 @@ def decide(
     permit(by, "project.decide_account", project.place_id, project.path)
     draft = found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, "decide")
-    require(not settlement_queries.took_part(project.id, by.id), rules.TOOK_PART)
+    took_part = by.id == draft.answered_by or settlement_queries.took_part(project.id, by.id)
+    require(not took_part, rules.TOOK_PART)
     require(text.strip(), refusals.REASON_NEEDED)
     require(how in rules.DECIDED, refusals.NO_SUCH_PART)
     require(how == "decision" or met_on is not None, rules.NO_MEETING_DAY)
@@ -131,6 +133,7 @@ def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetim
     )
     db.session.add(row)
     db.session.flush()
+    journal.write(by, "project.waive_penalty", project.ref, now, fen=stands.fen)
     council = (
         calls("panel_members", "place", project.place_id) if calls.knows("panel_members", "place") else []
     )

@@ -338,3 +338,16 @@ def _bill(works: Works, login: str, row: Any, yuan: int, now: datetime) -> None:
     payment_actions.request_payment(
         works.as_(login), works.project, "mending", None, Money.yuan(yuan), invoice, now, mending=row
     )
+
+
+def test_who_answered_or_lowered_the_penalty_took_part(works: Works) -> None:
+    settling(works)
+    firm, other = works.as_("contractor1"), works.as_("officer2")
+    with act() as now:
+        replies.dispute(firm, works.project, {"delay": "有五天停电"}, now)
+        replies.answer(works.as_("district"), works.project, {"delay": "没有停电"}, None, now)
+        replies.insist(firm, works.project, "供电公司有证明", now)
+        replies.waive_penalty(other, works.project, Money.yuan(1), "雨季", now)
+    for by in (works.as_("district"), other):
+        said = (by, works.project, "decision", None, "照旧", None)
+        refused("account_took_part", lambda now, said=said: replies.decide(*said, now))

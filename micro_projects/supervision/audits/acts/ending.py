@@ -16,6 +16,7 @@ WORDS = {
     "project.rectified": N_("整改合格"),
     "project.say_impression": N_("说使用感受"),
     "project.say_its_side": N_("承接单位说明情况"),
+    "project.waive_penalty": N_("减免违约金"),
     "settlement_draft.agree": N_("同意决算草案"),
     "settlement_draft.answer": N_("答复对决算的不同意见"),
     "settlement_draft.decide": N_("裁定决算的分歧"),
