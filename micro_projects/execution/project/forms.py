@@ -17,7 +17,7 @@ from wtforms import (
     TextAreaField,
 )
 from wtforms.fields import SelectChoice
-from wtforms.validators import NumberRange, Optional
+from wtforms.validators import NumberRange, Optional, ValidationError
 
 from micro_projects.community.files import exif
 from micro_projects.community.files.forms import (
@@ -249,6 +249,11 @@ class Vary(Form):
     )
     scope = BooleanField(_l("要做的内容也改变了"))
     reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=_l("理由会公开。"))
+
+    def validate_amount(self, field: MoneyField) -> None:
+        """An amount goes one way or the other."""
+        if field.data and self.direction.data == "same":
+            raise ValidationError(_l("填了金额，请在上面选追加还是核减。"))
 
 
 class Reverse(Form):

@@ -108,3 +108,9 @@ def test_nothing_is_added_to_work_that_was_verified_meanwhile(works: Works, page
     assert "不能确认：“第2步”已经核实" in pages.read("officer", "/variation")
     with pytest.raises(Refused, match="verified_already"), act() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
+
+
+def test_an_amount_is_not_dropped_for_want_of_its_direction(works: Works, pages: ProjectPages) -> None:
+    one = queries.milestone(works.to_execution().project.id, 2)
+    typed = {"milestone": one.id, "direction": "same", "amount": "500", "days": "5", "reason": "多装一张"}
+    assert "追加还是核减" in pages.press("worker1", "/vary", 422, **typed)
