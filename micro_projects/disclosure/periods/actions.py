@@ -50,8 +50,7 @@ def after_outage(by: Actor, notice: Notice, outage: Outage, now: datetime) -> No
     assert outage.ends_at is not None
     bounds = (outage.starts_at, outage.ends_at, notice.posted_at, notice.ends_at)
     require(rules.counts(*bounds), rules.NOT_LONGER)
-    days = rules.lost_days(*bounds, calendar)
-    _lengthen(by, notice, "outage", rules.by_days(notice.ends_at, days, calendar), now, outage)
+    _lengthen(by, notice, "outage", rules.after_outage(*bounds, calendar), now, outage)
 
 
 def never_posted(by: Actor, notice: Notice, now: datetime) -> None:

@@ -60,6 +60,14 @@ def lost_days(
     return max(sum(calendar.is_working_day(day) for day in touched), 1)
 
 
+def after_outage(
+    starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime, calendar: Calendar
+) -> Lengthened:
+    """The lost days are added once pages are served again; the day they come back counts if that is by noon."""
+    days = lost_days(starts, ends, posted_at, ends_at, calendar)
+    return by_days(max(ends_at, ends - timedelta(hours=12)), days, calendar)
+
+
 def by_days(ends_at: datetime, days: int, calendar: Calendar) -> Lengthened:
     """A period that ended at `ends_at` (24:00 of its last day), `days` working days longer."""
     return _until(calendar_rules.add_working_days(_within(ends_at), days, calendar), calendar)

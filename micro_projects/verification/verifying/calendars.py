@@ -9,7 +9,7 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from micro_projects.community.places.calendar_rules import Calendar, Period, notice_period
-from micro_projects.disclosure.periods.rules import Lengthened, by_days, from_posting, lost_days
+from micro_projects.disclosure.periods.rules import Lengthened, after_outage, by_days, from_posting, lost_days
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Entry
 from micro_projects.verification.verifying.limits import MOST_DAYS
@@ -72,16 +72,21 @@ def extended(entry: Entry, before: Stated, calendar: Calendar) -> Lengthened:
     try:
         if why in ("posted_late", "taken_down"):
             return from_posting(entry.issued_at, before.days, calendar)
-        days = before.days
-        if why == "outage":
-            outage = shape.mapping(facts, "outage")
-            starts, ends = shape.instant(outage, "starts_at"), shape.instant(outage, "ends_at")
-            days = lost_days(
-                max(starts, before.posted), min(ends, before.ends), before.posted, before.ends, calendar
-            )
-        elif why != "unposted":
+        if why == "unposted":
+            return by_days(before.ends, before.days, calendar)
+        if why != "outage":
             raise shape.Malformed("extended_for")
-        return by_days(before.ends, days, calendar)
+        outage = shape.mapping(facts, "outage")
+        bounds = (
+            shape.instant(outage, "starts_at"),
+            shape.instant(outage, "ends_at"),
+            before.posted,
+            before.ends,
+        )
+        earlier = by_days(before.ends, lost_days(*bounds, calendar), calendar)
+        if shape.instant(facts, "ends_at") == earlier.ends:
+            return earlier  # earlier versions added the days to the old end, however long the outage lasted
+        return after_outage(*bounds, calendar)
     except (OverflowError, ValueError):
         raise shape.Malformed("extended_for") from None
 

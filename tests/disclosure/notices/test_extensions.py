@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
+from verification.verifying.conftest import asked
 
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
@@ -24,6 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
+from micro_projects.verification.evidence import bundle
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -88,6 +90,8 @@ def extended() -> list[dict]:
         ("2026-03-09T23:40+08:00", "2026-03-09T23:56+08:00", "03-11 00:00"),  # the last evening: a quarter
         ("2026-03-09T23:50+08:00", "2026-03-10T09:00+08:00", "03-10 00:00"),  # only ten minutes of the period
         ("2026-03-09T20:00+08:00", "2026-03-10T09:00+08:00", "03-11 00:00"),
+        ("2026-03-09T20:00+08:00", "2026-03-10T23:00+08:00", "03-12 00:00"),  # it took the added day too
+        ("2026-03-06T20:00+08:00", "2026-03-18T09:00+08:00", "03-20 00:00"),  # two days, once it is over
         ("2026-03-10T01:00+08:00", "2026-03-10T09:00+08:00", "03-10 00:00"),  # after it was over
     ],
 )
@@ -277,3 +281,11 @@ def test_the_rules_count_by_the_calendar_given(d1):
     longer = extension_rules.by_days(when("2026-10-01T00:00+08:00"), 1, calendar)
     assert longer.ends > when("2026-10-07T00:00+08:00")
     assert longer.gate_confirmed > longer.ends
+
+
+def test_the_verifier_follows_an_outage_that_outlasts_the_period(d1, tmp_path):
+    down(d1, "2026-03-06T20:00+08:00", "2026-03-18T09:00+08:00")
+    d1.tick()
+    d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(None, "还来得及"))
+    (tmp_path / "year.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    assert asked(tmp_path / "year.zip")[1]["findings"] == []
