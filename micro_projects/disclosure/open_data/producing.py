@@ -14,7 +14,7 @@ from micro_projects.disclosure.open_data import queries
 from micro_projects.disclosure.open_data.feeds import calendars
 from micro_projects.disclosure.open_data.making import MAKERS, Make, make, names
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import Where
+from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
 from micro_projects.kernel.refusal import found
 
 __all__ = ["MAKERS", "Make", "dataset", "files", "files_of_project", "make", "names", "of_place", "where"]
@@ -39,8 +39,21 @@ def dataset(place: Place, year: int, upto: Mapping[str, int] | None = None, only
     """What is disclosed of a cycle, ready to be written; refused (404) when nothing is."""
     state = queries.state(place, year)
     told = queries.of_cycle(state.cycle_id, upto)
+    if only:
+        told = [one for one in told if _bears_on(one, only)]
     found(told or None, NO_CYCLE)
     return Dataset(where(place, year), told, only)
+
+
+SHARED = ("money.", "redaction")
+"""Kinds that one project's files and bundle hold of all others of its cycle."""
+
+
+def _bears_on(told: Disclosure, code: str) -> bool:
+    """As its bundle has it: the files are made again from that, their own time included."""
+    return (
+        told.about == code or told.about_kind not in ("proposal", "project") or told.kind.startswith(SHARED)
+    )
 
 
 NOTICES = (*(f"notice.{kind}" for kind in KINDS), "notice.extended", "notice.released")

@@ -11,6 +11,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
+from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found, require
@@ -19,7 +20,7 @@ from micro_projects.verification.evidence.refusals import BEFORE_REDACTION, NO_S
 
 ALWAYS = ("calendar.%", "log.%", "uptime.%")
 """Kinds that belong to no subject and that checks rest on."""
-SHARED = ("money.%", "redaction%")
+SHARED = tuple(f"{kind}%" for kind in producing.SHARED)
 """Kinds that checks of one project need of all others of its cycle."""
 
 

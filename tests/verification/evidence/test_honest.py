@@ -1,0 +1,61 @@
+"""A bundle that nobody touched verifies, whenever it is made and whatever was withheld by law."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import timedelta
+from pathlib import Path
+from typing import Any
+
+import pytest
+from verification.verifying.conftest import asked, found
+
+from makers.projects import Works
+from micro_projects.disclosure.log import queries as log
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.redactions import queries as redaction_queries
+from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.extensions import db
+from micro_projects.verification.evidence import bundle
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+YEAR = "FT-LH/2026"
+Verify = Callable[[str], Any]
+
+
+@pytest.fixture
+def works(inside, clock, founded, monkeypatch) -> Works:
+    made = Works(inside, clock, founded)
+    made.begin()
+    made.oversee(monkeypatch)
+    return made
+
+
+@pytest.fixture
+def verify(inside, tmp_path: Path) -> Verify:
+    def report(code: str) -> Any:
+        sign_due(inside)
+        db.session.rollback()
+        (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(code)))
+        return asked(tmp_path / "bundle.zip")[1]
+
+    return report
+
+
+def withhold(works: Works, entry: LogEntry, names: list[str]) -> None:
+    entry, of_log = redaction_queries.entry("QH", entry.index)
+    with act() as now:
+        row = redactions.request(works.as_("officer"), entry, of_log, names, "personal", "第四十七条", now)
+    with act() as now:
+        redactions.confirm(works.as_("district"), row, of_log, now)
+
+
+def test_a_projects_bundle_verifies_while_others_go_on(works: Works, verify: Verify) -> None:
+    first = works.to_execution().code
+    works.born(who="resident02", title="东门路灯")
+    works.clock.forward(timedelta(hours=1))
+    works.procuring()
+    assert verify(first)["findings"] == []
