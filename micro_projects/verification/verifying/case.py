@@ -53,6 +53,8 @@ class Entry:
     records: bytes | None = None
     said: dict[str, str] = field(default_factory=dict)
     """What firms wrote in their quotations, by the part's name."""
+    withheld: list[str] = field(default_factory=list, kw_only=True)
+    """The names of its parts that are not shown."""
 
     @property
     def code(self) -> str:

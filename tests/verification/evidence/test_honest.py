@@ -59,3 +59,15 @@ def test_a_projects_bundle_verifies_while_others_go_on(works: Works, verify: Ver
     works.clock.forward(timedelta(hours=1))
     works.procuring()
     assert verify(first)["findings"] == []
+
+
+def test_withheld_words_are_named_by_their_number_and_that_is_no_forgery(
+    works: Works, verify: Verify
+) -> None:
+    for who in ("resident01", "resident02", "resident03"):
+        works.screened(who=who)
+    while not log.posted("FT-LH-2026-D1"):
+        works.pass_days(7)
+    entry = log.entry_of(log.notice("FT-LH-2026-D1"))
+    withhold(works, entry, [part.name for part in log.parts(entry) if part.name.startswith("said-")])
+    assert verify(YEAR)["findings"] == []

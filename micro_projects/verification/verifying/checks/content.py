@@ -41,6 +41,7 @@ def content(record: Record, log: Log, entry: Entry, told: dict[str, Any]) -> Gen
     for name, line in named.items():
         if parts.get(name) is None:
             log.withheld.append((entry.index, name, entry.where))
+            entry.withheld.append(name)
             continue
         body = yield from _part(record, log, entry, line, shape.mapping(parts, name))
         if body is not None:

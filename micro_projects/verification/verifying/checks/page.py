@@ -149,6 +149,7 @@ def _sayable(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
     facts = whole_facts(parts)
     written = [entry.subject, str(entry.index), entry.issued_at.isoformat(), *parts]
     written += [body.decode() for name, body in parts.items() if name != "facts"]
+    written += [word for name in entry.withheld for word in (name, *name.split("-"))]
     numbers: set[int] = set()
     _gather(facts, written, numbers)
     every = " ".join(written)
