@@ -112,6 +112,10 @@ class Case:
         """Whether a log's keys changed in its time: what an older key signed is then not told by those of today."""
         return any(kind == "log.key_added" for kind, _ in log.subjects.values())
 
+    def untold(self, *kinds: str) -> list[Entry]:
+        """Disclosures of the kinds whose facts are not here: what rests on them cannot be told."""
+        return [entry for entry in self.of(*kinds) if entry.facts is None]
+
     def of(self, *kinds: str) -> Iterator[Entry]:
         """Disclosures of the kinds (one that ends in a dot is a family), in each log's order."""
         for log in self.logs.values():

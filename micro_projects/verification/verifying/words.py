@@ -152,6 +152,7 @@ WORDS: Mapping[str, tuple[str, str]] = {
     # facts
     "more": ("另有%(count)s处", "and %(count)s more"),
     "no_facts": ("机读内容缺失或不可信，不能核对", "its facts are withheld or not what was hashed"),
+    "rests_withheld": ("所依据的条目缺少机读内容", "rests on facts that are not here"),
     "older_rules": ("按当时的规则公开，还没有这一项", "was disclosed under earlier rules, without this"),
     # period and gate
     "calendar_twice": (

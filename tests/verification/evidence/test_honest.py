@@ -71,3 +71,14 @@ def test_withheld_words_are_named_by_their_number_and_that_is_no_forgery(
     entry = log.entry_of(log.notice("FT-LH-2026-D1"))
     withhold(works, entry, [part.name for part in log.parts(entry) if part.name.startswith("said-")])
     assert verify(YEAR)["findings"] == []
+
+
+def test_a_contract_withheld_whole_makes_no_forgery_of_the_final_account(
+    works: Works, verify: Verify
+) -> None:
+    works.born().registered().to_the_end()
+    (signed,) = (one for one in log.entries_of(works.project.ref) if one.kind == "money.contract")
+    withhold(works, signed, ["facts", "text"])
+    report = verify(works.code)
+    assert report["findings"] == []
+    assert ("ledger", "no_facts") in found(report, "cannot")

@@ -77,7 +77,7 @@ def rounds(data: Dataset) -> Iterator[Row]:
             continue
         code, facts = told.about, told.facts
         mine = {d.kind: d for d in data.told if d.about == code and d.about_kind == "round"}
-        closes = next((mine[k].facts["closes"] for k in _CLOSES if k in mine), facts.get("closes_at"))
+        closes = next((mine[k].facts.get("closes") for k in _CLOSES if k in mine), facts.get("closes_at"))
         row = {
             "code": code,
             "opens_at": instant(facts.get("opens_at")),

@@ -24,6 +24,7 @@ MOST_NAMED = 10
 class _Known:
     """What was said so far, read in order."""
 
+    untold: list[Entry]
     boxes: set[str] = field(default_factory=set)
     objections: dict[str, tuple[str, str]] = field(default_factory=dict)
     """Of each objection: notice and against what, as it last said."""
@@ -42,7 +43,7 @@ class _Known:
 
 def gate(case: Case) -> Iterator[Line]:
     """Follow letter boxes and objections up to every release; the periods are those `period` counted."""
-    known = _Known()
+    known = _Known(case.untold("notice.letter_box", "notice.extended", "objection."))
 
     def look(entry: Entry) -> Iterator[Line]:
         return _look(case, entry, known)
@@ -68,10 +69,14 @@ def _look(case: Case, entry: Entry, known: _Known) -> Iterator[Line]:
 def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[Line]:
     subject, box = shape.text(entry.facts, "subject"), shape.flag(entry.facts, "letter_box")
     at, gate_at = shape.instant(entry.facts, "released_at"), shape.instant(entry.facts, "gate_at")
-    if box and code not in known.boxes:
-        yield fault(entry.where, "letter_box", notice=code[:64])
     if at < gate_at or entry.issued_at < gate_at:
         yield fault(entry.where, "gate_early", notice=code[:64], gate=gate_at.isoformat())
+    before = (one for one in known.untold if case.place(one) < case.place(entry))
+    if any(one.code in (code, subject.partition(":")[2], code.rpartition("-")[0]) for one in before):
+        yield cannot(entry.where, "rests_withheld")
+        return
+    if box and code not in known.boxes:
+        yield fault(entry.where, "letter_box", notice=code[:64])
     notice = in_force(case.periods.get(code, []), case.place(entry))
     right = (notice.confirmed if box else notice.unconfirmed) if notice else None
     if right is None:

@@ -30,8 +30,10 @@ def ledger(case: Case) -> Iterator[Line]:
             one = book.postings[number]
             of_project[one.subject].append((one, case.place(book.where[number])))
 
+    untold = {entry.subject for entry in case.untold("money.")}
+
     def final(entry: Entry) -> Iterator[Line]:
-        return _final(entry, case.place(entry), of_project)
+        return _final(entry, case.place(entry), of_project, untold)
 
     yield from each(case, final, "notice.E4")
 
@@ -57,7 +59,19 @@ def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
     for month, last in book.months:
         yield from _balances(month, after[last])
     for year, last in book.years:
-        yield from _year(year, [known[number] for number in range(1, last + 1)])
+        if _untold_since(case, book, last, year):
+            yield cannot(year.where, "rests_withheld")
+        else:
+            yield from _year(year, [known[number] for number in range(1, last + 1)])
+
+
+def _untold_since(case: Case, book: Ledger, last: int, year: Entry) -> bool:
+    """Whether postings may have been withheld after the last one known: no gap in the numbers would tell."""
+    since = case.place(book.where[last]) if last in book.where else (0, -1)
+    return any(
+        since < case.place(one) < case.place(year) and f"{one.code}-".startswith(f"{book.cycle}-")
+        for one in case.untold("money.")
+    )
 
 
 def _post(
@@ -143,7 +157,9 @@ def _carried(found: dict[str, Ledger]) -> Iterator[Line]:
             yield Checked(1)
 
 
-def _final(entry: Entry, place: Place, of_project: dict[str, list[tuple[Posting, Place]]]) -> Iterator[Line]:
+def _final(
+    entry: Entry, place: Place, of_project: dict[str, list[tuple[Posting, Place]]], untold: set[str]
+) -> Iterator[Line]:
     """A project's final account (E4) repeats its postings, and its sums are theirs."""
     facts = entry.facts
     assert facts is not None
@@ -154,7 +170,9 @@ def _final(entry: Entry, place: Place, of_project: dict[str, list[tuple[Posting,
     said = [posting_of(line, project) for line in shape.listed(facts, "postings")]
     # what came after the statement (the retention's return) is not in it
     expected = [one for one, at in of_project.get(project, ()) if at < place]
-    if expected and said != expected:
+    if project in untold and set(expected) <= set(said):
+        yield cannot(entry.where, "rests_withheld")
+    elif expected and said != expected:
         yield fault(entry.where, "final_postings")
     sums: Counter[str] = Counter()
     for one in said:

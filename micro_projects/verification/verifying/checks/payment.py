@@ -17,12 +17,14 @@ from micro_projects.verification.verifying.case import Case, Entry
 from micro_projects.verification.verifying.checks.each import each
 from micro_projects.verification.verifying.checks.returned import Sources, returned
 from micro_projects.verification.verifying.postings import Posting, posting_of
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, Fault, Line, cannot, fault
 
 HANDS = ("requested", "verified", "released")
 TOKEN = re.compile("[0-9a-f]{16}")
 BACK = ("proposed", "confirmed", "released")
 PAYS = ("money.pay", "money.release_retention")
+SUMS = ("overpaid", "over_resolved")
+"""Faults that follow from all of a project's postings before."""
 
 
 @dataclass(slots=True)
@@ -46,7 +48,7 @@ class _Money:
 def payment(case: Case) -> Iterator[Line]:
     """Follow each project's money in the log's order."""
     money = _Money()
-    untold = {entry.subject for entry in case.of("money.") if entry.facts is None}
+    untold = {entry.subject for entry in case.untold("money.")}
 
     def look(entry: Entry) -> Iterator[Line]:
         assert entry.facts is not None
@@ -54,7 +56,9 @@ def payment(case: Case) -> Iterator[Line]:
             for line in shape.listed(entry.facts, "projects"):
                 money.resolved[shape.text(line, "code")] = shape.number(line, "cost")
         elif entry.subject.startswith("project:") and "postings" in entry.facts:
-            yield from _project(entry, money)
+            for line in _project(entry, money):
+                unknown = entry.subject in untold and isinstance(line, Fault) and line.code in SUMS
+                yield cannot(entry.where, "rests_withheld") if unknown else line
             if entry.subject not in untold:  # shares follow from everything before
                 yield from returned(entry, money.sources[entry.code])
 

@@ -1,0 +1,59 @@
+"""What is undone, done again or done late: the tables say what the procedure says."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from disclosure.open_data.test_life import CODE, A, B, Log, record, rows
+
+CYCLE, ROUND, RIVAL, THIRD = "FT-LH-2026", "FT-LH-2026-R1", "FT-LH-2026-002", "FT-LH-2026-003"
+CODES = (CODE, RIVAL, THIRD)
+
+
+def taken_over() -> Log:
+    """B had an advance and did half; it is paid, and gives back, only after A has signed."""
+    log = Log().proposed().awarded(B, 1).contracted(B, "合1")
+    pay(log, B, 1, "advance", 2_000).tell("project.milestone", milestone=1, percent=50)
+    log.move("money.replace", ("contracted", "committed", 3_500))
+    log.awarded(A, 2, 3_500).contracted(A, "合2", 3_500, 0)
+    pay(pay(log, A, 2, "advance", 700), B, 3, "milestone", 3_500)
+    return log.move("money.reclaim", ("paid", "pool", 1_000))
+
+
+def pay(log: Log, firm: dict[str, str], number: int, kind: str, yuan: int) -> Log:
+    invoice = {"issuer": firm["credit_code"], "number": str(number)}
+    return log.move("money.pay", ("contracted", "paid", yuan), kind=kind, number=number, invoice=invoice)
+
+
+def accepted() -> Log:
+    """On the contract's last day."""
+    log = Log().proposed().awarded(A, 1).contracted(A, "合1")
+    return log.tell("notice.E3", after=30, notice=f"{CODE}-E3", in_use_on="2026-04-07", number=1)
+
+
+def listed(log: Log, kind: str, outcome: str, **more: Any) -> Log:
+    lines = [{"proposal": code, "outcome": outcome, "text": {"title": code}, **more} for code in CODES]
+    return log.tell(f"notice.{kind}", about=CYCLE, of="cycle", notice=f"{CYCLE}-{kind}", proposals=lines)
+
+
+def stages(log: Log) -> list[str]:
+    return [row["stage"] for row in rows(log, "proposals")]
+
+
+def resolved(log: Log) -> Log:
+    lines = [{"code": code, "funded": code != RIVAL, "votes": 9} for code in CODES]
+    return log.tell("notice.D3", about=CYCLE, of="cycle", notice=f"{CYCLE}-D3", round=ROUND, projects=lines)
+
+
+def counted() -> Log:
+    """Two of three are funded, and the first, which excludes the second, is approved."""
+    lines = [{"code": code, "cost": 1, "group": "" if code == THIRD else "1"} for code in CODES]
+    result = {"order": CODES, "votes": dict.fromkeys(CODES, 9), "winners": [CODE, THIRD]}
+    log = listed(Log(), "D2", "advanced").tell("round.frozen", about=ROUND, of="round", projects=lines)
+    log.tell("round.counted", about=ROUND, of="round", result=result)
+    return resolved(log).tell("proposal.approved", of="proposal")
+
+
+def test_a_rounds_row_stands_without_the_facts_of_its_opening() -> None:
+    assert len(rows(counted().tell("round.opened", about=ROUND, of="round"), "rounds")) == 1
