@@ -61,6 +61,20 @@ def test_a_projects_bundle_verifies_while_others_go_on(works: Works, verify: Ver
     assert verify(first)["findings"] == []
 
 
+def test_a_proposal_without_an_entry_of_its_own_has_a_bundle_that_verifies(
+    works: Works, verify: Verify
+) -> None:
+    code = works.screened(False).code
+    report = verify(code)
+    assert report["findings"] == []
+    assert ("files", "manifest_of") in found(report, "cannot"), "nothing is disclosed of it before D1"
+    while not log.posted("FT-LH-2026-D1"):
+        works.pass_days(7)
+    report = verify(code)
+    assert report["findings"] == []
+    assert ("files", "manifest_of") not in found(report, "cannot")
+
+
 def test_withheld_words_are_named_by_their_number_and_that_is_no_forgery(
     works: Works, verify: Verify
 ) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Generator, Iterator
 from hashlib import sha256
 from typing import Any
@@ -90,5 +91,11 @@ def agreed(case: Case) -> Iterator[Line]:
     of = case.manifest["of"]
     code = of.replace("/", "-")
     named = (subject.partition(":")[2] for log in case.logs.values() for _, subject in log.subjects.values())
-    if not any(one == code or one.startswith(f"{code}-") for one in named):
+    if any(one == code or one.startswith(f"{code}-") for one in named):
+        return
+    cycle = code.rpartition("-")[0]
+    notices = [entry for entry in case.of("notice.") if entry.subject.startswith(f"cycle:{cycle}-")]
+    if "/" in of or not notices:
         yield fault(MANIFEST, "manifest_of", of=of)
+    elif not any(json.dumps(code) in json.dumps(entry.facts) for entry in notices):
+        yield cannot(MANIFEST, "manifest_of", of=of)  # a proposal is first named by a notice of its cycle
