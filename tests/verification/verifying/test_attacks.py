@@ -331,3 +331,14 @@ def test_a_log_that_goes_on_from_another(ask: Ask) -> None:
     assert {("consistency", "predecessor_missing"), ("consistency", "known_log_missing")} <= found(
         report, "cannot"
     )
+
+
+def test_a_witness_of_the_log_that_goes_on_is_not_held_against_the_one_before(tmp_path: Path) -> None:
+    files = _succeeded("")[1]
+    path = zipped(files, tmp_path / "b.zip")
+    text = files["logs/QH-2/checkpoint"].decode().partition("\n\n")[0] + "\n"
+    (tmp_path / "b.zip.cosignatures").write_text(cosignature.sign(text, "witness.example", WITNESS, 1))
+    _, report = asked(
+        path, "--witness", cosignature.Verifier("witness.example", note.public_of(WITNESS)).line
+    )
+    assert (report["findings"], report["checked"]["signature"]) == ([], 3)

@@ -87,8 +87,9 @@ def _cosignatures(case: Case, log: Log, opened: note.Note) -> Iterator[Line]:
     """Lines of witnesses in the note itself (at an address) and beside the bundle."""
     own = {key.key_hash for key in opened.keys}
     lines = [one.line for one in opened.signatures if one.key_hash not in own]
-    where = f"{case.record.name}.cosignatures" if case.cosignatures is not None else ""
-    beside = (case.cosignatures or b"").decode("utf-8", "replace").split("\n")
+    given = case.cosignatures if log.id == list(case.logs)[-1] else None  # of the log that is written to
+    where = f"{case.record.name}.cosignatures" if given is not None else ""
+    beside = (given or b"").decode("utf-8", "replace").split("\n")
     lines += [line + "\n" for line in beside if line.startswith("\u2014 ")]
     witnesses = yield from _witnesses(case)
     for line in dict.fromkeys(lines):
