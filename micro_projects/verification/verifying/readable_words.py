@@ -26,6 +26,10 @@ READABLE: Mapping[str, tuple[str, str]] = {
         "所依据的公开条目有问题，这个供人阅读的文件不能重新生成来对照",
         "rests on disclosures with faults: it cannot be made again and compared",
     ),
+    "table_earlier": (
+        "与较早版本的程序从日志生成的一致，但那个版本有读错的地方；请以日志为准，或重新下载",
+        "is what an earlier version made of the log, which it partly misread: go by the log, or download anew",
+    ),
     "table_not_made": (
         "本程序不能由日志重新生成这个文件，内容没有证明",
         "this program does not make it out of the log: nothing in it is proven",

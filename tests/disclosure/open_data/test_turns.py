@@ -26,6 +26,20 @@ def pay(log: Log, firm: dict[str, str], number: int, kind: str, yuan: int) -> Lo
     return log.move("money.pay", ("contracted", "paid", yuan), kind=kind, number=number, invoice=invoice)
 
 
+def test_what_a_replaced_firm_is_paid_and_gives_back_is_its_own() -> None:
+    log = taken_over()
+    paid = [(row["contract"], row["contractor_name"]) for row in rows(log, "payments")]
+    assert paid == [("合1", B["name"]), ("合2", A["name"]), ("合1", B["name"])]
+    log.move("money.terminate", ("contracted", "pool", 2_800)).move("money.reclaim", ("paid", "pool", 700))
+    firms = {row["contractor_name"]: row["paid_cny"] for row in rows(log, "firms")}
+    assert firms == {A["name"]: "0.00", B["name"]: "4500.00"}
+    sums = [
+        [one["value"]["amount"] for one in contract["implementation"]["transactions"]]
+        for contract in record(log)["contracts"]
+    ]
+    assert sums == [[2_000, 3_500, -1_000], [700, -700]]
+
+
 def accepted() -> Log:
     """On the contract's last day."""
     log = Log().proposed().awarded(A, 1).contracted(A, "合1")

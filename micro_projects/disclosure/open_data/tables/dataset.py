@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime
 from functools import cached_property
 from typing import Any
@@ -21,6 +21,8 @@ class Dataset:
     told: Sequence[Disclosure]
     only: str = ""
     """A project's code when the files are about that project alone."""
+    earlier: bool = field(default=False, kw_only=True)
+    """Read as earlier versions read the log, mistakes included: only to compare their bundles."""
 
     @cached_property
     def newest(self) -> datetime:
@@ -57,7 +59,7 @@ class Dataset:
         """A project before anything is known of it but what was proposed."""
         text = self.texts.get(code, {})
         title = text.get("title") or self._titles.get(code, "")
-        return Life(code, title, text.get("kind", ""), text.get("location", ""))
+        return Life(code, title, text.get("kind", ""), text.get("location", ""), earlier=self.earlier)
 
     @cached_property
     def _titles(self) -> dict[str, str]:

@@ -49,6 +49,8 @@ class Life:
     overdue: int = 0
     penalty_fen: int = 0
     seen: list[Disclosure] = field(default_factory=list)
+    earlier: bool = field(default=False, kw_only=True)
+    """As `Dataset.earlier`."""
 
     @property
     def award(self) -> Award | None:
@@ -168,12 +170,14 @@ def _mending(life: Life, told: Disclosure) -> None:
 
 def _paid(life: Life, told: Disclosure) -> None:
     paid, withheld = _moved(told, to="paid"), _moved(told, to="retention")
-    firm = dict(life.contract.firm) if life.contract else {}
-    issuer = told.facts.get("invoice", {}).get("issuer")
+    issuer, contract = told.facts.get("invoice", {}).get("issuer"), life.contract
+    if told.facts.get("kind") != "mending" and not life.earlier:  # a replaced firm is still paid for its work
+        contract = next((c for c in reversed(life.contracts) if c.firm["credit_code"] == issuer), contract)
+    firm = dict(contract.firm) if contract else {}
     if issuer in life.menders:
         firm = {"credit_code": issuer, "name": life.menders[issuer]}
-    life.payments.append(Payment(told, life.contract, firm, told.facts.get("kind", ""), paid, withheld))
-    _transact(life, told, life.contract, firm, paid)
+    life.payments.append(Payment(told, contract, firm, told.facts.get("kind", ""), paid, withheld))
+    _transact(life, told, contract, firm, paid)
 
 
 def _transact(
@@ -272,8 +276,21 @@ def _terminated(life: Life, told: Disclosure) -> None:
 
 def _reclaimed(life: Life, told: Disclosure) -> None:
     back = sum(p["fen"] for p in told.facts.get("postings", ()) if p["from"] == "paid")
-    if life.contract is not None:
-        _transact(life, told, life.contract, life.contract.firm, -back)
+    ended = [one for one in life.contracts if one.ended is not None and not life.earlier]
+    contract = min(ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
+    if contract is not None:
+        _transact(life, told, contract, contract.firm, -back)
+
+
+def _unearned(life: Life, contract: Contract) -> int:
+    """What of its advance a firm still has beyond its verified work: the entry does not say whose came back."""
+    paid = sum(
+        p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed
+    )
+    back = sum(t.fen for t in life.transactions if t.contract is contract and t.seen.kind == "money.reclaim")
+    done = sum(m.plan["weight"] for m in contract.milestones if m.verified)
+    earned: int = contract.seen.facts["advance"] * done // 100
+    return paid + back - earned
 
 
 def _penalized(life: Life, told: Disclosure) -> None:

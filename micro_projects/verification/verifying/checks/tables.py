@@ -21,7 +21,7 @@ from micro_projects.disclosure.open_data.tables.cells import restored
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED, Disclosure, Where
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.report import Broken, Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Broken, Checked, Fault, Line, cannot, fault
 
 FOLDER = "data/"
 PROGRAMS = ("check.html", "verifier/")
@@ -55,8 +55,17 @@ def tables(case: Case) -> Iterator[Line]:
         except Broken as broken:
             yield broken.fault
     data = _dataset(case, given)
+    earlier = replace(data, earlier=True) if data else None
     for name, body in sorted(given.items()):
-        yield _compared(FOLDER + name, body, _made(data, name))
+        line = _compared(FOLDER + name, body, _made(data, name))
+        if isinstance(line, Fault) and _is_of(earlier, name, body):
+            line = cannot(FOLDER + name, "table_earlier")
+        yield line
+
+
+def _is_of(data: Dataset | None, name: str, body: bytes) -> bool:
+    made = _made(data, name)
+    return made is not None and not isinstance(_compared(FOLDER + name, body, made), Fault)
 
 
 def _made(data: Dataset | None, name: str) -> bytes | None:
