@@ -46,6 +46,26 @@ def accepted() -> Log:
     return log.tell("notice.E3", after=30, notice=f"{CODE}-E3", in_use_on="2026-04-07", number=1)
 
 
+def test_a_corrected_notice_of_acceptance_makes_no_project_late() -> None:
+    log = accepted()
+    (before,) = rows(log, "projects")
+    log.tell("notice.E3", after=14, notice=f"{CODE}-E3.2", in_use_on="2026-04-07", number=1)
+    (after,) = rows(log, "projects")
+    assert (after["days_late"], after["accepted_at"]) == ("0", before["accepted_at"])
+
+
+def test_an_acceptance_that_fell_is_none_and_each_step_after_it_is_told() -> None:
+    log = accepted().tell("project.moved", became="rectifying", was="accepted")
+    (row,) = rows(log, "projects")
+    assert (row["stage"], row["accepted_at"], row["in_use_on"]) == ("rectifying", "", "")
+    for kind, stage in (
+        ("project.rectified", "acceptance"),
+        ("notice.E3", "accepted"),
+        ("project.account_drafted", "settling"),
+    ):
+        assert rows(log.tell(kind), "projects")[0]["stage"] == stage
+
+
 def listed(log: Log, kind: str, outcome: str, **more: Any) -> Log:
     lines = [{"proposal": code, "outcome": outcome, "text": {"title": code}, **more} for code in CODES]
     return log.tell(f"notice.{kind}", about=CYCLE, of="cycle", notice=f"{CYCLE}-{kind}", proposals=lines)

@@ -6,8 +6,10 @@ from collections.abc import Callable
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
+from zipfile import ZipFile
 
 import pytest
+from verification.verifying.bench import with_manifest, zipped
 from verification.verifying.conftest import asked, found
 
 from makers.projects import Works
@@ -96,3 +98,17 @@ def test_a_contract_withheld_whole_makes_no_forgery_of_the_final_account(
     report = verify(works.code)
     assert report["findings"] == []
     assert ("ledger", "no_facts") in found(report, "cannot")
+
+
+def test_tables_as_an_earlier_version_misread_them_are_named_and_no_forgery(
+    works: Works, verify: Verify, tmp_path: Path
+) -> None:
+    works.to_execution().verified(1, 2).accepted().pass_days(14)
+    assert verify(works.code)["findings"] == []
+    with ZipFile(tmp_path / "bundle.zip") as opened:
+        files = {name: opened.read(name) for name in opened.namelist()}
+    for stage, status, code in ((b"accepted", 0, "table_earlier"), (b"closed", 1, "table_other")):
+        table = files["data/projects.csv"].replace(b",settling,", b"," + stage + b",")
+        ended, report = asked(zipped(with_manifest(files | {"data/projects.csv": table}), tmp_path / "b.zip"))
+        assert ended == status
+        assert ("readable", code) in found(report) | found(report, "cannot")

@@ -93,6 +93,8 @@ class Life:
     def take(self, told: Disclosure) -> None:
         """Learn from one disclosure about the project; kinds that say nothing new are only remembered."""
         self.seen.append(told)
+        if self.earlier and told.kind in READ_LATER:
+            return
         if step := STEPS.get(told.kind):
             step(self, told)
         became = told.facts.get("became") if told.kind == "project.moved" else STAGES.get(told.kind)
@@ -253,7 +255,13 @@ def _vary_ended(life: Life, told: Disclosure) -> None:
 
 
 def _accepted(life: Life, told: Disclosure) -> None:
-    life.acceptance = told
+    if life.acceptance is None or life.earlier:  # a correction posts the same acceptance again
+        life.acceptance = told
+
+
+def _sent_on(life: Life, told: Disclosure) -> None:
+    if told.facts.get("was") == "accepted" and not life.earlier:  # an objection to it was upheld
+        life.acceptance = None
 
 
 def _settled(life: Life, told: Disclosure) -> None:
@@ -324,6 +332,7 @@ STEPS: dict[str, Callable[[Life, Disclosure], None]] = {
     "project.variation_ended": _vary_ended,
     "project.resume": _resumed,
     "notice.E3": _accepted,
+    "project.moved": _sent_on,
     "notice.E4": _settled,
     "notice.E5": _evaluated,
     "money.terminate": _terminated,
@@ -342,9 +351,13 @@ STAGES = {
     "money.replace": "procuring",
     "project.acceptance_requested": "acceptance",
     "project.rectify": "rectifying",
+    "project.rectified": "acceptance",
     "notice.E3": "accepted",
+    "project.account_drafted": "settling",
     "notice.E4": "settled",
     "money.terminate": "terminated",
     "project.terminated": "terminated",
 }
 """The stage a disclosure brings a project to."""
+READ_LATER = ("project.rectified", "project.account_drafted")
+"""Kinds that earlier versions passed over."""
