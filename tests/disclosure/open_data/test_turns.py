@@ -75,6 +75,21 @@ def stages(log: Log) -> list[str]:
     return [row["stage"] for row in rows(log, "proposals")]
 
 
+@pytest.mark.parametrize(
+    ("choice", "stage"), [("lose", "not_advanced"), ("defer", "deferred"), ("refer", "referred")]
+)
+def test_what_the_council_does_not_advance_is_not_deliberated_for_ever(choice: str, stage: str) -> None:
+    log = listed(Log(), "D1", "deliberating").tell("proposal.withdrawn", about=RIVAL, of="proposal")
+    decided = [{"purpose": "proposal.advance", "code": code, "choice": choice} for code in (CODE, RIVAL)]
+    log.tell("session.minutes", about=f"{CYCLE}-S01", of="session", decided=decided)
+    assert stages(log) == [stage, "withdrawn", "deliberating"]
+
+
+def test_a_corrected_notice_keeps_the_councils_vote() -> None:
+    log = listed(Log(), "D2", "advanced", vote={"yes": 15, "no": 2, "abstain": 1})
+    assert [row["council_yes"] for row in rows(listed(log, "D2", "advanced"), "proposals")] == ["15"] * 3
+
+
 def resolved(log: Log) -> Log:
     lines = [{"code": code, "funded": code != RIVAL, "votes": 9} for code in CODES]
     return log.tell("notice.D3", about=CYCLE, of="cycle", notice=f"{CYCLE}-D3", round=ROUND, projects=lines)
@@ -87,6 +102,22 @@ def counted() -> Log:
     log = listed(Log(), "D2", "advanced").tell("round.frozen", about=ROUND, of="round", projects=lines)
     log.tell("round.counted", about=ROUND, of="round", result=result)
     return resolved(log).tell("proposal.approved", of="proposal")
+
+
+def test_a_corrected_result_takes_no_approval_back() -> None:
+    assert stages(resolved(counted())) == ["approved", "not_funded", "selected"]
+
+
+def test_a_void_round_is_marked_and_funds_only_what_was_approved() -> None:
+    log = counted()
+    assert [row["void"] for row in rows(log, "rounds")] == ["false"]
+    log.tell("round.voided", about=ROUND, of="round")
+    assert {row["void"] for row in rows(log, "rounds") + rows(log, "results")} == {"true"}
+    assert [(row["stage"], row["funded"]) for row in rows(log, "proposals")] == [
+        ("approved", "true"),
+        ("not_funded", "false"),
+        ("on_ballot", ""),
+    ]
 
 
 def test_a_rounds_row_stands_without_the_facts_of_its_opening() -> None:

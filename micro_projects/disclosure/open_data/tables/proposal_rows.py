@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
@@ -16,10 +16,27 @@ def proposals(data: Dataset) -> Iterator[Row]:
     """One row per proposal named by D1 or later, in order of code."""
     rows: dict[str, Row] = {}
     for told in data.told:
-        for code, learnt in _learnt(told):
+        for code, learnt in _learnt(told) if data.earlier else _news(data, told, rows):
             row = rows.setdefault(code, {"code": code, "first_disclosed_at": instant(told.at)})
             row |= learnt | {"updated_at": instant(told.at)}
     return (rows[code] for code in sorted(rows) if "title" in rows[code] and data.is_mine(code))
+
+
+def _news(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> list[tuple[str, Row]]:
+    """Minutes and corrections come late: they say nothing of a proposal that has gone on since."""
+
+    def within(said: Iterable[tuple[str, Row]], *stages: str) -> list[tuple[str, Row]]:
+        return [(code, row) for code, row in said if code not in rows or rows[code].get("stage") in stages]
+
+    if told.kind == "session.minutes":
+        return within(_not_advanced(told), "deliberating", "deferred")
+    if told.kind == "round.voided":
+        return within(_voided(data, told, rows), "selected", "not_funded")
+    if told.kind == "notice.D3":
+        return within(_resolved(told), "on_ballot", "selected", "not_funded")
+    if told.kind == "notice.D2":
+        return list(_corrected(told))
+    return list(_learnt(told))
 
 
 def _learnt(told: Disclosure) -> Iterator[tuple[str, Row]]:
@@ -70,6 +87,35 @@ def _advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
                 "stage": "advanced",
             },
         )
+
+
+def _corrected(told: Disclosure) -> Iterator[tuple[str, Row]]:
+    """A supplement to D2 says where the proposal stands, and leaves the council's vote as it was."""
+    for said, (code, row) in zip(told.facts.get("proposals", ()), _advanced(told), strict=True):
+        kept = {
+            name: value for name, value in row.items() if "vote" in said or not name.startswith("council_")
+        }
+        yield code, kept | {"stage": said.get("outcome") or "advanced"}
+
+
+NOT_ADVANCED = {"lose": "not_advanced", "defer": "deferred", "refer": "referred"}
+"""By the council's choice; what it carried is told by D2."""
+
+
+def _not_advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
+    for one in told.facts.get("decided", ()):
+        if one.get("purpose") == "proposal.advance" and one.get("choice") in NOT_ADVANCED:
+            yield one["code"], {"stage": NOT_ADVANCED[one["choice"]]}
+
+
+def _voided(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> Iterator[tuple[str, Row]]:
+    """On the ballot again, but for the rivals of what the sub-district has decided."""
+    lines = [p for d in data.of("round.frozen") if d.about == told.about for p in d.facts.get("projects", ())]
+    decided = ("approved", "refused", "reconsidering")
+    taken = {p.get("group") for p in lines if rows.get(p["code"], {}).get("stage") in decided}
+    for line in lines:
+        if not (line.get("group") and line["group"] in taken):
+            yield line["code"], {"stage": "on_ballot", "votes": None, "funded": None}
 
 
 def _frozen(told: Disclosure) -> Iterator[tuple[str, Row]]:

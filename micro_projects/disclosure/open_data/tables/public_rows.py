@@ -83,6 +83,7 @@ def rounds(data: Dataset) -> Iterator[Row]:
             "opens_at": instant(facts.get("opens_at")),
             "closes_at": instant(closes),
             "extended": "round.extended" in mine,
+            "void": "round.voided" in mine,
             "form": facts.get("form"),
             "choices": facts.get("most"),
             "rule": facts.get("rule"),
@@ -118,6 +119,7 @@ def _after_closing(data: Dataset, code: str, mine: dict[str, Disclosure]) -> Row
 def results(data: Dataset) -> Iterator[Row]:
     """One row per project of every counted round, first rank first; a round counted again by its last count."""
     frozen = {d.about: d for d in data.of("round.frozen")}
+    void = {d.about for d in data.of("round.voided")}
     for code, told in {d.about: d for d in data.of("round.counted")}.items():
         result = told.facts.get("result") or {}
         terms = frozen[code].facts if code in frozen else {}
@@ -134,6 +136,7 @@ def results(data: Dataset) -> Iterator[Row]:
                     "rank": rank,
                     "funded": project in result["winners"],
                     "score": scores.get(project),
+                    "void": code in void,
                 }
 
 
