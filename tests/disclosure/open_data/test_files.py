@@ -63,6 +63,11 @@ def test_the_schemas_refuse_what_is_wrong(files: Files) -> None:
     assert len(schemas.faults("release-package-schema.json", value)) == 2
 
 
+def test_a_counted_round_has_each_of_its_files(files: Files) -> None:
+    endings = {name.partition(".")[2] for name in files if name.startswith(f"rounds/FT-LH-{YEAR}-R1.")}
+    assert endings == {"pb", "csv", "json", "round.json"}
+
+
 def test_the_round_passes_pabulib_checker(files: Files) -> None:
     from pabulib.checker import Checker
 

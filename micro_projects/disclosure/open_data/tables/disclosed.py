@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-ATTACHED = ("records.pb", "records.csv", "result.json")
+ATTACHED = ("records.pb", "records.csv", "result.json", "round.json")
 """Parts of a disclosure that are files of a round."""
 
 
@@ -30,7 +30,7 @@ class Disclosure:
     """What fills the sentence; empty when the sentence is withheld."""
     supersedes: int | None = None
     files: Mapping[str, bytes] = field(default_factory=dict)
-    """The result of a round as it was attached to D3, by part: ``records.pb``, ``records.csv``, ``result.json``."""
+    """The result of a round as it was attached to D3, by part: `ATTACHED`."""
 
     @property
     def id(self) -> str:
