@@ -37,10 +37,8 @@ def _may_end(cycle: Cycle) -> bool:
 
 
 def end(due: Due, now: datetime) -> None:
-    """End one."""
-    cycle = queries.by_id(int(due.key))
-    if _may_end(cycle):
-        actions.end_cycle(CLOCK_ACTOR, cycle, now)
+    """End one; refused, and so due again later, when something came since it was found finished."""
+    actions.end_cycle(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
 JOBS = (

@@ -1,0 +1,25 @@
+"""The clock ends a cycle once, when all is final."""
+
+from __future__ import annotations
+
+import pytest
+from flask import Flask
+
+from makers.proposals import Story
+from micro_projects.cycles import jobs
+from micro_projects.demo.founding import Founded
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.due import Due
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def test_an_end_that_something_came_before_is_not_taken_for_done(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    story = Story(inside, clock, founded).begin()
+    with pytest.raises(Refused) as refused, act() as now:
+        jobs.end(Due(str(story.cycle_id), now), now)
+    assert refused.value.refusal.code == "not_finished"
