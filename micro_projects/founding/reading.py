@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import date
 
 from micro_projects.community.people.rules import ROLES
@@ -53,6 +53,7 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
     tree.add(top)
     tree.read(rows.places, top)
     reader = _Reader(tree, top, today, words.term(term) if term else None)
+    reader.numbers = _numbers([*rows.staff, *rows.members])
     for row in rows.staff:
         reader.office(row)
     for row in rows.members:
@@ -83,6 +84,15 @@ def _district(rows: Rows, given: str) -> Key | None:
     return (name,) if name else None
 
 
+def _numbers(people: Sequence[Line]) -> dict[tuple[str, str], str]:
+    """By name and telephone, the number that the rows give, where they give only one."""
+    said: dict[tuple[str, str], set[str]] = {}
+    for cells in (row.cells for row in people):
+        if cells.get("national_id") and cells.get("phone"):
+            said.setdefault((cells.get("name", ""), cells["phone"]), set()).add(cells["national_id"])
+    return {who: numbers.pop() for who, numbers in said.items() if len(numbers) == 1}
+
+
 class _Reader:
     """Rows of people, one after the other."""
 
@@ -91,6 +101,7 @@ class _Reader:
         self.offices: list[Office] = []
         self.members: list[Member] = []
         self.faults: list[Remark] = []
+        self.numbers: Mapping[tuple[str, str], str] = {}
         self._names: dict[str, tuple[str, int]] = {}
         self._seen: dict[object, int] = {}
         self._from_today: list[Remark] = []
@@ -101,6 +112,7 @@ class _Reader:
 
     def _human(self, row: Line) -> Human:
         name, number, phone = (row.cells.get(key, "") for key in ("name", "national_id", "phone"))
+        number = number or self.numbers.get((name, phone), "")
         if not number and not phone:
             self._fault(row, _WHO)
         before, at = self._names.setdefault(number or f"{name} {phone}", (name, row.line))

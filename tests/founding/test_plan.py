@@ -183,3 +183,13 @@ def test_a_code_of_their_own_must_fit_addresses_and_belong_to_nobody() -> None:
     assert [one.line for one in found.left_out if "没有采用" in one.why] == [3]
     twice = of([heads, ("河湾街道", "", "", "HW"), ("福田坊街道", "", "", "HW")])
     assert ("辖区", 3) in [one[:2] for one in faults(twice)]
+
+
+def test_who_has_a_number_on_one_sheet_and_only_the_telephone_on_another_is_one_person() -> None:
+    people, members = staff(), council(seats=2)
+    _, name, number, phone, *_ = people[-1]
+    members[1][1:4] = name, "", phone
+    members[2][2:4] = "", phone  # another name at that telephone is somebody else
+    found = of(people=people, members=members)
+    assert [member.who.national_id for member in found.members] == [number, ""]
+    assert len(found.humans()) == len(people[1:]) + 1
