@@ -14,7 +14,9 @@ _TITLES: Sequence[tuple[str, str]] = (
     ("moderator", r"召集人|主持人"),  # zh only
     ("affairs", r"监督委员会|监委会|居务监督"),  # zh only
     ("supervisor", r"监督员"),  # zh only
-    ("admin", r"管理员"),  # zh only
+    ("worker", r"网格管理员"),  # zh only
+    ("admin", r"(^|系统|平台|账号|微实事|(?<!小)区|街道|[镇局办级兼、，,/（(])管理员"),  # zh only
+    ("", r"管理员"),  # zh only
     ("finance", r"财务|会计|出纳"),  # zh only
     ("auditor", r"审计"),  # zh only
     ("mediator", r"调解"),  # zh only
@@ -24,7 +26,8 @@ _TITLES: Sequence[tuple[str, str]] = (
     ("worker", r"社区工作者|社工|网格员|专干|社区工作人员"),  # zh only
     ("by_level", r"专员|审核|民政|经办|科员"),  # zh only
 )
-"""The first that fits decides: 居务监督委员会主任 sits on the supervisors' committee, not on the residents'."""
+"""The first that fits decides: 居务监督委员会主任 sits on the supervisors' committee, not on the residents'.
+What else somebody looks after, archives or a library, is no role: it is asked about."""
 _BY_LEVEL = {"district": "district", "subdistrict": "officer"}
 
 
@@ -35,7 +38,7 @@ def role(title: str, level: str) -> str | None:
     if own is not None:
         return own
     meant = next((key for key, words in _TITLES if re.search(words, said)), None)
-    return _BY_LEVEL.get(level) if meant == "by_level" else meant
+    return _BY_LEVEL.get(level) if meant == "by_level" else meant or None
 
 
 class Term(NamedTuple):

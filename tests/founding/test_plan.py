@@ -193,3 +193,19 @@ def test_who_has_a_number_on_one_sheet_and_only_the_telephone_on_another_is_one_
     found = of(people=people, members=members)
     assert [member.who.national_id for member in found.members] == [number, ""]
     assert len(found.humans()) == len(people[1:]) + 1
+
+
+@pytest.mark.parametrize(
+    ("title", "role"),
+    [
+        ("系统管理员", "admin"),
+        ("社区管理员", "admin"),
+        ("区民政局管理员", "admin"),
+        ("网格管理员", "worker"),
+        ("社区网格管理员", "worker"),
+        ("档案管理员", None),
+        ("居委会图书管理员", None),
+    ],
+)
+def test_not_everybody_who_looks_after_something_administers_accounts(title: str, role: str | None) -> None:
+    assert words.role(title, "community") == role
