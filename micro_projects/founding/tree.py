@@ -36,8 +36,8 @@ class Tree:
         self._taken = {code: key for key, code in reversed(self.codes.items())}
         self._homes: dict[str, dict[Key, int]] = {}
         """By a community's name: where the file has one of that name, and in which row first."""
-        self._names = Names({})
-        self._named = 0
+        self._there = self._names = Names(known)
+        self._named = len(known)
 
     def add(self, key: Key, code: str = "", address: str = "", phone: str = "") -> None:
         """A place and what is missing above it; those that are there stay as they are."""
@@ -61,7 +61,7 @@ class Tree:
             if cells.get("subdistrict") and cells["subdistrict"] != street:
                 street, community = cells["subdistrict"], ""
             community = cells.get("community") or community
-            key = (*district, *(part for part in (street, community, cells.get("grid", "")) if part))
+            key = self._meant(district, filter(None, (street, community, cells.get("grid", ""))))
             if len(key) == len(district) or self._wrong(row, key, street, community):
                 continue
             self._at[key] = row.line
@@ -69,6 +69,13 @@ class Tree:
                 self._homes.setdefault(key[2], {}).setdefault(key[:3], row.line)
             code = "" if key in self.codes else self._code(row, len(key))
             self.add(key, code, cells.get("address", ""), cells.get("phone", ""))
+
+    def _meant(self, key: Key, below: Iterable[str]) -> Key:
+        """The place these names lead to: one that is there is also known by its short name, or by its office's."""
+        for name in below:
+            fits = [one for one in self._there.found(name, key) if one[:-1] == key]
+            key = fits[0] if len(fits) == 1 and (*key, name) not in self.codes else (*key, name)
+        return key
 
     def _code(self, row: Line, depth: int) -> str:
         """The row's own code, if it can stand in an address and in the codes of papers."""
@@ -95,7 +102,7 @@ class Tree:
         if key in self._at:
             return fault(TWICE, place=key[-1], other=self._at[key])
         if community:
-            for other, line in self._homes.get(community, {}).items():
+            for other, line in self._homes.get(key[2], {}).items():
                 if other != key[:3]:
                     return fault(TWO_HOMES, place=community, other=line, above=other[1])
         return False

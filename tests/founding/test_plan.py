@@ -209,3 +209,21 @@ def test_who_has_a_number_on_one_sheet_and_only_the_telephone_on_another_is_one_
 )
 def test_not_everybody_who_looks_after_something_administers_accounts(title: str, role: str | None) -> None:
     assert words.role(title, "community") == role
+
+
+def test_a_place_that_is_there_is_known_by_its_short_name_and_by_its_offices() -> None:
+    known = {place.key: place.code for place in of().places}
+    rows = [
+        ("街道", "社区", "网格"),
+        ("福田坊街道办事处", "莲花", "第2网格"),
+        ("", "", "第3网格"),
+        ("河湾", "柳荫村", ""),
+        ("", "香梅", ""),
+    ]
+    again = plan(workbook({"辖区": rows}), known)
+    assert not again.faults
+    assert [place.key[1:] for place in again.places] == [
+        ("福田坊街道", "莲花社区", "第3网格"),
+        ("河湾街道", "柳荫村"),
+        ("河湾街道", "香梅"),
+    ]
