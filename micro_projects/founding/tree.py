@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 
 from micro_projects.community.places.naming import LEVELS, Key, Names
 from micro_projects.founding import names
@@ -21,6 +22,17 @@ ODD_CODE = N_("编号“%(code)s”没有采用：它要用在网址和文件号
 _CODES = ("LJ", "WJ", "WJ-LY", "WJ-LY-G1")
 """What a code looks like, by level."""
 _NAME = re.compile(r"[^\W_][\w·（）()\-#]{0,39}")
+
+
+def _reached(community: NewPlace, grids: Sequence[Line]) -> NewPlace:
+    """With the address and telephone that its grids' rows agree on; a number beside a grid worker may be their own."""
+
+    def agreed(column: str) -> str:
+        said = {row.cells[column] for row in grids if row.cells.get(column)}
+        return said.pop() if len(said) == 1 else ""
+
+    phone = "" if any(row.cells.get("warden") for row in grids) else agreed("phone")
+    return replace(community, address=community.address or agreed("address"), phone=community.phone or phone)
 
 
 class Tree:
@@ -56,6 +68,7 @@ class Tree:
     def read(self, lines: Iterable[Line], district: Key) -> None:
         """Every row of a list of places; a blank cell means the one above."""
         street, community = "", ""
+        grids: dict[Key, list[Line]] = {}
         for row in lines:
             cells = row.cells
             if cells.get("subdistrict") and cells["subdistrict"] != street:
@@ -69,6 +82,9 @@ class Tree:
                 self._homes.setdefault(key[2], {}).setdefault(key[:3], row.line)
             code = "" if key in self.codes else self._code(row, len(key))
             self.add(key, code, cells.get("address", ""), cells.get("phone", ""))
+            if len(key) == 4:
+                grids.setdefault(key[:3], []).append(row)
+        self.new = [_reached(one, grids[one.key]) if one.key in grids else one for one in self.new]
 
     def _meant(self, key: Key, below: Iterable[str]) -> Key:
         """The place these names lead to: one that is there is also known by its short name, or by its office's."""

@@ -227,3 +227,19 @@ def test_a_place_that_is_there_is_known_by_its_short_name_and_by_its_offices() -
         ("河湾街道", "柳荫村"),
         ("河湾街道", "香梅"),
     ]
+
+
+def test_a_community_has_the_address_and_telephone_that_its_grids_rows_agree_on() -> None:
+    rows = [
+        ("街道", "社区", "网格", "地址", "电话", "网格员"),
+        ("福田坊街道", "莲花社区", "第1网格", "莲花路6号", "13800000001", ""),
+        ("", "", "第2网格", "", "", ""),
+        ("", "香梅社区", "第1网格", "香梅路1号", "13800000002", ""),
+        ("", "", "第2网格", "香梅路1号", "13800000003", ""),
+        ("河湾街道", "柳荫社区", "第1网格", "", "13800000004", "王秀兰"),
+    ]
+    assert [(place.address, place.phone) for place in of(rows).of_level("community")] == [
+        ("莲花路6号", "13800000001"),
+        ("香梅路1号", ""),
+        ("", ""),
+    ]
