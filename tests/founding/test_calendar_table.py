@@ -103,3 +103,9 @@ def test_rows_copied_out_of_a_spreadsheet(inside: Flask, admin: Client) -> None:
     assert admin.post("/people/holidays/table", data={"pasted": rows}).headers["Location"] == "/desk"
     assert special() == before | {date(2026, 10, 8): False}
     assert admin.post("/people/holidays/table", data={"pasted": ""}).status_code == 422
+
+
+def test_a_few_days_do_not_announce_a_year_that_the_calendar_lacks(inside: Flask, admin: Client) -> None:
+    bring(admin, "日期,上班,名称,来源\n2031-01-01,放假,元旦,放假办法\n")
+    assert special()[date(2031, 1, 1)] is False
+    assert places.calendar().is_provisional(date(2031, 2, 1))

@@ -126,13 +126,13 @@ def _works(on: date, standing: Standing) -> bool:
 
 
 def _as_of_year(all_days: Sequence[Day], brought: Sequence[Day], standing: Standing) -> list[Day]:
-    """Each with its year's source; a few days leave a year as provisional as it was."""
+    """Each with its year's source; a few days leave a year as provisional as it was, and a new one provisional."""
     said: dict[int, tuple[str, bool]] = {}
     for year in _years(brought):
         lines = [day for day in brought if day.on.year == year]
         source, provisional = lines[0].source, lines[0].provisional
-        if year in standing.years and len(lines) < ANNOUNCED:
-            before, provisional = standing.years[year]
+        if len(lines) < ANNOUNCED:
+            before, provisional = standing.years.get(year, (source, True))
             source = before if source in before else f"{before}；{source}"
         said[year] = (source, provisional)
     return [
