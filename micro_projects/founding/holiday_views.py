@@ -77,13 +77,13 @@ def calendar_sample() -> Response:
 @bp.post("/people/holidays")
 @allow("places.import_calendar")
 def bring_holidays() -> Any:
-    """The notice: it has all of a year's holidays."""
+    """The notice: it has all of a year's holidays, and maybe some days of the December before."""
     form = Holidays()
     try:
         require(form.validate(), FORM_INCOMPLETE)
         days = holiday_notice.read(form.text.data, form.year.data)
         typed = [("year", str(form.year.data)), ("text", form.text.data)]
-        return _taken_over(days, True, typed)
+        return _taken_over(days, True, typed, partly=[form.year.data - 1])
     except Refused as refused:
         extra = [] if form.errors else lines(refused)
         return _choosing(notice=form, extra=extra), refused.refusal.status
@@ -117,14 +117,18 @@ def bring_calendar() -> Any:
 
 
 def _taken_over(
-    days: Sequence[Day], whole: bool, fields: Sequence[tuple[str, str]], brought: Shown | None = None
+    days: Sequence[Day],
+    whole: bool,
+    fields: Sequence[tuple[str, str]],
+    brought: Shown | None = None,
+    partly: Sequence[int] = (),
 ) -> Any:
     """A new edition of the calendar, once it was shown what it changes. `fields` bring the same days again.
 
     An edition made meanwhile has another number than was shown, so nothing of it is lost.
     """
     standing = places.standing_calendar()
-    changes = calendar_file.laid_over(days, standing, whole_years=whole)
+    changes = calendar_file.laid_over(days, standing, whole_years=whole, partly=partly)
     try:
         with publish() as at:
             actions.bring_holidays(me(), changes.days, at)

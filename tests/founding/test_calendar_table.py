@@ -13,6 +13,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from support.client import Client
+from support.first_day import NOTICE
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -109,3 +110,13 @@ def test_a_few_days_do_not_announce_a_year_that_the_calendar_lacks(inside: Flask
     bring(admin, "日期,上班,名称,来源\n2031-01-01,放假,元旦,放假办法\n")
     assert special()[date(2031, 1, 1)] is False
     assert places.calendar().is_provisional(date(2031, 2, 1))
+
+
+def test_a_notice_changes_the_days_of_the_december_before_and_no_others(inside: Flask, admin: Client) -> None:
+    before = special()
+    new_year = "一、元旦：2025年12月31日（周三）至2026年1月3日（周六）放假调休，共4天。2025年12月27日（周六）、28日（周日）上班。"
+    text = NOTICE.replace("一、元旦：1月1日（周四）至3日（周六）放假调休，共3天。", new_year)
+    assert admin.post("/people/holidays", data={"year": 2026, "text": text}).status_code == 303
+    december = {date(2025, 12, 27): True, date(2025, 12, 28): True, date(2025, 12, 31): False}
+    assert special() == before | december
+    assert not places.calendar().is_provisional(date(2025, 12, 31))

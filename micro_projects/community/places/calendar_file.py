@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import csv
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from io import StringIO
@@ -99,17 +99,15 @@ def written(days: Sequence[Day]) -> str:
     return SAMPLE + text.getvalue()
 
 
-def laid_over(days: Sequence[Day], standing: Standing, *, whole_years: bool = False) -> Changes:
-    """The file's days over those that stand; with `whole_years`, instead of all of their years."""
-    named = {day.on: day for day in days}
-    kept = (
-        []
-        if whole_years
-        else [d for on, d in standing.days.items() if on.year in _years(days) and on not in named]
-    )
-    gone = [
-        d for on, d in standing.days.items() if whole_years and on.year in _years(days) and on not in named
-    ]
+def laid_over(
+    days: Sequence[Day], standing: Standing, *, whole_years: bool = False, partly: Collection[int] = ()
+) -> Changes:
+    """The file's days over those that stand; with `whole_years`, instead of all of their years but those `partly`."""
+    named, years = {day.on: day for day in days}, _years(days)
+    whole = years.difference(partly) if whole_years else set()
+    others = [day for on, day in standing.days.items() if on.year in years and on not in named]
+    kept = [day for day in others if day.on.year not in whole]
+    gone = [day for day in others if day.on.year in whole]
     changed = [day for on, day in named.items() if _works(day.on, standing) != day.working]
     return Changes(
         _as_of_year([*days, *kept], days, standing), changed, gone, len(named) - len(changed) + len(kept)

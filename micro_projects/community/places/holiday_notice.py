@@ -35,7 +35,7 @@ _FEASTS = ("元旦", "春节", "清明", "劳动", "端午", "中秋", "国庆")
 
 
 def read(text: str, year: int) -> list[Day]:
-    """Every day of `year`, as the notice has it."""
+    """Every day of `year` as the notice has it, after those that it names of the December before."""
     special: dict[date, tuple[bool, str]] = {}
     lines = filter(None, ("".join(line.split()) for line in text.splitlines()))
     for name, said in _ITEM.findall(_BROKEN.sub("", "\n".join(lines))):
@@ -50,9 +50,10 @@ def read(text: str, year: int) -> list[Day]:
     source = f"国务院办公厅关于{year}年部分节假日安排的通知"  # zh only
     first, count = date(year, 1, 1), (date(year + 1, 1, 1) - date(year, 1, 1)).days
     every = (first + timedelta(days=n) for n in range(count))
+    december = sorted(day for day in special if (day.year, day.month) == (year - 1, 12))
     return [
         Day(day, *special.get(day, (day.weekday() < 5, "")), source=source, provisional=False)
-        for day in every
+        for day in (*december, *every)
     ]
 
 
@@ -70,7 +71,9 @@ def _days(sentence: str, year: int) -> list[date]:
     """Each day named."""
     days: list[date] = []
     for found in _ONE.finditer(sentence):
-        days.append(_day(found.groups(), year, days[-1].month if days else 1))
+        goes_on = days and not found[2]  # a day alone is of the month named last
+        within = (days[-1].year, days[-1].month) if goes_on else (year, 1)
+        days.append(_day(found.groups(), *within))
     return days
 
 
