@@ -18,6 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import letters, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.versions import actions, rules
@@ -55,6 +56,17 @@ def test_then_only_what_was_mistyped_until_it_is_screened(story: Story) -> None:
     )
     screened = story.screened(who="resident02", words=replace(TEXT, title="另一件"))
     assert correct(story, screened, "resident02", title="晚了") == "correct_too_late"
+
+
+def test_small_corrections_do_not_add_up_to_another_text(story: Story) -> None:
+    made = story.submitted()
+    assert correct(story, made, problem="灯坏了") == TEXT.title
+    story.pass_days(1)
+    with act() as now:
+        proposal_actions.second(story.as_("resident10"), made, now)
+    story.pass_days(1)
+    assert correct(story, made, problem="灯坏了" + "一" * rules.MOST) == TEXT.title
+    assert correct(story, made, problem="灯坏了" + "一" * 2 * rules.MOST) == "more_than_typing"
 
 
 def test_a_letter_put_in_the_right_place_is_one_change() -> None:

@@ -12,18 +12,20 @@ from micro_projects.proposals.proposal.actions import add_version, sound
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.proposals.proposal.text_fields import Text
+from micro_projects.proposals.versions import queries as version_queries
 from micro_projects.proposals.versions import rules
 from micro_projects.web.access import permit
 
 
 def correct(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
-    """Anything before the first second; afterwards typing errors alone."""
+    """Anything before the first second; afterwards typing errors alone, all corrections since counted together."""
     permit(by, "proposal.correct", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)
     old, words = queries.text_of(queries.version(proposal.id, proposal.version)), sound(proposal, words)
     require(words != old, rules.UNCHANGED)
     if proposal.seconds:
-        require(rules.only_typing(old, words), rules.MORE_THAN_TYPING, most=rules.MOST)
+        seconded = version_queries.first_seconded(proposal.id).words
+        require(rules.only_typing(seconded, words), rules.MORE_THAN_TYPING, most=rules.MOST)
     add_version(proposal, words, proposal.author_id, now)
     journal.write(by, "proposal.correct", proposal.ref, now, on_behalf_of=behalf, version=proposal.version)

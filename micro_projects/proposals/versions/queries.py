@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
-from micro_projects.proposals.proposal.models import ProposalVersion
+from micro_projects.proposals.proposal.models import ProposalVersion, Second
 
 
 class Line(NamedTuple):
@@ -26,3 +26,13 @@ def of(proposal_id: int) -> list[Line]:
         .where(ProposalVersion.proposal_id == proposal_id)
     )
     return [Line(row[0], row[1]) for row in db.session.execute(query.order_by(ProposalVersion.number))]
+
+
+def first_seconded(proposal_id: int) -> ProposalVersion:
+    """Of a proposal with seconds: the text that was in force when it got the first."""
+    first = select(func.min(Second.at)).where(Second.proposal_id == proposal_id).scalar_subquery()
+    query = select(ProposalVersion).where(
+        ProposalVersion.proposal_id == proposal_id,
+        (ProposalVersion.made_at <= first) | (ProposalVersion.number == 1),
+    )
+    return db.session.scalars(query.order_by(ProposalVersion.number.desc()).limit(1)).one()
