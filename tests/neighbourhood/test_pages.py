@@ -239,3 +239,10 @@ def test_the_counter_takes_her_reply_about_a_project_and_keeps_honesty_to_who_wr
         "worker2", visits.opens("worker2", counter).link(f"/matters/{matter.code}"), "/reply", solved="yes"
     )
     assert in_use.read(matter).state == "solved"
+
+
+def test_who_may_not_call_a_matter_too_dear_is_not_offered_to(in_use: Reported) -> None:
+    visits = Visits(in_use.app, in_use.clock)
+    page = visits.opens("affairs", f"/matters/{in_use.report('honesty', '账目不对').code}")
+    assert page.form("/answer")
+    assert "/price" not in page.html

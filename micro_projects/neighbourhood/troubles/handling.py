@@ -5,8 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from sqlalchemy import select
+
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.neighbourhood.dispatching import answers_as
+from micro_projects.neighbourhood.exchange.queries import time_to_propose
 from micro_projects.neighbourhood.forms import Reason
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.rules import LEVELS
@@ -14,6 +18,7 @@ from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.neighbourhood.troubles.forms import Help, Part, Sort, Urgent
 from micro_projects.neighbourhood.troubles.rules import open_parts
 from micro_projects.web.access import may
+from micro_projects.web.acting import now
 
 
 def offers(
@@ -30,7 +35,8 @@ def offers(
         levels = [level for level in LEVELS if level not in asked and (level != "grid" or matter.grid_id)]
         if levels:
             found["help"] = Help(formdata=None, prefix="help-", levels=levels)
-    if handles and matter.kind != "defect" and matter.office != "contractor":
+    prices = matter.kind != "defect" and matter.office != "contractor"
+    if handles and prices and may(who, "matter.price", matter.place_id, matter.path):
         found["price"] = Reason(formdata=None, prefix="price-")
     orders = matter.about_id is None and may(who, "proposal.urge", matter.place_id, matter.path)
     if orders and matter.state in ("dispatched", "costly"):
@@ -38,5 +44,6 @@ def offers(
     if matter.state == "dispatched" and any(answers_as(who, one, matter) for one in open_parts(turns)):
         found["part"] = Part(formdata=None, prefix="part-")
     if matter.state == "costly" and may(who, "matter.propose", matter.place_id, matter.path):
-        found["propose"] = True
+        in_time = db.session.scalar(select(time_to_propose(matter.place_id, now())))
+        found["propose" if in_time else "propose_later"] = True
     return found

@@ -154,3 +154,13 @@ def test_who_has_to_go_there_sees_the_position_and_neighbours_do_not(visits: Vis
         assert "114.503000" in page.text
     for other in ("", "resident07"):
         assert "反映人标的位置" not in visits.opens(other, at).html
+
+
+def test_a_proposal_is_offered_only_while_proposals_are_taken(here: Neighbourhood, visits: Visits) -> None:
+    at = f"/matters/{here.trouble().code}"
+    visits.presses("officer", at, "/price", **{"price-text": "两万多"})
+    page = visits.opens("resident05", at)
+    assert f"{at}/propose" not in page.html
+    assert "现在不在征集提案的时间" in page.text
+    here.begin()
+    assert Visits(here.app, here.clock).opens("resident05", at).form("/propose")
