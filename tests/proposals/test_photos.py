@@ -8,8 +8,11 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
+from makers import conditions
 from makers.proposals import Story
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import actions
+from micro_projects.proposals.proposal.moving import take
 from micro_projects.web.acting import act
 from support.client import Client
 from support.founded import PASSWORD
@@ -74,3 +77,14 @@ def test_what_is_no_photo_is_refused_and_nothing_is_kept(story: Story, client: C
     assert refused.status_code == 422
     assert client.post(f"/proposals/{code}/photos", data={}).status_code == 422
     assert shown(client, f"/proposals/{code}") == []
+
+
+@pytest.mark.parametrize(("step", "status"), [("defer", 303), ("ballot", 409)])
+def test_they_are_changed_until_the_ballot(story: Story, client: Client, step: str, status: int) -> None:
+    proposal = story.advanced(days=20)
+    sign_in(client, "resident01")
+    assert add(client, proposal.code) == 303
+    with act() as now:
+        conditions.meet(story.as_("officer"), proposal, now)
+        take(proposal, step, by=CLOCK_ACTOR, at=now)
+    assert add(client, proposal.code, 2) == status

@@ -5,7 +5,7 @@ from __future__ import annotations
 from micro_projects.kernel.refusal import N_, Refusal
 
 MOST = 6
-STATES = ("draft", "submitted", "seconded", "screened_in", "deliberating")
+STATES = ("draft", "submitted", "seconded", "screened_in", "deliberating", "advanced", "deferred")
 """Until the ballot is frozen: what residents vote on does not change any more."""
 TOO_MANY = Refusal("too_many_photos", N_("最多放 %(most)d 张照片。"), N_("请先去掉一张，再放新的。"), 422)
 TOO_LATE = Refusal(
