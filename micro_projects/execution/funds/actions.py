@@ -33,6 +33,7 @@ OPENED = N_(
 RESERVED = N_("居民投票的预算%(amount)s已从资金池冻结。")
 RESERVED_FOR_COUNCIL = N_("议事会逐项表决的预算%(amount)s已从资金池冻结。")
 VOIDED = N_("投票作废，预算%(amount)s退回资金池。")
+VOIDED_IN_PART = N_("投票作废，预算中的%(amount)s退回资金池；%(kept)s留给还可能经复议立项的提案。")
 REST = N_("投票预算没有用完的%(amount)s已退回资金池。")
 
 
@@ -173,8 +174,10 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
     """P12: a voided round's budget goes back, but for what the district may still approve."""
     assert subject.cycle_id is not None
     reserved = queries.balance(subject.cycle_id, "reserved")
-    amount = reserved - min(reserved, queries.under_review(subject.cycle_id))
-    post(by, "release", subject, [("reserved", "pool", amount)], say(VOIDED, amount=amount), now)
+    kept = min(reserved, queries.under_review(subject.cycle_id))
+    amount = reserved - kept
+    words = say(VOIDED_IN_PART, amount=amount, kept=kept) if kept else say(VOIDED, amount=amount)
+    post(by, "release", subject, [("reserved", "pool", amount)], words, now)
 
 
 def release_rest(by: Actor, cycle: Cycle, now: datetime) -> None:

@@ -1,0 +1,99 @@
+"""What a void round keeps for a proposal that the district may still approve, followed to its end."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.objecting import Objecting
+from makers.visits import Visits
+from micro_projects.execution.funds import checks, queries
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.screening import decision_actions
+from micro_projects.voting.results import actions as results
+from micro_projects.web.acting import act
+from support import voids
+from support.voting import Story
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def year(inside, clock, founded) -> Story:
+    return Story(inside, clock, founded)
+
+
+def held(year: Story, *kinds: str) -> list[int]:
+    assert not [finding for check in checks.CHECKS for finding in check()]
+    return [queries.balance(year.cycle.id, kind).fen // 100 for kind in kinds]
+
+
+def ruled(year: Story, code: str, approved: bool, who: str = "district") -> None:
+    decide = decision_actions.decide_finally if who == "district" else decision_actions.decide
+    with act() as now:
+        ruling = decision_actions.Ruling(approved, "〔2026〕2号", now.date(), "权属", ground="title")
+        decide(year.actor(who), proposals.by_code(code), ruling, now)
+
+
+def voided(year: Story) -> list[str]:
+    """Of ¥90,000 the first is approved and the second with the district; the third lost, and the round is void."""
+    caps = dict.fromkeys(("service", "goods", "works"), 60_000_00)
+    year.open_cycle(pool=100_000_00, caps=caps, rule="greedy")
+    year.advance({"长者饭堂": 30_000, "夜间照明": 40_000, "健身角": 15_000})
+    year.freeze()
+    a, b, c = codes = year.codes
+    notice = voids.adopted(year, [[a, b]] * 15 + [[a]] * 2)
+    voids.take_up_last(year, objection := voids.object_to(year, notice, c))
+    year.to(notice.gate_unconfirmed_at)
+    voids.approve(year, a)
+    ruled(year, b, False, "officer")
+    with act() as now:
+        decision_actions.asked(proposals.by_code(b).id, True, year.actor("moderator"), now)
+    voids.uphold(year, objection)
+    return codes
+
+
+@pytest.mark.parametrize("approved", [True, False])
+@pytest.mark.parametrize("early", [True, False])
+def test_it_is_committed_or_goes_back_whenever_the_district_decides(
+    year: Story, approved: bool, early: bool
+) -> None:
+    _, b, c = voided(year)
+    assert held(year, "pool", "reserved") == [20_000, 40_000]
+    if early:
+        ruled(year, b, approved)
+    year.pass_days(1)
+    with act() as now:
+        asked = results.ask_void(year.actor("council01"), year.round, "channel", "有问题。", now)
+        results.consent_void(year.actor("district"), year.round, asked, now)
+        results.void_decided(year.actor("moderator"), year.round, True, now)
+    year.pass_days(1)
+    assert (year.round.number, year.round.budget.fen) == (3, (60 if early and not approved else 20) * 1000_00)
+    year.to(voids.adopted(year, [[c]] * 20).gate_unconfirmed_at)
+    voids.approve(year, c)
+    if not early:
+        assert held(year, "pool", "reserved") == [0, 45_000]
+        ruled(year, b, approved)
+    year.pass_days(1)
+    assert held(year, "pool", "reserved") == [5_000 if approved else 45_000, 0]
+
+
+def test_the_log_says_what_stays(year: Story) -> None:
+    voided(year)
+    said = "预算中的¥20,000.00退回资金池；¥40,000.00留给还可能经复议立项的提案"
+    assert said in Visits(year.app, year.clock).sees("", "/log/QH/entries")
+
+
+def test_the_year_closes_when_no_round_follows_and_the_refusal_stands(year: Story) -> None:
+    year.open_cycle()
+    year.advance({"长者饭堂": 60_000})
+    year.freeze()
+    [code], visits = year.codes, Objecting(year)
+    notice = voids.adopted(year, [[code]] * 20)
+    year.to(notice.gate_unconfirmed_at)
+    ruled(year, code, False, "officer")
+    visits.decides(visits.takes_up(visits.letter(notice, "procedure")), "procedure")
+    year.pass_days(1)
+    assert (year.round.state, year.cycle.state, held(year, "reserved")) == ("void", "open", [60_000])
+    year.to(decision_actions.ask_until(proposals.by_code(code)))
+    year.pass_days(2)
+    assert (year.cycle.state, held(year, "pool", "reserved")) == ("ended", [0, 0])
