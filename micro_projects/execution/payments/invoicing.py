@@ -9,7 +9,14 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.project import refusals
 from micro_projects.execution.project.models import Contract, Contractor
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+
+SEVERAL = Refusal(
+    "several_invoices",
+    N_("一笔请款只能填一张发票的号码。"),
+    N_("有几张发票的，请按每张的金额分别请款。"),
+    422,
+)
 
 
 class Invoice(NamedTuple):
@@ -29,11 +36,12 @@ def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typ
     own = payment_rules.invoice_number(issuer) == payment_rules.invoice_number(firm.credit_code)
     require(own, refusals.INVOICE_NOT_THEIRS, firm=firm.name, code=firm.credit_code)
     kept_from = payment_queries.kept_from(contract.id) if kind == "retention" else []
-    said = {payment_rules.invoice_number(one) for one in re.split("[,，、;；]", typed)} - {""}
+    said = set(re.split("[,、;]", payment_rules.invoice_number(typed))) - {""}
     if kept_from and said <= set(kept_from):
         return Invoice(",".join(kept_from), True)
-    number = payment_rules.invoice_number(typed)
-    require(number, refusals.INVOICE_MISSING)
+    require(said, refusals.INVOICE_MISSING)
+    require(len(said) == 1, SEVERAL)
+    (number,) = said
     used = payment_queries.invoice_use(firm.credit_code, number)
     if used is not None:
         raise Refused(refusals.INVOICE_USED, invoice=number, **used._asdict())

@@ -151,3 +151,13 @@ def test_who_checks_a_request_types_what_the_firm_left_out(works: Works, client:
     worker.post(f"{payment}/invoice", issued_on=str(today), tax="29.13")
     assert "照发票填写" in worker.get(payment)
     worker.post(f"{payment}/invoice", 409, issued_on=str(today), tax="29.13")
+
+
+@pytest.mark.founded
+def test_an_invoice_is_not_used_again_beside_another(works: Works, client: Client) -> None:
+    works.to_execution().requested("advance", 1_000, invoice="111")
+    new, firm = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
+    typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
+    for number in ("111,222", "222、111", "222；333"):
+        assert "只能填一张发票的号码" in firm.post(new, 422, number=number, **typed)
+    assert "已经用在项目" in firm.post(new, 422, number="111，", **typed)
