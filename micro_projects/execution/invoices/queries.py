@@ -58,7 +58,10 @@ class Registered(NamedTuple):
 
 
 def register(path: str, since: datetime, until: datetime) -> Sequence[Registered]:
-    """Every invoice that was handed in for a place and below it in a stretch of time: one statement."""
+    """Every invoice that was handed in for a place and below it in a stretch of time: one statement.
+
+    One that was handed in again stands there once, with its newest request.
+    """
     query = (
         select(PaymentRequest, Invoice, Contractor.name, SubjectRow.code, Project.title)
         .join(Project, Project.id == PaymentRequest.project_id)
@@ -73,4 +76,6 @@ def register(path: str, since: datetime, until: datetime) -> Sequence[Registered
         )
         .order_by(PaymentRequest.id)
     )
-    return [Registered(*row) for row in db.session.execute(query)]
+    found = (Registered(*row) for row in db.session.execute(query))
+    newest = {(one.request.invoice_issuer, one.request.invoice_number): one for one in found}
+    return sorted(newest.values(), key=lambda one: one.request.id)

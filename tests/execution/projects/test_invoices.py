@@ -161,3 +161,14 @@ def test_an_invoice_is_not_used_again_beside_another(works: Works, client: Clien
     for number in ("111,222", "222、111", "222；333"):
         assert "只能填一张发票的号码" in firm.post(new, 422, number=number, **typed)
     assert "已经用在项目" in firm.post(new, 422, number="111，", **typed)
+
+
+@pytest.mark.founded
+def test_an_invoice_that_is_handed_in_again_stands_once_in_the_register(works: Works, client: Client) -> None:
+    works.to_execution().requested("advance", 1_000, invoice="111")
+    finance = People(client).as_("finance")
+    finance.post(f"/projects/{works.code}/payments/1/return", reason="附件不清楚")
+    works.requested("advance", 1_000, invoice="111")
+    page = finance.get(REGISTER)
+    assert "1张发票，共¥1,000.00" in page
+    assert f"{works.code}-P2" in page
