@@ -260,3 +260,24 @@ def test_columns_told_by_hand() -> None:
     assert read.statements[0].lines[0].text == "转账"
     left = csv_statement.read(renamed.encode(), TODAY, told={**told, "网点": "", "对方账号": ""})
     assert (left.unread, left.notes, left.statements[0].lines[0].number) == ([], (), "")
+
+
+@pytest.mark.parametrize(
+    ("out", "back"),
+    [
+        ("2026-03-05,,", "2026-03-06,,"),
+        ("2026-03-05 9:10:00,,", "2026-03-05 15:00:00,,"),
+        ("2026-03-05,,0008", "2026-03-05,,0011"),
+    ],
+)
+@pytest.mark.parametrize("way", [1, -1])
+def test_two_lines_that_cancel_out_are_read_oldest_first(out: str, back: str, way: int) -> None:
+    lines = [f"{out},4000,,96000", f"{back},,4000,100000"][::way]
+    read = only("\n".join(["交易日期,摘要,流水号,支出,收入,余额", *lines]))
+    assert (read.opening, read.closing) == (Money.yuan(100_000), Money.yuan(100_000))
+
+
+@pytest.mark.parametrize("typed", ["opening", "closing"])
+def test_where_nothing_else_tells_their_order_a_typed_balance_does(typed: str) -> None:
+    text = "交易日期,支出,收入,余额\n2026-03-05,,4000,100000\n2026-03-05,4000,,96000"
+    assert only(text, **{typed: Money.yuan(100_000)}).lines[0].amount == Money.yuan(-4_000)

@@ -118,7 +118,7 @@ def _read(found: columns.Found, today: date, opening: Money | None, closing: Mon
         notes = (*notes, Note(UNREAD, {"heading": "、".join(name[:40] for name in found.unread)}))
     if not lines:
         return Read((_quiet(found.above, today, opening, closing, account),), notes=notes)
-    ordered, broken = _in_order(lines)
+    ordered, broken = _in_order(lines, _looks_turned(rows, lines[0], lines[-1], opening, closing))
     if broken:
         return Read(faults=(Fault(broken, BREAKS),))
     made = _between(ordered, opening, closing, account)
@@ -278,14 +278,36 @@ def _sum(typed: str) -> Money:
     return -amount if plain.startswith("-") else amount
 
 
-def _in_order(lines: Sequence[Line]) -> tuple[Sequence[Line], int]:
-    """The lines oldest first, and the number of the one where the balances do not go on; 0 when all do."""
+def _looks_turned(
+    rows: Sequence[_Row], first: Line, last: Line, opening: Money | None, closing: Money | None
+) -> bool:
+    """Whether the newest line seems to stand first.
+
+    The first of these that differs tells: day, a typed balance, time, a running number.
+    """
+    written = {row.line: row.cells["on"] for row in rows}
+    counted = len(first.serial) == len(last.serial) and (first.serial + last.serial).isdigit()
+
+    def age(line: Line) -> tuple[object, ...]:
+        opens = line.balance is not None and line.balance - line.amount == opening
+        time = [int(part) for part in re.findall(r"\d{1,14}", written[line.line])]
+        return line.on, not opens, line.balance == closing, time, counted and line.serial
+
+    return age(first) > age(last)
+
+
+def _in_order(lines: Sequence[Line], turned: bool) -> tuple[Sequence[Line], int]:
+    """The lines oldest first, and the number of the one where the balances do not go on; 0 when all do.
+
+    Lines that cancel out go on in either direction: then it counts whether they look `turned`.
+    """
     newest_first = lines[0].on > lines[-1].on
     if any(line.balance is None for line in lines):
         ordered = [replace(line, balance=None) for line in lines]
         return (ordered[::-1] if newest_first else ordered), 0
-    by_day = [sorted(way, key=lambda line: line.on) for way in (lines, lines[::-1])]
-    tried = [(way, _broken(way)) for way in (lines, lines[::-1], *by_day)]
+    ways = (lines[::-1], lines) if turned else (lines, lines[::-1])
+    by_day = [sorted(way, key=lambda line: line.on) for way in ways]
+    tried = [(way, _broken(way)) for way in (*ways, *by_day)]
     whole = next((way for way, broken in tried if not broken), None)
     if whole is not None:
         return whole, 0
