@@ -183,3 +183,16 @@ def test_an_account_that_was_erased_with_whoever_entered_it_is_asked_for_again(o
         db.session.get_one(PersonKey, owing.as_("worker1").id).wrapped = None
     assert [one.is_ready for one in queries.to_order(owing.place.path)] == [False]
     assert [one.name for one in desk_queries.to_enter(owing.as_("officer"))] == [PHARMACY]
+
+
+def test_it_comes_back_though_nobody_said_that_the_bank_had_the_order(owing: Bank, client: Client) -> None:
+    enter(owing)
+    confirm(owing)
+    (line,) = queries.to_order(owing.place.path)
+    people, here = People(client).as_("finance"), "/c/FT-LH/bank"
+    people.post(f"{here}/orders/new", payments=[line.code])
+    both = [Entry(owing.today(), Money.yuan(yuan), text=line.code) for yuan in (-400, 400)]
+    owing.imported(csv_of(both, Money.yuan(9_000)))
+    people.post(f"{here}/statements/1/2", what=f"{match_actions.CAME_BACK}{line.code}", reason="账号有误")
+    assert "已经交给银行" in people.get(f"{here}/orders/1")
+    people.post(f"{here}/orders/new", payments=[line.code])

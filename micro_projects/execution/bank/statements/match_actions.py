@@ -11,7 +11,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import letters, queries, refusals, rules
-from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAccount
+from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAccount, PaymentOrder
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements import back_queries, explain_actions, ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
@@ -112,6 +112,9 @@ def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, 
     for which in (one.line, line):
         explain_actions.explain(by, which, "bank_error", reason, now, sent_back=True)
     if one.ordered is not None:
+        order = db.session.get_one(PaymentOrder, one.ordered.order_id)
+        if order.state == "made":  # nobody said so, but the bank had it
+            journal.move(order, rules.ORDER, "send", by=by, at=now)
         one.ordered.dropped_at, one.ordered.unpaid = now, reason
         db.session.flush()
     words = say(letters.REFUND_CAME_BACK, title=one.title, name=one.pledge.name, amount=line.amount)
