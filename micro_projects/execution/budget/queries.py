@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import and_, case, func, or_, select
+from sqlalchemy import and_, case, false, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
@@ -56,9 +56,10 @@ class OfPayment(NamedTuple):
 
 
 def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
-    """What finance said for it; else what it gets when it is released: one statement."""
+    """What finance said for it; else what it gets when it is released, and after that the grant's: one statement."""
     other, paid = another(Project, "other"), another(PaymentRequest, "paid")
     rank = case((BudgetCode.payment_id == request.id, 0), (BudgetCode.payment_id.is_not(None), 1), else_=2)
+    alike = other.kind == project.kind if request.released_at is None else false()
     query = (
         select(BudgetCode, rank)
         .outerjoin(paid, paid.id == BudgetCode.payment_id)
@@ -66,7 +67,7 @@ def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
         .where(
             BudgetCode.cycle_id == project.cycle_id,
             BudgetCode.top_up_id.is_(None),
-            or_(BudgetCode.payment_id.is_(None), paid.id == request.id, other.kind == project.kind),
+            or_(BudgetCode.payment_id.is_(None), paid.id == request.id, alike),
         )
         .order_by(rank, BudgetCode.id.desc())
     )

@@ -103,3 +103,12 @@ def test_a_reversal_is_the_same_voucher_with_a_minus(bank: Bank, client: Client)
     assert [one["借方金额"] for one in lines if one["科目名称"] == "行政支出"] == ["4000.00", "-4000.00"]
     assert lines[-1]["摘要"].startswith(f"冲回{name(1)}")
     assert set(balances(lines).values()) == {(Decimal(0), Decimal(0))}
+
+
+def test_a_payment_released_without_codes_shows_those_of_its_voucher(bank: Bank, client: Client) -> None:
+    bank.to_execution().advanced(1_000, 2_000)
+    people = People(client).as_("finance")
+    people.post(GRANT, **CODES)
+    people.post(f"/projects/{bank.code}/payments/2/codes", **CODES | {"economic": "50306"})
+    assert rows(people)[0]["政府经济分类"] == "50502"
+    assert "50502" in people.get(f"/projects/{bank.code}/payments/1")
