@@ -112,3 +112,12 @@ def test_a_payment_released_without_codes_shows_those_of_its_voucher(bank: Bank,
     people.post(f"/projects/{bank.code}/payments/2/codes", **CODES | {"economic": "50306"})
     assert rows(people)[0]["政府经济分类"] == "50502"
     assert "50502" in people.get(f"/projects/{bank.code}/payments/1")
+
+
+def test_the_first_and_the_last_day_there_is_mean_everything(bank: Bank, client: Client) -> None:
+    bank.paid_advance()
+    people = People(client).as_("finance")
+    people.post(GRANT, **CODES)
+    for page in (PAGE, "/c/FT-LH/bank/invoices"):
+        assert "¥4,000.00" in people.get(f"{page}?since=0001-01-01&until=9999-12-31")
+        assert b"4000.00" in client.get(f"{page}.csv?since=0001-01-01&until=9999-12-31").get_data()

@@ -12,6 +12,7 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.tables.writing import Cell, as_csv, as_xlsx
 from micro_projects.web.acting import now
 from micro_projects.web.downloads import save_as
+from micro_projects.web.forms import YEARS
 from micro_projects.web.show import ZONE
 
 FILES = {
@@ -30,6 +31,7 @@ def span() -> tuple[date, date]:
         asked = [date.fromisoformat(request.args.get(name, "")) for name in ("since", "until")]
     except ValueError:
         return usual
+    asked = [min(max(day, date(YEARS[0], 1, 1)), date(YEARS[-1], 12, 31)) for day in asked]
     return min(asked), max(asked)
 
 
