@@ -147,3 +147,15 @@ def test_nothing_is_nested_without_end() -> None:
     deep = b"<a>" * (xml_reading.DEEPEST + 1) + b"</a>" * (xml_reading.DEEPEST + 1)
     with pytest.raises(Refused):
         xml_reading.parse(deep)
+
+
+@pytest.mark.parametrize("day", ["2026-03-31", "2026-03-05"])
+def test_the_last_day_there_is_is_no_day_of_a_statement(day: str) -> None:
+    read = xml_statement.read(camt(entry()).replace(day.encode(), b"9999-12-31"))
+    assert xml_statement.BAD_DATE in [fault.why for fault in read.faults]
+
+
+def test_a_statement_begins_no_later_than_its_first_line() -> None:
+    late = b"<FrToDt><FrDtTm>2026-04-01T00:00:00</FrDtTm></FrToDt><Acct>"
+    read = only(camt(entry()).replace(b"<Acct>", late))
+    assert (read.since, read.until) == (date(2026, 3, 5), date(2026, 3, 31))

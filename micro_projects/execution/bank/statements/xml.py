@@ -91,12 +91,12 @@ def _statement(of: Element, lines: list[Line]) -> Statement:
         raise _Wrong(of, NO_BALANCE if opening is closing else NO_OPENING if opening is None else NO_CLOSING)
     days = [line.on for line in lines]
     ends = _day(closing, "Dt/Dt", "Dt/DtTm")
-    since = of.said("FrToDt/FrDtTm")
+    since = _day(of, "FrToDt/FrDtTm") if of.said("FrToDt/FrDtTm") else ends
     return Statement(
         tuple(sorted(lines, key=lambda line: line.on)),
         _amount(opening),
         _amount(closing),
-        _day(of, "FrToDt/FrDtTm") if since else min([*days, ends]),
+        min([*days, ends, since]),
         max([*days, ends]),
         digits(of.said("Acct/Id/Othr/Id", "Acct/Id/IBAN")),
     )
@@ -134,9 +134,12 @@ def _amount(of: Element, default: Element | None = None) -> Money:
 def _day(of: Element, *paths: str) -> date:
     typed = of.said(*paths)
     try:
-        return date.fromisoformat(typed[:10])
+        day = date.fromisoformat(typed[:10])
     except ValueError as wrong:
         raise _Wrong(of, BAD_DATE, typed) from wrong
+    if not 2000 <= day.year < 2200:  # what programs write for no day at all
+        raise _Wrong(of, BAD_DATE, typed)
+    return day
 
 
 def _lines(entry: Element) -> Iterator[Line]:
