@@ -133,7 +133,7 @@ def _came_back(place: Place, back: Sequence[Columns], now: datetime) -> dict[byt
         return {}
     sent = statement_queries.sent_out(place.path, {line["amount"] for line in back})
     names = ledger_queries.names({payment.project_id for payment in sent})
-    reversals = [one for one in ledger_queries.movements(place.path) if one.act == "reverse"] if sent else []
+    reversals = ledger_queries.reversals(place.path, {payment.amount for payment in sent})
     found = {}
     for line in back:
         same = [payment for payment in sent if payment.amount == line["amount"]]

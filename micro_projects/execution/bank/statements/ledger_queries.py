@@ -105,6 +105,15 @@ def _of_cycle(cycle_id: int) -> Executable:
 
 @built_once
 def _not_shown(path: str) -> Executable:
+    return _open(path)
+
+
+@built_once
+def _reversals(path: str, amounts: Sequence[Money]) -> Executable:
+    return _open(path).where(Posting.act == "reverse", Posting.amount.in_(amounts))
+
+
+def _open(path: str) -> Select[*tuple[Any, ...]]:
     cycle = aliased(SubjectRow)
     cycles = select(cycle.id).where(cycle.place_id.in_(places.ids_below(path)), cycle.kind == "cycle")
     return _outer().where(Posting.cycle_id.in_(cycles), ~SHOWN)
@@ -116,6 +125,12 @@ def movements(path: str) -> list[Movement]:
     firms = names({row.subject_id for row in rows if row.refund_id is None})
     others = _contributors({row.pledge_id for row in rows if row.pledge_id is not None})
     return grouped(rows, firms, others)
+
+
+def reversals(path: str, amounts: Collection[Money]) -> list[Movement]:
+    """Of the same only payments of these sums that were taken back."""
+    rows = _outers(*_reversals(path, list(amounts))) if amounts else []
+    return grouped(rows, names({row.subject_id for row in rows}), {})
 
 
 Names = Mapping[int, frozenset[bytes]]
