@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
+from sqlalchemy import event
 
 from makers.bank import NUMBERS, Bank, Entry, csv_of, name
 from makers.project_pages import ProjectPages
+from makers.projects import credit
 from makers.visits import Visits
+from makers.warranty import under_mending
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 
 pytestmark = pytest.mark.founded
@@ -45,3 +51,33 @@ def test_what_finance_found_to_be_something_else_did_not_come_back(bank: Bank) -
     said = {"what": "other_money", "reason": "是办公室装修的押金"}
     Visits(bank.app, bank.clock).sends("finance", "/c/FT-LH/bank/statements/1/2", **said)
     assert "确认收到¥4,000.00" in pages.read("contractor1", "/payments/1")
+
+
+@pytest.mark.each_database
+def test_a_firm_that_mends_is_known_by_its_name(bank: Bank) -> None:
+    pages, mended = ProjectPages(bank), Money.yuan(100)
+    under_mending(pages)
+    what = re.findall(r'value="(mending:[0-9]+)"', pages.opens("contractor2", "/payments/new").html)[0]
+    pages.press("contractor2", "/payments/new", what=what, amount="100", issuer=credit(2), number="X2")
+    people = Visits(bank.app, bank.clock)
+    for who, step in (("worker1", "verify"), ("finance", "release")):
+        people.sends(who, f"/projects/{bank.code}/payments/4/{step}")
+    out, back = Entry(bank.today(), -mended, name(2)), Entry(bank.today(), mended, name(2), text="退汇")
+    bank.with_account().imported(csv_of([out, back], OPENING))
+    assert "已对上" in people.sees("finance", "/c/FT-LH/bank/statements/1")
+    assert "退回了这笔款" in pages.read("", "/payments/4")
+
+
+def test_a_return_costs_no_second_reading_of_all_that_is_open(bank: Bank) -> None:
+    back = Entry(bank.paid_advance().today(), ADVANCE, name(1), NUMBERS[1], "退汇")
+    asked: list[str] = []
+
+    def note(_connection: object, _cursor: object, statement: str, *_rest: object) -> None:
+        asked.append(statement)
+
+    event.listen(db.engine, "before_cursor_execute", note)
+    try:
+        bank.imported(csv_of([back], OPENING))
+    finally:
+        event.remove(db.engine, "before_cursor_execute", note)
+    assert len([one for one in asked if "pledge_move" in one and "posting.amount IN" not in one]) == 2

@@ -16,7 +16,7 @@ from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule, 
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.project.models import Contract, Contractor
+from micro_projects.execution.project.models import Contractor, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 
@@ -79,13 +79,13 @@ def naming(names: Sequence[str]) -> ColumnElement[bool]:
 
 
 def _firms(path: str) -> frozenset[bytes]:
-    """The keyed names and accounts of the firms that had a contract in a place."""
+    """The keyed names and accounts of the firms that worked in a place."""
+    here = select(Project.id).join(SubjectRow, SubjectRow.id == Project.id)
+    worked = ledger_queries.firms_of(here.where(SubjectRow.path.startswith(path, autoescape=True)))
     query = (
         select(Contractor.name, PayeeAccount.number_index)
-        .join(Contract, Contract.contractor_id == Contractor.id)
-        .join(SubjectRow, SubjectRow.id == Contract.project_id)
+        .join(worked, worked.c.contractor_id == Contractor.id)
         .outerjoin(PayeeAccount, PayeeAccount.contractor_id == Contractor.id)
-        .where(SubjectRow.path.startswith(path, autoescape=True))
         .distinct()
     )
     rows = db.session.execute(query).all()

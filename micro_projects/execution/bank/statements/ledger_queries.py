@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, Select, and_, select
+from sqlalchemy import Executable, Select, Subquery, and_, select, union_all
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -24,7 +24,7 @@ from micro_projects.execution.bank.queries import PAID_OUT, SHOWN
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project
+from micro_projects.execution.project.models import Contract, Contractor, Mending, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.statements import built_once
@@ -186,15 +186,25 @@ def names(project_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
 
 @built_once
 def _names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
+    worked = firms_of(project_ids)
     return (
-        select(Contract.project_id, Contractor.name, PayeeAccount.number_index)
-        .join(Contractor, Contractor.id == Contract.contractor_id)
+        select(worked.c.project_id, Contractor.name, PayeeAccount.number_index)
+        .select_from(worked)
+        .join(Contractor, Contractor.id == worked.c.contractor_id)
         .outerjoin(
             PayeeAccount,
             and_(PayeeAccount.contractor_id == Contractor.id, PayeeAccount.checked_at.is_not(None)),
         )
-        .where(Contract.project_id.in_(project_ids))
     )
+
+
+def firms_of(project_ids: Sequence[int] | Select[int]) -> Subquery:
+    """Projects and the firms that worked for them, under a contract or mending."""
+    each = (
+        select(model.project_id, model.contractor_id).where(model.project_id.in_(project_ids))
+        for model in (Contract, Mending)
+    )
+    return union_all(*each).subquery()
 
 
 def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
