@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import TYPE_CHECKING
 
 import pytest
@@ -10,6 +11,8 @@ import sqlalchemy as sa
 from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.community.journal.actions import move
+from micro_projects.community.people.actions import give_role
+from micro_projects.community.places.queries import place
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.funds import queries
@@ -148,3 +151,15 @@ def test_one_that_the_year_outlived_waits_for_nobody(works: Works) -> None:
     assert "周期已经结束" in page.text
     assert "/confirm" not in page.html
     assert "已经退回" in people.presses("finance", page, "/decline").text
+
+
+def test_a_colleague_of_the_same_office_is_not_asked_to_confirm(works: Works) -> None:
+    path = f"/c/FT-LH/{works.cycle.year}/money/top-ups/{recorded(works, 'finance')}"
+    with act() as now:
+        since = works.today() - timedelta(days=1)
+        give_role(works.as_("admin"), place("FT"), works.as_("officer2").id, "finance", since, None, now)
+    people = Visits(works.app, works.clock)
+    page = people.opens("officer2", path)
+    assert "/confirm" not in page.html
+    assert "您的部门已经登记" in page.text
+    assert "/confirm" in people.opens("district", path).html

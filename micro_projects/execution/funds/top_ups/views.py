@@ -61,6 +61,7 @@ def top_up(place: str, year: int, number: int) -> Any:
         row=row,
         works=works,
         own=works and me().id == row.recorded_by,
+        confirms=works and offices.may_confirm(me(), cycle.path, row.office, row.recorded_by),
         states=rules.STATES,
         offices=offices.OFFICES,
     )
