@@ -46,7 +46,7 @@ def to_request(
     """Of a request that is being made."""
     if mending is not None:
         left = retention_queries.standings(project.id, now)[mending.id].to_ask
-        return [payment_rules.within_plan(amount, left), _kept(project, amount)]
+        return [payment_rules.within_plan(amount, left), _kept(contract.id, amount)]
     if kind == "retention":
         return _retention(project, amount, retention_queries.left(contract, now), now)
     there = payment_rules.money_there(amount, _under_contract(project, contract, now))
@@ -73,7 +73,7 @@ def to_release(project: Project, request: PaymentRequest, by: Actor | None, now:
         left = retention_queries.left(contract, now, request.id)
         conditions += _retention(project, request.amount, left, now)
     elif request.kind == "mending":
-        conditions.append(_kept(project, request.amount))
+        conditions.append(_kept(request.contract_id, request.amount))
     else:
         contract = db.session.get_one(Contract, request.contract_id)
         left = _under_contract(project, contract, now)
@@ -100,8 +100,8 @@ def _last_part(
     return [payment_rules.room_for_penalty(amount, left - kept, kept)] if kept else []
 
 
-def _kept(project: Project, amount: Money) -> Condition:
-    return payment_rules.retention_kept(amount, ledger.balance(project.id, "retention"))
+def _kept(contract_id: int, amount: Money) -> Condition:
+    return payment_rules.retention_kept(amount, payment_queries.still_kept(contract_id))
 
 
 def _retention(project: Project, amount: Money, left: Money, now: datetime) -> list[Condition]:

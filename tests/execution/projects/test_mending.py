@@ -17,6 +17,8 @@ from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.payments.reversal_actions import confirm_reversal
+from micro_projects.execution.project.queries import payment
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
@@ -104,3 +106,20 @@ def test_who_is_tied_to_the_firm_that_mends_neither_checks_nor_pays(
         carries(works, "worker1", "verify")
     step = "release" if who == "finance" else "verify"
     assert "您与代修的单位有关联" in carries(works, who, step, status=403)
+
+
+def test_no_mending_is_paid_out_of_another_contracts_retention(works: Works, pages: ProjectPages) -> None:
+    """The payment that ¥330 were kept from comes back; the ¥90 that are left belong to the first contract."""
+    works.registered(1, 2).born().procuring().quoted(contractor2=16_000).awarded("contractor2").contracted()
+    works.born().procuring().quoted().awarded().contracted().executing()
+    works.verified(1).paid("milestone", 3_000, 1).paid("advance", 1_200).replaced()
+    pages.next_firm("contractor1", 11_000)
+    works.verified(1).accepted().paid("milestone", 11_000, 1, invoice="A2").settled()
+    left_unmended(works)
+    given_to(pages, 2, 90)
+    asks(pages, 2, 90)
+    carries(works, "worker1", "verify")
+    pages.press("finance", "/payments/3/reverse", cause="bank", reason="账号不符")
+    with act() as now:
+        confirm_reversal(works.as_("officer"), works.project, payment(works.project.id, 3), now)
+    assert "质保金账上只有¥0.00" in carries(works, "finance", "release", status=409)
