@@ -73,7 +73,7 @@ def still_kept(contract_id: int) -> Money:
         PaymentRequest.contract_id == contract_id, PaymentRequest.state == "released"
     )
     kept, paid = db.session.execute(query).one()
-    return (kept or ZERO) - (paid or ZERO)
+    return max((kept or ZERO) - (paid or ZERO), ZERO)
 
 
 def reversed_before(request: PaymentRequest) -> Sequence[int]:

@@ -8,12 +8,15 @@ import pytest
 
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from micro_projects.community.journal.actions import move
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.models import Contract
+from micro_projects.execution.project.machine import PAYMENT
+from micro_projects.execution.project.models import Contract, Reversal
 from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 
@@ -128,3 +131,22 @@ def test_no_payment_is_reversed_out_of_another_contracts_retention(works: Works,
     said = {"cause": "mistake", "reason": "付错了"}
     assert "请先冲回退还质保金的那一笔" in pages.press("finance", "/payments/1/reverse", 409, **said)
     pages.press("finance", "/payments/3/reverse", **said)
+
+
+def test_retention_that_an_earlier_release_let_be_overpaid_can_be_reversed(
+    works: Works, pages: ProjectPages
+) -> None:
+    """There the payment it was kept from could be reversed first."""
+    works.to_execution().verified(1).paid("milestone", 3_000, 1).paid("advance", 1_200).replaced()
+    pages.next_firm("contractor1", 11_000)
+    works.verified(1).accepted().paid("milestone", 11_000, 1, invoice="A2").settled().pass_days(400)
+    paid(works, pages, what="retention@1", amount="90", number="")
+    with act() as now:
+        finance, first = works.as_("finance"), queries.payment(works.project.id, 1)
+        said = {"cause": "mistake", "reason": "付错了", "proposed_by": finance.id, "proposed_at": now}
+        db.session.add(made := Reversal(request_id=first.id, **said))
+        db.session.flush()
+        made.decided_by, made.decided_at, made.confirmed = works.as_("officer").id, now, True
+        db.session.flush()
+        move(first, PAYMENT, "reverse", by=finance, at=now)
+    pages.press("finance", "/payments/4/reverse", cause="mistake", reason="多付了")
