@@ -23,7 +23,12 @@ from micro_projects.execution.payments.invoicing import invoice_of
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.letters import PAYMENT_RELEASED, PAYMENT_RETURNED, url
+from micro_projects.execution.project.letters import (
+    PAYMENT_RELEASED,
+    PAYMENT_RELEASED_NET,
+    PAYMENT_RETURNED,
+    url,
+)
 from micro_projects.execution.project.machine import KEPT, PAYMENT
 from micro_projects.execution.project.models import (
     Contract,
@@ -193,7 +198,12 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
     request.released_by, request.released_at = by.id, now
     move(request, PAYMENT, "release", by=by, at=now, project=project.id, fen=request.amount.fen)
     waiting.meet(project, "release_payment", now, request.id)
-    words = say(PAYMENT_RELEASED, title=project.title, number=request.number, amount=request.amount)
+    known = {"title": project.title, "number": request.number, "amount": request.amount - request.withheld}
+    words = (
+        say(PAYMENT_RELEASED_NET, **known, withheld=request.withheld)
+        if request.withheld
+        else say(PAYMENT_RELEASED, **known)
+    )
     inbox.send([parties.payee(request)], words, url(project), now)
     _pay(by, project, request, now)
 

@@ -18,6 +18,7 @@ RETURNED = N_("项目“%(title)s”的节点“%(milestone)s”没有通过，�
 N_("项目“%(title)s”的节点“%(milestone)s”没有通过，理由：%(reason)s请改好后重新提交。")
 PAYMENT_RETURNED = N_("项目“%(title)s”的请款第%(number)d号被退回，理由：%(reason)s")
 PAYMENT_RELEASED = N_("项目“%(title)s”的请款第%(number)d号已拨付%(amount)s。")
+PAYMENT_RELEASED_NET = N_("项目“%(title)s”的请款第%(number)d号已拨付%(amount)s，另有质保金%(withheld)s暂扣。")
 REVERSAL_ASKED = N_("项目“%(title)s”第%(number)d号付款说是退回来了，请在%(at)s前查看账户，确认钱到了没有。")
 PAYMENT_REVERSED = N_(
     "项目“%(title)s”第%(number)d号付款%(amount)s被银行退回。请核对收款账户，再请一次款；原来的发票可以再用。"
