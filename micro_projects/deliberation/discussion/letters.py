@@ -52,8 +52,14 @@ def asked(
 
 
 def visit(
-    people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime, **facts: str | datetime
+    people: Iterable[int | None],
+    msgid: str,
+    proposal: Proposal,
+    now: datetime,
+    *,
+    at_once: bool = False,
+    **facts: str | datetime,
 ) -> None:
     """One message about a site visit; the address is the proposal's visits."""
     told = say(msgid, title=proposal.title, **facts)
-    inbox.send(people, told, f"/proposals/{proposal.code}/visits", now)
+    inbox.send(people, told, f"/proposals/{proposal.code}/visits", now, at_once=at_once)

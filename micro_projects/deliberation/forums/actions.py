@@ -156,9 +156,10 @@ def new_participant(
     return row
 
 
-def _tell_authors(forum: Forum, told: Sentence, now: datetime) -> None:
+def _tell_authors(forum: Forum, told: Sentence, now: datetime, *, at_once: bool = False) -> None:
     if forum.about_id is not None and calls.knows("interested", "proposal"):
-        inbox.send(sorted(calls("interested", "proposal", forum.about_id)), told, url(forum), now)
+        authors = sorted(calls("interested", "proposal", forum.about_id))
+        inbox.send(authors, told, url(forum), now, at_once=at_once)
 
 
 def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
@@ -196,11 +197,11 @@ def cancel(by: Actor, forum: Forum, reason: str, now: datetime) -> None:
 def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     forum.cancelled_reason = reason
     journal.move(forum, rules.FORUM, act, by=by, at=now)
-    told = say(letters.CANCELLED, reason=reason)
-    tell_participants(forum, told, now)
-    _tell_authors(forum, say(letters.YOURS_CANCELLED, reason=reason), now)
+    coming = now < forum.starts_at
+    tell_participants(forum, say(letters.CANCELLED, reason=reason), now, at_once=coming)
+    _tell_authors(forum, say(letters.YOURS_CANCELLED, reason=reason), now, at_once=coming)
     sentence = say(CANCELLED, forum=forum.code, reason=reason)
-    disclose_of(forum, "forum.cancelled", sentence, now, {"forum": forum.code, "reason": reason})
+    disclose_of(forum, "forum.cancelled", sentence, now, {"forum": forum.code, "reason": said(reason)})
 
 
 def open_forum(by: Actor, forum: Forum, now: datetime) -> None:
@@ -253,13 +254,13 @@ def forgotten(by: Actor, forum: Forum, now: datetime) -> None:
         _end(by, forum, "lapse", NOT_HELD, now)
 
 
-def tell_participants(forum: Forum, told: Sentence, now: datetime) -> None:
+def tell_participants(forum: Forum, told: Sentence, now: datetime, *, at_once: bool = False) -> None:
     """Write to everybody of the roll who takes part or was asked."""
     rows = queries.participants(forum.id)
     people_ids: Iterable[int] = {
         p.row.person_id for p in rows if p.row.person_id is not None and p.row.state != "out"
     }
-    inbox.send(sorted(people_ids), told, url(forum), now)
+    inbox.send(sorted(people_ids), told, url(forum), now, at_once=at_once)
 
 
 def disclose_of(forum: Forum, kind: str, sentence: Sentence, now: datetime, facts: Mapping[str, Any]) -> None:

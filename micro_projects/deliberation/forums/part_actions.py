@@ -41,7 +41,7 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
     require(choice == "decline" or queries.taking_part(forum.id) < forum.places, refusals.FULL)
     journal.move(row, rules.PARTICIPANT, choice, by=by, at=now, forum=forum.code)
     told = say(letters.CONFIRMED if choice == "take" else letters.NOT_CONFIRMED)
-    inbox.send([row.person_id] if row.person_id is not None else [], told, actions.url(forum), now)
+    inbox.send([row.person_id], told, actions.url(forum), now, at_once=True)
 
 
 def reply(by: Actor, forum: Forum, choice: str, now: datetime, *, entry_code: str = "") -> None:

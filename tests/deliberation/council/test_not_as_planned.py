@@ -10,6 +10,8 @@ from makers import conditions, cycles
 from makers.council import Council, Waiting
 from makers.pressing import Person, unfolded
 from makers.proposals import Story
+from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council.requirements import actions as requirement_actions
@@ -17,6 +19,8 @@ from micro_projects.deliberation.council.seats import election_actions, member_a
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import ContentPart
+from micro_projects.extensions import db
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -50,6 +54,10 @@ def test_who_would_have_come_is_told_that_it_is_moved_or_cancelled(council: Coun
     for person in (author, listener):
         letters = person.open("/letters").text
         assert ("会议室漏水" in letters, "取消：台风" in letters) == (True, True)
+    assert {one.weight for one in db.session.query(Letter).filter(Letter.msgid.contains("取消"))} == {
+        DEADLINE
+    }
+    assert db.session.query(ContentPart).filter_by(name="said-1", body="台风".encode()).count() == 1
 
 
 def test_a_cancelled_session_does_not_answer_a_requirement(council: Council) -> None:

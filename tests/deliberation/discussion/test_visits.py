@@ -15,6 +15,7 @@ from makers.pictures import picture
 from makers.proposals import Story
 from micro_projects.community.files.models import File
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.deliberation.discussion import desk_queries, letters
 from micro_projects.deliberation.discussion.visits import actions, queries, rules
 from micro_projects.deliberation.discussion.visits.actions import Found, Plan
@@ -272,3 +273,12 @@ def test_a_visit_may_be_called_off_on_its_page(story: Story, client: Client) -> 
 def _sign_in(client: Client, login: str) -> None:
     client.post("/sign-out")
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
+
+
+def test_the_author_hears_at_once_that_a_visit_is_called_off(story: Story) -> None:
+    proposal = story.deliberating()
+    visit = planned(story, proposal)
+    with act() as now:
+        actions.cancel(story.as_("worker1"), visit, proposal, "暴雨", now)
+    query = sa.select(Letter.person_id, Letter.weight).where(Letter.msgid == letters.VISIT_CANCELLED)
+    assert db.session.execute(query).all() == [(proposal.author_id, DEADLINE)]

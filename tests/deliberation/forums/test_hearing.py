@@ -10,6 +10,8 @@ import pytest
 from makers import conditions
 from makers.pressing import Person
 from makers.proposals import Story
+from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -118,3 +120,4 @@ def test_an_author_who_was_asked_to_come_hears_that_it_is_called_off(story: Stor
     code = called(story, story.deliberating(), "talk")
     done(actions.cancel, story.as_("worker1"), again(code), "台风")
     assert "谈您的提案的协商会取消：台风" in Person(story.app, "resident01").open("/letters").text
+    assert [one.weight for one in db.session.query(Letter).filter_by(url=f"/forums/{code}")] == [DEADLINE] * 2

@@ -9,9 +9,12 @@ import pytest
 
 from makers.pressing import Person, unfolded
 from micro_projects.clockwork import tick
+from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.deliberation.forums import actions, queries
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
 
@@ -99,3 +102,5 @@ def test_confirmed_leaving_and_called_off(inside: Flask, founded: Founded) -> No
     assert "取消了。原因：台风" in chair.press(empty, "取消，并通知参加的人", reason="台风").text
     assert ["台风" in one.open("/letters").text for one in (stays, leaves)] == [True, False]
     assert kinds()[-1] == "forum.cancelled"
+    assert {one.weight for one in db.session.query(Letter).filter_by(url=HERE)} == {DEADLINE}
+    assert db.session.query(ContentPart).filter_by(name="said-1", body="台风".encode()).count() == 1

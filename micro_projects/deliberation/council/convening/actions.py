@@ -26,6 +26,7 @@ from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.actions import AS_TYPED, TOPIC, new_item, url
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
+from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -292,5 +293,5 @@ def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> No
     session.cancelled_reason = reason
     journal.move(session, rules.SESSION, "cancel", by=by, at=now)
     told = {"session": session.code, "reason": reason}
-    inbox.send(concerned(session), say(letters.CANCELLED, **told), url(session), now)
-    disclose_about(session, "session.cancelled", say(CANCELLED, **told), now, {"reason": reason})
+    inbox.send(concerned(session), say(letters.CANCELLED, **told), url(session), now, at_once=True)
+    disclose_about(session, "session.cancelled", say(CANCELLED, **told), now, {"reason": said(reason)})

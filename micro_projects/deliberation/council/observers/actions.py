@@ -58,7 +58,7 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
     next_one = next((o for o in known if o.seat is None), None)
     if mine.seat is not None and next_one is not None:
         told = say(letters.OBSERVER_SEAT, session=session.code)
-        inbox.send([next_one.row.person_id], told, url(session), now)
+        inbox.send([next_one.row.person_id], told, url(session), now, at_once=True)
 
 
 def _who(by: Actor, session: CouncilSession, entry_code: str) -> int:

@@ -113,7 +113,7 @@ def leave(by: Actor, visit: SiteVisit, proposal: Proposal, now: datetime) -> Non
 
 
 def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: datetime) -> None:
-    """Call it off, or say that it did not take place; with a reason, and word to those who wanted to come."""
+    """Call it off, or say that it did not take place; with a reason, and word to the author and who would come."""
     permit(by, "deliberation.cancel_visit", proposal.place_id, proposal.path)
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
     _require_open(visit)
@@ -121,7 +121,8 @@ def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: da
     db.session.add(VisitCancelled(visit_id=visit.id, by_id=by.id, at=now, reason=reason))
     db.session.flush()
     journal.write(by, "deliberation.cancel_visit", proposal.ref, now, visit=visit.token)
-    letters.visit(queries.coming(visit.id), letters.VISIT_CANCELLED, proposal, now, reason=reason)
+    told = {*queries.coming(visit.id), proposal.author_id} - {by.person_id}
+    letters.visit(told, letters.VISIT_CANCELLED, proposal, now, at_once=now < visit.starts_at, reason=reason)
 
 
 def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: datetime) -> None:
