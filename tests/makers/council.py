@@ -53,7 +53,9 @@ class Waiting:
 
     def answer(self, calls: Calls, purpose: str, monkeypatch: Any) -> Waiting:
         """Stand in for every package that has motions."""
-        kept = {k: f for k, f in calls._answers.items() if k[0] not in ("agenda_due", "motion_decided")}
+        kept = {
+            k: f for k, f in calls._answers.items() if not k[0].startswith(("agenda_due", "motion_decided"))
+        }
         kept["agenda_due", purpose] = self.agenda_due
         kept["motion_decided", purpose] = self.motion_decided
         kept["interested", self.subject.kind] = lambda _: self.interested

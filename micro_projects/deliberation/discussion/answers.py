@@ -28,10 +28,10 @@ BY_COUNCIL = {
 """The same motions in a cycle that the council resolves."""
 
 
-def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
+def agenda_due(place_id: int, now: datetime, only: int | None = None) -> list[AgendaDue]:
     """Every proposal that may advance waits for the council (P8); not once its cycle's vote is counted."""
     items = []
-    for due in opinion_queries.before_council(place_id):
+    for due in opinion_queries.before_council(place_id, only):
         p = due.proposal
         cap = due.cycle.pack.cap(p.kind)
         if rules.blocked(p.version, due.assessed, cap, owed=False):
@@ -63,6 +63,7 @@ ANSWERS = {
     ("legality", "proposal"): legality,
     ("price", "proposal"): price,
     ("agenda_due", "proposal.advance"): agenda_due,
+    ("agenda_due_of", "proposal.advance"): agenda_due,
     ("motion_decided", "proposal.advance"): motion_decided,
     ("disclosed_facts", "proposal"): council_actions.disclosed_facts,
     ("said", "comment"): comment_queries.said,

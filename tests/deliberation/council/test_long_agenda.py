@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import event, select
 
 from makers.conditions import opine
 from makers.council import Council
@@ -14,6 +14,7 @@ from micro_projects.deliberation.council.recusals import finding
 from micro_projects.deliberation.council.sessions import actions as sessions
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
 from micro_projects.web.acting import act
 from support.statements import counted
@@ -138,3 +139,28 @@ def test_each_item_has_its_own_people_who_stand_aside(inside, clock, founded, mo
         {},
         {five: "interested", six: "interested"},
     ]
+
+
+def test_a_vote_reads_the_papers_of_its_own_item_only(story):
+    made = [story.propose(f"项目{n}", 10_000) for n in range(3)]
+    story.deliberate(made)
+    with act() as now:
+        for proposal in made:
+            opine(story.actor("officer"), proposal, proposal.estimate, now)
+    council, read = Council(story.app, story.clock, story.founded), set()
+    council.convene()
+    council.open()
+    db.session.expunge_all()
+
+    def note(proposal, _context):
+        read.add(proposal.id)
+
+    event.listen(Proposal, "load", note)
+    try:
+        council.open_item(2)
+        council.call()
+        council.vote(yes=range(1, 13))
+        assert council.declare() == "carried"
+    finally:
+        event.remove(Proposal, "load", note)
+    assert read == {council.item(2).subject_id}

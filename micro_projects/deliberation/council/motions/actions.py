@@ -66,7 +66,11 @@ def papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
     """Whether the item still waits for this motion, about the very text that was called."""
     if item.purpose == rules.FREE:
         return True
-    for due in calls("agenda_due", item.purpose, place_id, now):
+    if calls.knows("agenda_due_of", item.purpose):
+        waiting = calls("agenda_due_of", item.purpose, place_id, now, item.subject_id)
+    else:
+        waiting = calls("agenda_due", item.purpose, place_id, now)
+    for due in waiting:
         if due.subject.id == item.subject_id:
             fresh: bool = due.text.chinese() == item.text_zh and due.text_hash == item.paper_hash
             return fresh

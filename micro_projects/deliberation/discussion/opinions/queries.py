@@ -167,18 +167,21 @@ class Due(NamedTuple):
     text_hash: bytes
 
 
-def before_council(place_id: int) -> list[Due]:
-    """A community's deliberating and deferred proposals that are assessed, not held, not carried on: two statements."""
-    rows = db.session.execute(*_before_council(place_id)).all()
+def before_council(place_id: int, only: int | None = None) -> list[Due]:
+    """A community's deliberating and deferred proposals that are assessed, not held, not carried on: two statements.
+
+    `only`: this proposal, if it is one of them.
+    """
+    rows = db.session.execute(*_before_council(place_id, only, one=only is not None)).all()
     known = in_force([row[0].id for row in rows])
     found = ((p, c, known[p.id].assessed if p.id in known else None, text) for p, c, text in rows)
     return [Due(p, c, assessed, text) for p, c, assessed, text in found if assessed is not None]
 
 
 @built_once
-def _before_council(place_id: int) -> Select[Proposal, Cycle, bytes]:
+def _before_council(place_id: int, only: int | None, *, one: bool) -> Select[Proposal, Cycle, bytes]:
     owed = select(Rerun.proposal_id).where(Rerun.settled_at.is_(None))
-    return (
+    query = (
         select(Proposal, Cycle, ProposalVersion.text_hash)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
@@ -190,8 +193,8 @@ def _before_council(place_id: int) -> Select[Proposal, Cycle, bytes]:
         .where(Proposal.state.in_(("deliberating", "deferred")), Proposal.id.not_in(owed))
         .where(~notices.holding("D1", Proposal.id))
         .where(~exists().where(aliased(Proposal).carried_from_id == Proposal.id))
-        .order_by(Proposal.number, Proposal.id)
     )
+    return query.where(Proposal.id == only) if one else query.order_by(Proposal.number, Proposal.id)
 
 
 class Awaited(NamedTuple):
