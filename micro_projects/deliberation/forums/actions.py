@@ -94,8 +94,9 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     db.session.add(forum)
     db.session.flush()
     db.session.add_all(ForumPart(forum_id=forum.id, part=part, name=name) for part, name in plan.parts)
-    named = plan.invited if plan.chosen == "invited" else ()
-    invited = [new_participant(forum, now, name=name, why=why, by=by, flush=False) for name, why in named]
+    invited = [
+        new_participant(forum, now, name=name, why=why, by=by, flush=False) for name, why in plan.invited
+    ]
     journal.move_all(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
     journal.write(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
     _tell_called(forum, plan, now)
@@ -122,6 +123,7 @@ def _require_whole(plan: Plan, now: datetime, pack: Pack) -> None:
         require(plan.invited and all(who and why for who, why in plan.invited), refusals.NOBODY_INVITED)
         require(len(plan.invited) <= rules.MOST_PLACES, refusals.NO_PLACES)
     else:
+        require(not plan.invited, refusals.NOT_BY_INVITATION)
         require(1 <= plan.places <= rules.MOST_PLACES, refusals.NO_PLACES)
 
 

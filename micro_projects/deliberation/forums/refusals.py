@@ -65,3 +65,9 @@ UNANSWERED = Refusal(
 )
 STARTED = Refusal("forum_started", N_("已经到了时间，不能再取消。"), N_("请照常举行，并公开反馈。"))
 CAME_ALREADY = Refusal("forum_came_already", N_("已经签到了。"), N_("不需要再办。"))
+NOT_BY_INVITATION = Refusal(
+    "forum_not_by_invitation",
+    N_("写了邀请谁，但参加人不是邀请产生的。"),
+    N_("请改选“邀请”，或者清空邀请的名单；请来说明情况的人，写在专业人员一栏。"),
+    422,
+)

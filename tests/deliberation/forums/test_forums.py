@@ -124,6 +124,7 @@ def test_what_a_call_must_say(hall: Hall) -> None:
         ("forum_no_moderator", {"parts": HOSTS[:1]}),
         ("forum_no_places", {"places": 0}),
         ("forum_nobody_invited", {"chosen": "invited", "invited": [("物业公司", "")]}),
+        ("forum_not_by_invitation", {"invited": [("物业公司", "管电梯的")]}),
         ("forum_no_subject", {"about": "FT-LH-2026-999"}),
     ):
         with refused(code):
