@@ -139,6 +139,9 @@ class Participant(NamedTuple):
     row: ForumParticipant
     public: str
     entry: str
+    household: str = ""
+    number: int = 0
+    """In the list, from 1; it stays when others leave."""
 
     @property
     def shown(self) -> str:
@@ -153,6 +156,8 @@ def participants(forum_id: int) -> list[Participant]:
             ForumParticipant,
             func.coalesce(Person.public_name, ""),
             func.coalesce(RollEntry.code, ""),
+            func.coalesce(RollEntry.household, ""),
+            func.row_number().over(order_by=ForumParticipant.id),
         )
         .outerjoin(Person, Person.id == ForumParticipant.person_id)
         .outerjoin(

@@ -203,8 +203,9 @@ def _sheet(code: str) -> Document:
     one = queries.page(code)
     forum = one.forum
     rows = [
-        [n, p.shown, _(rules.PARTICIPANT_STATES[p.row.state]), ""]
-        for n, p in enumerate((p for p in queries.participants(forum.id) if p.row.state != "out"), 1)
+        [p.number, p.shown, _(rules.PARTICIPANT_STATES[p.row.state]), ""]
+        for p in queries.participants(forum.id)
+        if p.row.state != "out"
     ]
     columns = [(_("序号"), "text"), (_("姓名"), "text"), (_("报名情况"), "text"), (_("签名"), "blank")]
     pieces = [

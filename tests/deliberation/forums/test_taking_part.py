@@ -11,6 +11,7 @@ from makers.pressing import Person, unfolded
 from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
+from micro_projects.community.people import queries as people
 from micro_projects.deliberation.forums import actions, queries
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
@@ -104,3 +105,20 @@ def test_confirmed_leaving_and_called_off(inside: Flask, founded: Founded) -> No
     assert kinds()[-1] == "forum.cancelled"
     assert {one.weight for one in db.session.query(Letter).filter_by(url=HERE)} == {DEADLINE}
     assert db.session.query(ContentPart).filter_by(name="said-1", body="台风".encode()).count() == 1
+
+
+def test_participants_are_told_apart_by_a_number_that_stays(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    call(founded, "open")
+    first, second = Person(inside, "resident01"), Person(inside, "resident02")
+    for resident in (first, second):
+        resident.press(HERE, "报名")
+    first.press(HERE, "我不参加")
+    assert "名单上的第2号" in second.open(HERE).text
+    who = founded.actor("resident02", clock.now())
+    entry = people.entry_of(who.id)
+    assert entry is not None
+    assert f"2. {who.name} · {entry.household}" in Person(inside, "worker1").open(RUN).text
+    chair = Person(inside, "moderator").open(RUN).text
+    assert (f"2. {who.name}" in chair, entry.household in chair) == (True, False)
