@@ -76,3 +76,27 @@ def test_leaving_does_not_reach_back_into_a_session_that_was_held(council: Counc
         done(*ending, held - timedelta(days=1))
     done(*ending, held + timedelta(days=1))
     assert len(council.hall.members) == 21
+
+
+def test_counts_and_their_certifying_are_of_the_by_election_that_the_page_showed(council: Council) -> None:
+    place, here = council.founded.place(), "/c/FT-LH/council/seats/5"
+    leave(council, 5)
+    first = announce(council, 5, "resident05", "resident06")
+    council.clock.forward(timedelta(days=3))
+    counting = Person(council.app, "worker1").open(here)
+    done(election_actions.count, council.as_("worker1"), place, first, 100, 40, {1: 25, 2: 15}, "")
+    certifying = Person(council.app, "affairs").open(here)
+    done(election_actions.void, council.as_("affairs"), place, first, "没有按公告举行")
+    announce(council, 5, "resident06", "resident05")
+    council.clock.forward(timedelta(days=3))
+    worker, affairs = Person(council.app, "worker1"), Person(council.app, "affairs")
+    typed = {"entitled": "100", "took_part": "40", "votes-1": "25", "votes-2": "15"}
+    for page, person, label, more in (
+        (counting, worker, "录入结果", typed),
+        (certifying, affairs, "确认补选结果", {}),
+    ):
+        for form in page.forms:
+            form.values.pop("csrf_token", None)  # signed in anew since
+        assert "内容有了变化" in person.press(page, label, 409, **more).text
+        person.press(here, label, **more)
+    assert "结果已确认" in affairs.open(here).text

@@ -26,6 +26,7 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.numbers import as_typed, whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/c/<place>/council/seats/<int:number>")
@@ -39,6 +40,7 @@ def _seat_page(place: Place, number: int, **more: Any) -> str:
     seat, who = seat_queries.seat(place.id, number), me_or_none()
     elections = [one for one in seat_queries.by_elections(place.id) if one.seat_id == seat.id]
     latest = elections[0] if elections else None
+    shows(latest.id if latest else 0)
     return render_template(
         "deliberation/council/seats/council_seat.html",
         place=place,
@@ -111,9 +113,12 @@ def _back(place: str, number: int) -> Any:
 
 
 def _latest(place: Place, number: int) -> ByElection:
+    """The seat's newest by-election, which must be the one that the page showed."""
     seat = seat_queries.seat(place.id, number)
     elections = [one for one in seat_queries.by_elections(place.id) if one.seat_id == seat.id]
-    return seat_queries.by_election(place.id, elections[0].id if elections else 0)
+    row = seat_queries.by_election(place.id, elections[0].id if elections else 0)
+    require_unchanged(row.id)
+    return row
 
 
 def _votes() -> dict[int, int]:
@@ -153,9 +158,13 @@ def count(place: str, number: int) -> Any:
 def certify(place: str, number: int) -> Any:
     """The supervisors say that it was held as announced."""
     community = places.community(place)
-    with publish() as at:
-        seat_election_actions.certify(me(), community, _latest(community, number), at)
-    return _back(place, number)
+    return handle_form(
+        None,
+        lambda at: seat_election_actions.certify(me(), community, _latest(community, number), at),
+        lambda refused: _seat_page(community, number, extra=lines(refused)),
+        lambda _: _back(place, number),
+        within=publish,
+    )
 
 
 @bp.post("/c/<place>/council/seats/<int:number>/void")
