@@ -9,6 +9,7 @@ from deliberation.council.test_members import announce, done, leave, refused, se
 
 from makers.council import Council
 from makers.pressing import Person
+from micro_projects.community.people import actions as people_actions
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import election_actions, member_actions
 from micro_projects.deliberation.council.seats.models import ByElection
@@ -100,3 +101,23 @@ def test_counts_and_their_certifying_are_of_the_by_election_that_the_page_showed
         assert "内容有了变化" in person.press(page, label, 409, **more).text
         person.press(here, label, **more)
     assert "结果已确认" in affairs.open(here).text
+
+
+def test_no_candidate_judges_their_own_by_election(council: Council) -> None:
+    place, here = council.founded.place(), "/c/FT-LH/council/seats/5"
+    for login in ("resident05", "resident06"):
+        role = (council.as_(login).id, "affairs", today(council), None)
+        done(people_actions.give_role, council.as_("admin"), place, *role)
+    leave(council, 5)
+    row = announce(council, 5, "resident05", "resident06")
+    council.clock.forward(timedelta(days=3))
+    done(election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
+    with refused("own_election"):
+        done(election_actions.certify, council.as_("resident05"), place, row)
+    with refused("own_election"):
+        done(election_actions.void, council.as_("resident06"), place, row, "不算")
+    winner, loser = Person(council.app, "resident05"), Person(council.app, "resident06")
+    assert "确认结果" not in winner.open("/desk").text + winner.open(here).text
+    assert "不确认，重新补选" not in loser.open(here).text
+    assert "不确认，重新补选" in Person(council.app, "affairs").open(here).text
+    assert "结果已确认" in loser.press(here, "确认补选结果").text

@@ -52,7 +52,11 @@ def _by_elections(places_by_role: dict[str, list[int]], actor: Actor, now: datet
             at = {"place": code, "number": number}
             if row.state == "announced" and row.place_id in organises and row.held_on <= today:
                 items.append(DeskItem(COUNT, "council.council_seat", at, None, {"number": number}))
-            if row.state == "counted" and row.place_id in certifies and row.counted_by != actor.id:
+            if (
+                row.state == "counted"
+                and row.place_id in certifies
+                and actor.id not in (row.counted_by, row.winner_id)
+            ):
                 items.append(DeskItem(CERTIFY, "council.council_seat", at, None, {"number": number}))
     if organises:
         for code, seat, vacancy in seat_queries.vacancies_below(organises):

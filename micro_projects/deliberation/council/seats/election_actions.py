@@ -169,6 +169,7 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
     permit(by, "seat.certify", place.id, place.path)
     require(row.state == "counted", seat_rules.NO_BY_ELECTION)
     require(by.id != row.counted_by, seat_rules.SAME_CERTIFIER)
+    require(by.id != row.winner_id, seat_rules.OWN_ELECTION)
     assert row.winner_id is not None
     row.certified_by = by.id
     journal.move(row, BY_ELECTION, "certify", by=by, at=now, place=place.id)
@@ -199,6 +200,9 @@ def void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -
     else:
         permit(by, "seat.certify", place.id, place.path)
         require(by.id != row.counted_by, seat_rules.SAME_CERTIFIER)
+        require(
+            all(c.row.person_id != by.id for c in seat_queries.candidates(row.id)), seat_rules.OWN_ELECTION
+        )
     require(reason, refusals.EMPTY_REASON)
     _void(by, place, row, reason, now)
 

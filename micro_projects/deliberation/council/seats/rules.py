@@ -96,6 +96,12 @@ NOT_SIX_DICE = Refusal(
 SAME_CERTIFIER = Refusal(
     "same_certifier", N_("录入结果的人不能自己确认。"), N_("请由居务监督委员会的另一个人确认。"), 403
 )
+OWN_ELECTION = Refusal(
+    "own_election",
+    N_("候选人不能确认自己当选，也不能否定自己参加的补选。"),
+    N_("请由居务监督委员会的另一个人确认。"),
+    403,
+)
 RESIGNED_IN_PAST = Refusal(
     "resigned_in_past", N_("辞去席位不能从过去的日子算起。"), N_("请填写今天或以后的日期。"), 422
 )

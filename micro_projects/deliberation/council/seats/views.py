@@ -58,7 +58,7 @@ def _seat_page(place: Place, number: int, **more: Any) -> str:
         may_announce=may(who, "seat.announce", place.id, place.path),
         may_certify=may(who, "seat.certify", place.id, place.path)
         and latest is not None
-        and (who is not None and who.person_id != latest.counted_by),
+        and (who is not None and who.person_id not in (latest.counted_by, latest.winner_id)),
         **{"count": Count(None), "void": Void(None), "extra": None} | more,
     )
 
