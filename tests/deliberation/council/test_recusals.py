@@ -11,6 +11,7 @@ import pytest
 from sqlalchemy import text
 
 from makers.council import Council, Waiting
+from makers.pressing import Person
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import map_queries
@@ -187,3 +188,14 @@ def test_the_database_keeps_recusals_by_itself(council: Council, waiting: Waitin
     ):
         with pytest.raises(Exception, match=name), act():
             db.session.execute(text(sql))
+
+
+def test_no_challenge_is_taken_that_would_never_be_put(council: Council, waiting: Waiting) -> None:
+    council.convene()
+    council.open()
+    resident, here = Person(council.app, "resident01"), f"/sessions/{council.code}/recusals"
+    page = resident.open(here)
+    council.open_item()
+    typed = {"item": "1", "member": council.hall.members[1].token, "reason": "他是店主"}
+    assert "已经开议" in resident.press(page, "提交回避申请", 409, **typed).text
+    assert "提交回避申请" not in resident.open(here).text

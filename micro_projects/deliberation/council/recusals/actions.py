@@ -145,6 +145,7 @@ def challenge(
     require(session.state in queries.LIVE, refusals.NOT_OPEN)
     require(item.state in ("waiting", "open"), refusals.ITEM_OVER)
     require(item.purpose not in rules.NO_RECUSAL, refusals.NOBODY_RECUSED)
+    require(item.state == "waiting", recusal_rules.ITEM_BEGUN)
     require(reason, recusal_rules.NO_REASON)
     require(person_id != by.id, recusal_rules.NOT_YOURSELF)
     hall = halls.hall(session)

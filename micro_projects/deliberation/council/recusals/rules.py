@@ -55,6 +55,11 @@ CHALLENGED_ALREADY = Refusal(
     N_("您已经就这一项对这位成员提出过回避申请。"),
     N_("每人对同一项、同一位成员只能提一次；开议时会先表决。"),
 )
+ITEM_BEGUN = Refusal(
+    "challenge_item_begun",
+    N_("这一项已经开议，回避申请要在开议以前提出。"),
+    N_("请当场告诉召集人：那位成员可以自己回避，召集人也可以把这一项留待下次会议。"),
+)
 NOT_YOURSELF = Refusal(
     "challenge_not_yourself", N_("您自己的回避不用申请。"), N_("请在“我的席位”页面直接登记回避。"), 422
 )

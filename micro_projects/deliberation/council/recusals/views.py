@@ -37,7 +37,7 @@ def recusals(code: str) -> Any:
 def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any = None) -> str:
     who, items = me_or_none(), recusal_queries.items(session.id)
     members = member_queries.members_of(session)
-    open_items = [i for i in items if i.state in ("waiting", "open") and i.purpose not in rules.NO_RECUSAL]
+    open_items = [i for i in items if i.state == "waiting" and i.purpose not in rules.NO_RECUSAL]
     # nothing is chosen beforehand: a careless press must not name somebody
     form.item.choices = [
         SelectChoice("", _("请选择")),
