@@ -234,3 +234,16 @@ def test_the_database_keeps_the_limits_by_itself(
         db.session.execute(
             text(f"INSERT INTO committee_member VALUES ({drafted.id}, {council.member(9).id})")
         )
+
+
+def test_its_sessions_without_quorum_do_not_lower_the_councils(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("free",))
+    for _ in range(2):
+        council.convene("楼道", committee=True)
+        council.clock.forward(timedelta(days=5))
+        council.tick()
+    with refused("not_third"):
+        council.convene("楼道", third=True)
+    assert council.convene("楼道", third=True, committee=True).third

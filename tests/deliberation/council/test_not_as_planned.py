@@ -8,7 +8,7 @@ import pytest
 
 from makers import conditions, cycles
 from makers.council import Council, Waiting
-from makers.pressing import Person, unfolded
+from makers.pressing import Person, published, unfolded
 from makers.proposals import Story
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
@@ -218,3 +218,23 @@ def test_an_interest_that_ended_stays_in_the_register(council: Council) -> None:
     assert "三号楼的一间商铺" not in member.press(here, "这一条已经没有了", nth=-1).text
     assert disclosed(council)[:2] == ["member.interests"] * 2
     assert "三号楼的一间商铺" in member.open("/c/FT-LH/council/register").text
+
+
+@pytest.mark.parametrize("opened", [True, False])
+def test_a_session_left_lying_with_its_quorum_is_not_said_to_have_lacked_it(
+    council: Council, opened: bool
+) -> None:
+    council.convene("楼道")
+    if opened:
+        council.open(16)
+    else:
+        council.begin()
+        council.come(*range(1, 17))
+    council.pass_days(1)
+    assert queries.without_quorum(council.founded.community) == [False]
+    (said,) = published("session.adjourned")
+    assert "needed" not in said
+    resident = Person(council.app, "resident01")
+    for path in (f"/sessions/{council.code}", "/c/FT-LH/sessions"):
+        page = resident.open(path).text
+        assert not any(words in page for words in ("人数不够，会议", "人数不足，"))

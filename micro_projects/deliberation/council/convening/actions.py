@@ -90,7 +90,8 @@ def convene(
     permit(by, "session.convene", place.id, place.path)
     board = committee_limits.meeting(place, starts_at.astimezone(ZONE).date()) if committee else None
     required = [] if board else queries.unmet(place.id)
-    _may_convene(by, place, third=third, overdue=any(r.overdue_at for r in required))
+    form = "committee" if board else "council"
+    _may_convene(by, place, form, third=third, overdue=any(r.overdue_at for r in required))
     pack = cycles.pack_of(place.id)
     require(
         rules.called_in_time(now, starts_at, pack.convene_days),
@@ -107,7 +108,7 @@ def convene(
         pack,
         now,
         kind="third" if third else "ordinary",
-        form="committee" if board else "council",
+        form=form,
         committee_id=board.row.id if board else None,
         starts_at=starts_at,
         venue=venue,
@@ -153,12 +154,12 @@ def _new_session(by: Actor, place: Place, pack: Pack, now: datetime, **called: A
     return session
 
 
-def _may_convene(by: Actor, place: Place, *, third: bool, overdue: bool) -> None:
+def _may_convene(by: Actor, place: Place, form: str, *, third: bool, overdue: bool) -> None:
     moderator = by.holds(frozenset({"moderator"}), place.path)
     officer = by.holds(frozenset({"officer"}), place.path)
     if third:
         require(officer, refusals.THIRD_IS_OFFICERS)
-        require(rules.may_call_third(queries.without_quorum(place.id)), refusals.NOT_THIRD)
+        require(rules.may_call_third(queries.without_quorum(place.id, form)), refusals.NOT_THIRD)
     else:
         require(moderator or (officer and overdue), refusals.ORDINARY_IS_MODERATORS)
 

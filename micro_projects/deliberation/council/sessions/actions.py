@@ -37,6 +37,7 @@ ADJOURNED = N_(
     "居民议事会会议%(session)s因人数不足休会：应到%(base)d人，法定人数%(needed)d人，到会%(present)d人；"
     "已经议决的有效，其余留待下次会议。"
 )
+LEFT_LYING = N_("居民议事会会议%(session)s过了一天还没有结束，自行休会：已经议决的有效，其余留待下次会议。")
 TOPIC = N_("讨论：%(topic)s")
 AS_TYPED = "%(text)s"
 
@@ -259,18 +260,20 @@ def end_without_quorum(by: Actor, session: CouncilSession, hall: Hall, now: date
         note_count(session, "closing", count, now)
     _leave_rest(by, hall, now)
     session.ended_at = now
-    session.without_quorum = not hall.decisive()
+    session.without_quorum = not (count.met or hall.decisive())
     journal.move(session, rules.SESSION, "adjourn", by=by, at=now, present=count.present, base=count.base)
     disclose_about(
         session,
         "session.adjourned",
-        say(ADJOURNED, session=session.code, **count._asdict()),
+        say(LEFT_LYING, session=session.code)
+        if count.met
+        else say(ADJOURNED, session=session.code, **count._asdict()),
         now,
         {**count._asdict(), "decided": len(hall.decisive())},
     )
     if opened:
         minutes_actions.draft(by, session, now)
-    if rules.may_call_third(queries.without_quorum(session.place_id)):
+    if rules.may_call_third(queries.without_quorum(session.place_id, session.form)):
         _tell_officers(session, now)
 
 

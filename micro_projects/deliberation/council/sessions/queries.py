@@ -103,13 +103,14 @@ def next_number(code: str, year: int) -> int:
     return (db.session.scalar(query) or 0) + 1
 
 
-def without_quorum(place_id: int) -> list[bool]:
-    """Of the two newest sessions that were to be held: whether each was without quorum, newest first."""
+def without_quorum(place_id: int, form: str = "council") -> list[bool]:
+    """Of the two newest sessions of a form that were to be held: whether each was without quorum, newest first."""
     query = (
         select(CouncilSession.without_quorum)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .where(
             SubjectRow.place_id == place_id,
+            CouncilSession.form == form,
             CouncilSession.state.in_(("adjourned", "minutes_drafted", "stood")),
         )
     )
