@@ -247,3 +247,28 @@ def test_its_sessions_without_quorum_do_not_lower_the_councils(
     with refused("not_third"):
         council.convene("楼道", third=True)
     assert council.convene("楼道", third=True, committee=True).third
+
+
+@pytest.mark.parametrize("rest", ["lost", "put_off"])
+def test_each_part_of_a_divided_motion_is_reported(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, rest: str
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("free",))
+    council.convene("楼道", committee=True)
+    council.open(7)
+    council.open_item()
+    council.move("main", "每周清理，加装门禁。")
+    council.second(1)
+    council.divide(1, "每周清理，", "加装门禁。")
+    council.call(2)
+    council.vote(2, yes=range(1, 8))
+    council.declare(2)
+    if rest == "lost":
+        council.call(3)
+        council.vote(3, no=range(1, 8))
+        council.declare(3)
+    council.close()
+    council.convene("别的")
+    told = council.item().text_zh
+    assert "第1部分“每周清理，”通过（赞成7" in told
+    assert ("第2部分“加装门禁。”未通过" in told) == (rest == "lost")

@@ -19,6 +19,7 @@ from micro_projects.deliberation.council.committee.models import (
 from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.committee.rules import COMMITTEE, MAY
 from micro_projects.deliberation.council.sessions import queries, rules
+from micro_projects.deliberation.council.sessions.hall import typed_text
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.disclosure.facts.own_parts import person
 from micro_projects.disclosure.log.disclosing import disclose_about
@@ -161,6 +162,7 @@ def _results(lines: Iterable[tuple[AgendaItem, Motion]]) -> str:
     """Item after item, in Chinese, with the counts: the program's words, nobody's."""
     return "；".join(
         f"第{item.number}项“{fill(item.title, json.loads(item.title_facts), 'zh')}”"
+        + (f"的第{motion.part}部分“{typed_text(motion)}”" if motion.part else "")
         + rules.MOTION_STATES[motion.state]
         + (
             f"（赞成{motion.ayes}、反对{motion.noes}、弃权{motion.abstentions}）"

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import NamedTuple
 
-from sqlalchemy import Executable, Select, select
+from sqlalchemy import ColumnElement, Executable, Select, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
@@ -125,11 +125,15 @@ def unreported(place_id: int) -> Sequence[CouncilSession]:
     return db.session.scalars(*_unreported(place_id)).all()
 
 
+def _decides() -> ColumnElement[bool]:
+    """Of a motion: it decided its item, or a part of it."""
+    ended = Motion.state.in_(("carried", "lost", "to_office", "granted", "denied", "voided"))
+    return Motion.kind.in_(("main", "defer", "refer")) & ended
+
+
 @built_once
 def _unreported(place_id: int) -> Executable:
-    decided = select(AgendaItem.id).where(
-        AgendaItem.session_id == CouncilSession.id, AgendaItem.state == "decided"
-    )
+    decided = select(Motion.id).where(Motion.session_id == CouncilSession.id, _decides())
     heard = select(CommitteeReport.session_id).where(CommitteeReport.session_id == CouncilSession.id)
     query = (
         select(CouncilSession)
@@ -158,22 +162,16 @@ def sessions(place_id: int) -> list[tuple[CouncilSession, bool]]:
 
 
 def results(session_ids: Sequence[int]) -> dict[int, list[tuple[AgendaItem, Motion]]]:
-    """What these sessions decided: item and the motion that decided it, in order; one statement."""
+    """What these sessions decided: item and the motion that decided it, or each part, in order; one statement."""
     if not session_ids:
         return {}
     query = (
         select(AgendaItem, Motion)
         .join(Motion, Motion.item_id == AgendaItem.id)
-        .where(
-            AgendaItem.session_id.in_(session_ids),
-            AgendaItem.state == "decided",
-            Motion.kind.in_(("main", "defer", "refer")),
-            Motion.state.in_(("carried", "lost", "to_office", "granted", "denied", "voided")),
-        )
+        .where(AgendaItem.session_id.in_(session_ids), _decides())
         .order_by(AgendaItem.number, Motion.number)
     )
     decided: dict[int, list[tuple[AgendaItem, Motion]]] = {}
     for item, motion in db.session.execute(query):
-        lines = decided.setdefault(item.session_id, [])
-        lines[:] = [line for line in lines if line[0].id != item.id] + [(item, motion)]
+        decided.setdefault(item.session_id, []).append((item, motion))
     return decided
