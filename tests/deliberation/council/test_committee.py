@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any
 
 import pytest
@@ -16,6 +16,7 @@ from micro_projects.deliberation.council.committee import actions as committee_a
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.convening import actions as convening_actions
+from micro_projects.deliberation.council.convening import moving
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.seats import checks as seat_checks
 from micro_projects.disclosure.log import queries as notices
@@ -272,3 +273,14 @@ def test_each_part_of_a_divided_motion_is_reported(
     told = council.item().text_zh
     assert "第1部分“每周清理，”通过（赞成7" in told
     assert ("第2部分“加装门禁。”未通过" in told) == (rest == "lost")
+
+
+def test_its_session_is_not_moved_past_its_time(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("free",))
+    council.convene("楼道", committee=True)
+    last, where = datetime(2027, 12, 30, 19, tzinfo=ZONE), ("二楼", "", "会议室漏水")
+    with refused("no_committee"):
+        done(moving.move, council.moderator, council.session, last + timedelta(days=1), *where)
+    done(moving.move, council.moderator, council.session, last, *where)

@@ -36,3 +36,10 @@ def require_within(session: CouncilSession, asked: Sequence[tuple[str, int | Non
     if session.committee_id is None:
         return
     require(all(within(committee_queries.one(session.committee_id), asked)), committee_rules.BEYOND_LIMITS)
+
+
+def require_runs(session: CouncilSession, on: date) -> None:
+    """Refuse a day for a committee's session on which that committee may not meet."""
+    if session.committee_id is not None:
+        there = committee_queries.in_force(session.place_id, on)
+        require(there is not None and there.row.id == session.committee_id, committee_rules.NO_COMMITTEE)

@@ -9,6 +9,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.apologies import actions as apology_actions
+from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.convening.actions import called_facts, concerned
 from micro_projects.deliberation.council.convening.supplement import items_of
 from micro_projects.deliberation.council.live.now import in_session
@@ -22,6 +23,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence
+from micro_projects.web.show import ZONE
 
 MOVED = N_("居民议事会会议%(session)s改到%(at)s在%(venue)s召开，议程和材料不变。原因：%(reason)s")
 
@@ -44,6 +46,7 @@ def move(
     if starts_at != session.starts_at:
         in_time = rules.called_in_time(now, starts_at, days)
         require(in_time, refusals.TOO_LATE_TO_CALL, days=days, earliest=now + timedelta(days=days))
+        committee_limits.require_runs(session, starts_at.astimezone(ZONE).date())
         apology_actions.drop(session)
     session.starts_at, session.venue, session.online = starts_at, venue, online
     db.session.flush()
