@@ -15,6 +15,7 @@ from micro_projects.deliberation.council.motions import actions as motion_action
 from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.deliberation.council.speaking import actions as speaking_actions
+from micro_projects.disclosure.log.models import LotPlace
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
@@ -128,3 +129,16 @@ def test_a_refusal_leads_back_to_the_meeting(moved: Council) -> None:
     assert f'href="{at}/chair">返回上一页' in refused.text
     elsewhere = chair.post(f"{at}/motions/1/declare", headers={"Referer": "https://elsewhere.example/x"})
     assert "返回上一页" not in elsewhere.text
+
+
+def test_who_was_ticked_by_mistake_is_not_drawn_to_sign(council: Council, waiting: Waiting) -> None:
+    council.convene()
+    council.begin()
+    council.come(*range(1, 18))
+    with act() as now:
+        actions.leave(council.moderator, council.session, council.member(17).id, now)
+        actions.open_session(council.moderator, council.session, now)
+    council.close()
+    council.draw()
+    drawn = db.session.query(LotPlace).filter_by(lot_id=minutes_actions.minutes_of(council.session).lot_id)
+    assert {one.member_id for one in drawn} == {council.member(n).id for n in range(1, 17)}

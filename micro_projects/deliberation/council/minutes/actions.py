@@ -90,7 +90,8 @@ def _deadline(session: CouncilSession, now: datetime) -> datetime:
 
 def _drawable(hall: halls.Hall, minutes: Minutes) -> list[int]:
     """Attendees other than the chair; in the second round, without those who let the first deadline pass."""
-    came = [p for p in hall.came if p != hall.session.chair_id]
+    there = hall.there - {hall.session.chair_id}
+    came = [p for p in hall.came if p in there]
     earlier = {line.person_id for line in queries.sign_lines(hall.session.id) if line.round < minutes.round}
     fresh = [p for p in came if p not in earlier]
     return fresh if len(fresh) >= rules.SIGNERS else came
