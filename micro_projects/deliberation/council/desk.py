@@ -107,7 +107,7 @@ def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) 
             items.append(DeskItem(NUMBER, "council.minutes", named, line.due_at, facts, early))
         if line.must_sign:
             items.append(DeskItem(SIGN, "council.minutes", named, line.due_at, facts))
-    elif "council_member" in roles:
+    elif "council_member" in roles and line.called:
         if line.state == "convened":
             items.append(DeskItem(READ, "council.session", named, line.starts_at, facts, begins=True))
         else:

@@ -15,6 +15,7 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.apologies.models import Apology
+from micro_projects.deliberation.council.committee.models import CommitteeMember
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.sessions.models import CouncilSession, Motion
@@ -47,6 +48,8 @@ class SessionLine(NamedTuple):
     path: str = ""
     entered: bool | None = None
     """Whether this person has entered the number of its lot; the second time it is somebody else."""
+    called: bool = True
+    """Whether a member is called to it: to a committee's only its own are."""
 
     @property
     def too_few(self) -> bool:
@@ -79,17 +82,9 @@ def _sessions(actor: Actor, on: date) -> Executable:
         .correlate(Minutes)
         .scalar_subquery()
     )
-    must_sign = (
-        exists()
-        .where(
-            Signer.session_id == Minutes.session_id,
-            Signer.round == Minutes.round,
-            Signer.person_id == actor.person_id,
-            ~exists().where(
-                Signature.session_id == Signer.session_id, Signature.person_id == actor.person_id
-            ),
-        )
-        .correlate(Minutes)
+    on_committee = exists().where(
+        CommitteeMember.committee_id == CouncilSession.committee_id,
+        CommitteeMember.person_id == actor.person_id,
     )
     return (
         select(
@@ -101,13 +96,14 @@ def _sessions(actor: Actor, on: date) -> Executable:
             Lot.number_due_at,
             drawn,
             corrections,
-            must_sign,
+            _must_sign(actor),
             CouncilSession.kind == "third",
             CouncilSession.quorum,
             _members(on),
             _apologies(),
             SubjectRow.path,
             Lot.first_entered_by == actor.person_id,
+            CouncilSession.committee_id.is_(None) | on_committee.correlate(CouncilSession),
         )
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .outerjoin(Minutes, Minutes.session_id == CouncilSession.id)
@@ -115,6 +111,25 @@ def _sessions(actor: Actor, on: date) -> Executable:
         .where(CouncilSession.state.in_((*LIVE, "minutes_drafted")), _mine(SubjectRow.path, actor))
         .order_by(CouncilSession.starts_at)
     )
+
+
+def _must_sign(actor: Actor) -> ColumnElement[bool]:
+    """A signer who has not signed, or not since a correction was accepted."""
+    corrected = exists().where(
+        Suggestion.session_id == Signature.session_id,
+        Suggestion.state == "accepted",
+        Suggestion.decided_at > Signature.at,
+    )
+    signed = exists().where(
+        Signature.session_id == Signer.session_id, Signature.person_id == actor.person_id, ~corrected
+    )
+    signs = exists().where(
+        Signer.session_id == Minutes.session_id,
+        Signer.round == Minutes.round,
+        Signer.person_id == actor.person_id,
+        ~signed,
+    )
+    return signs.correlate(Minutes)
 
 
 def _members(on: date) -> ScalarSelect[int]:

@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import text
 
 from makers.council import Council, Waiting
-from micro_projects.deliberation.council import answers, checks
+from micro_projects.deliberation.council import answers, checks, desk
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
@@ -284,3 +284,13 @@ def test_its_session_is_not_moved_past_its_time(
     with refused("no_committee"):
         done(moving.move, council.moderator, council.session, last + timedelta(days=1), *where)
     done(moving.move, council.moderator, council.session, last, *where)
+
+
+def test_its_session_is_on_the_desks_of_its_own_members_only(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("free",))
+    council.convene("楼道", committee=True)
+    council.begin()
+    desks = [[item.what for item in desk.desk(council.member(n), council.now)] for n in (7, 8)]
+    assert [desk.ATTEND in one for one in desks] == [True, False]

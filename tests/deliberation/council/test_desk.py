@@ -6,7 +6,9 @@ from datetime import timedelta
 import pytest
 
 from micro_projects.deliberation.council import desk
+from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.kernel.actor import Holding
+from micro_projects.web.acting import act
 from support.desks import desk_lines
 from support.founded import PASSWORD
 
@@ -46,3 +48,23 @@ def test_a_session_is_not_overdue_on_its_own_day(council, waiting, clock, client
     assert "逾期" not in page
     clock.forward(timedelta(days=1))
     assert line() == (True, False)
+
+
+@pytest.mark.each_database
+def test_a_correction_after_a_signature_asks_for_it_again(council, waiting, clock):
+    council.convene()
+    council.open()
+    council.close()
+
+    def asked():
+        return desk.SIGN in [item.what for item in desk.desk(council.moderator, clock.now())]
+
+    for correction in (1, 2):
+        assert asked()
+        with act() as now:
+            minutes_actions.sign(council.moderator, council.session, now)
+        assert not asked()
+        clock.forward(timedelta(minutes=1))
+        with act() as now:
+            minutes_actions.suggest(council.member(1), council.session, correction, "另有记录。", now)
+            minutes_actions.decide_suggestion(council.moderator, council.session, correction, True, "", now)
