@@ -14,8 +14,7 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import PAYMENT
-from micro_projects.execution.project.models import Contract, Reversal
-from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.project.models import Reversal
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
@@ -104,19 +103,22 @@ def test_a_waiver_is_of_the_contract_it_was_given_for(works: Works, pages: Proje
     assert "连日暴雨" not in pages.read("", "/account")
 
 
+def due_later(works: Works, days: int) -> None:
+    with act():
+        contract = queries.contracts(works.project.id)[-1]
+        contract.planned_on = contract.planned_on or contract.ends_on
+        contract.ends_on += timedelta(days=days)
+
+
 def test_an_account_settled_with_an_earlier_waiver_reads_as_it_was_settled(
-    works: Works, pages: ProjectPages, monkeypatch: pytest.MonkeyPatch
+    works: Works, pages: ProjectPages
 ) -> None:
+    """As an earlier release left it: ten days late, paid whole, and no waiver but the first contract's."""
     waived_and_replaced(works, pages)
     works.pass_days(70)
-    waiver = settlement_queries.waiver
-
-    def of_the_first(contract: Contract) -> object:
-        return waiver(queries.contracts(contract.project_id)[0])
-
-    with monkeypatch.context() as earlier_release:
-        earlier_release.setattr(settlement_queries, "waiver", of_the_first)
-        works.verified(1).accepted().paid("milestone", 15_000, 1).settled()
+    due_later(works, 10)
+    works.verified(1).accepted().paid("milestone", 15_000, 1).settled()
+    due_later(works, -10)
     account = pages.read("", "/account")
     assert "连日暴雨" in account
     assert "¥75.00" not in account

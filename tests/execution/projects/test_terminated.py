@@ -12,10 +12,10 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries, waiting
+from micro_projects.execution.project.models import Pause, Variation
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
@@ -74,18 +74,38 @@ def test_a_pause_ends_with_its_project(works: Works, pages: ProjectPages) -> Non
     assert "没有恢复，合同提前结束" in pages.read("", "/plan")
 
 
-@pytest.mark.each_database
-def test_the_clock_ends_what_an_earlier_release_left_running(
-    works: Works, pages: ProjectPages, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    paused(works.to_execution(), pages)
-    pages.vary(1_000)
-    works.terminating()
-    with monkeypatch.context() as earlier_release:
-        earlier_release.setattr(termination_actions, "_end_what_runs", lambda *args: None)
-        assert "确认变更" not in pages.press("officer", "/terminate")
+def left_running(works: Works) -> None:
+    """The rows an earlier release left in a terminated project: a pause, a variation, a wait for an award."""
+    project, milestone = works.project, queries.milestone(works.project.id, 2)
     with act() as now:
-        waiting.begin(works.project, "award", "officer", now, due=now + timedelta(days=1))
+        until = works.today() + timedelta(days=30)
+        officer, worker = works.as_("officer").id, works.as_("worker1").id
+        pause = Pause(project_id=project.id, reason="冬季停工", by_id=officer, at=now, until_on=until)
+        variation = Variation(
+            project_id=project.id,
+            contract_id=milestone.contract_id,
+            milestone_id=milestone.id,
+            number=1,
+            amount=Money.yuan(1_000),
+            days=0,
+            scope=False,
+            council=False,
+            reason="现场变化",
+            proposed_by=worker,
+            proposed_at=now,
+            state="proposed",
+            state_since=now,
+        )
+        db.session.add_all([pause, variation])
+        waiting.begin(project, "award", "officer", now, due=now + timedelta(days=1))
+
+
+@pytest.mark.each_database
+def test_the_clock_ends_what_an_earlier_release_left_running(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().terminating()
+    pages.press("officer", "/terminate")
+    left_running(works)
+    assert "确认变更" not in pages.read("officer")
     assert "不能确认：项目已经终止" in pages.read("officer", "/variation")
     works.pass_days(2)
     assert queries.open_variation(works.project.id) is None
