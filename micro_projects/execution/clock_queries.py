@@ -24,7 +24,7 @@ from micro_projects.execution.project.models import (
     Wait,
 )
 from micro_projects.execution.project.queries import OPEN_VARIATIONS
-from micro_projects.execution.project.rules import REPORTED
+from micro_projects.execution.project.rules import BEING_ACCEPTED, REPORTED
 from micro_projects.execution.project.waiting import OF_RUNNING
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
@@ -52,7 +52,8 @@ def select_retention(today: Day) -> Select[*tuple[Any, ...]]:
     told = exists().where(DueWork.job == "project.retention", DueWork.key == cast(Project.id, Text))
     kept = (LedgerAccount.owner_id == Project.id) & (LedgerAccount.kind == "retention")
     query = select(Project.id, Project.retention_until).join(LedgerAccount, kept)
-    return query.where(LedgerAccount.balance > ZERO, Project.retention_until <= today, ~told)
+    over = (Project.retention_until <= today) & Project.state.not_in(BEING_ACCEPTED)
+    return query.where(LedgerAccount.balance > ZERO, over, ~told)
 
 
 def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:

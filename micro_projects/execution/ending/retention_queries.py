@@ -6,11 +6,13 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
+from flask_babel import gettext as _
 from sqlalchemy import func, select
 
 from micro_projects.community.places import queries as places
 from micro_projects.execution.project.models import Contract, Contractor, Mending, PaymentRequest, Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
+from micro_projects.execution.project.rules import BEING_ACCEPTED
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import ZERO, Money
@@ -44,6 +46,10 @@ def defects(project: Project, days: int) -> list[Open]:
     told: list[Defect] = [
         one for some in calls.emit("project_defects", "project", project.id) for one in some
     ]
+    if project.retention_until and project.state in BEING_ACCEPTED:
+        told.append(
+            Defect(project.id, _("验收被退回，要重新验收"), f"/projects/{project.code}/acceptance", None)
+        )
     in_order = sorted(told, key=lambda one: one.id)
     return [Open(one, places.due_after(one.since, days) if one.since else None) for one in in_order]
 

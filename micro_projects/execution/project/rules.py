@@ -13,6 +13,8 @@ RUNNING = ("contracted", "executing", "suspended", "acceptance", "rectifying", "
 """States in which a contractor may be paid for verified work."""
 REPORTED = ("contracted", "executing", "suspended", "acceptance", "rectifying")
 """States whose progress is disclosed every month (E2)."""
+BEING_ACCEPTED = ("acceptance", "rectifying")
+"""States in which no acceptance stands, though an earlier one may have begun the warranty."""
 
 
 def method(approved: Money, quotations_from: int) -> str:

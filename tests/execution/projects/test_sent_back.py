@@ -1,0 +1,61 @@
+"""A project that an upheld objection to E3 sends back while its account is drafted."""
+
+from __future__ import annotations
+
+import io
+import json
+from pathlib import Path
+
+import pytest
+
+from makers.objecting import Objecting, newest
+from makers.project_pages import ProjectPages
+from makers.projects import Works
+from makers.warranty import firm
+from micro_projects.community.places import queries as places
+from micro_projects.execution import checks
+from micro_projects.execution.firms import records
+from micro_projects.execution.funds import checks as ledger_checks
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.settlement import reply_actions
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.supervision.audits.flags import queries as flag_queries
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import run
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def drafted(works: Works) -> Works:
+    """Ten days late, which costs ¥80; the rest is paid."""
+    works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1).pass_days(70)
+    works.accepted().paid("milestone", 6_920, 2).pass_days(14)
+    return works
+
+
+def sent_back(works: Works, outcome: str = "substance") -> None:
+    people = Objecting(works)
+    people.decides(people.takes_up(people.letter(newest(works.project, "E3"), "procedure")), outcome)
+
+
+def all_holds(works: Works, folder: Path) -> None:
+    works.pass_days(1)
+    assert [found for check in (*checks.CHECKS, *ledger_checks.CHECKS) for found in check()] == []
+    year, said = folder / "year.zip", io.StringIO()
+    year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    assert run([str(year), "--json", "--lang", "en"], said, io.StringIO()) == 0
+    assert json.loads(said.getvalue())["findings"] == []
+
+
+def test_no_retention_goes_back_before_the_work_is_accepted_anew(works: Works, pages: ProjectPages) -> None:
+    sent_back(drafted(works))
+    works.pass_days(370)
+    with pytest.raises(Refused, match="not_payable"):
+        works.requested("retention", 200)
+    assert "质保期满了" not in pages.letters("contractor1")
+    assert "验收被退回" in pages.read("", "/warranty")
+    works.accepted().settled().pass_days(370)
+    assert "质保期满了" in pages.letters("contractor1")
+    works.paid("retention", 200)
