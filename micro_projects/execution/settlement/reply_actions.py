@@ -23,6 +23,7 @@ from micro_projects.execution.settlement import rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
@@ -180,6 +181,7 @@ def _reply(
     what: str = "",
 ) -> None:
     """Take the step, pass the turn on with its own limit, and say so in public."""
+    require(project.state == "settling", WRONG_STATE)
     for turn in ("reply_account", "answer_account", "decide_account"):
         waiting.meet(project, turn, now)
     if what:

@@ -142,7 +142,7 @@ def decide(code: str) -> Any:
     """Somebody who took no part ends it."""
     project, form = queries.project(code), forms.Decide()
     draft, points = settlement_queries.drafted(project.id)
-    between(form.met_on, project.state_since, now())
+    between(form.met_on, min(project.state_since, (draft or project).state_since), now())
 
     def do(at: Any) -> None:
         met = form.met_on.data if form.how.data == "meeting" else None

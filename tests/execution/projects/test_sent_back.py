@@ -49,6 +49,33 @@ def all_holds(works: Works, folder: Path) -> None:
     assert json.loads(said.getvalue())["findings"] == []
 
 
+def test_the_draft_rests_and_is_settled_with_the_delay_it_had(
+    works: Works, pages: ProjectPages, tmp_path: Path
+) -> None:
+    sent_back(drafted(works))
+    with pytest.raises(Refused, match="wrong_state"), act() as now:
+        reply_actions.dispute(works.as_("contractor1"), works.project, {"delay": "有五天停电"}, now)
+    works.pass_days(30)
+    account = pages.read("contractor1", "/account")
+    assert "重新验收的公示期满后接着核对" in account
+    assert "等承接单位核对" not in account
+    works.accepted().settled()
+    assert ledger.total(works.project.id, "penalty") == Money.yuan(80)
+    all_holds(works, tmp_path)
+
+
+def test_the_draft_ends_with_a_project_terminated_meanwhile(
+    works: Works, pages: ProjectPages, tmp_path: Path
+) -> None:
+    sent_back(drafted(works))
+    works.terminating().paid("milestone", 80, 2, "rest")
+    pages.press("officer", "/terminate")
+    all_holds(works, tmp_path)
+    account = pages.read("", "/account")
+    assert "决算草案不再有效" in account
+    assert "等承接单位核对" not in account
+
+
 def test_no_retention_goes_back_before_the_work_is_accepted_anew(works: Works, pages: ProjectPages) -> None:
     sent_back(drafted(works))
     works.pass_days(370)
