@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
@@ -49,6 +49,11 @@ class Acceptance(Base):
     """Who signed the hand-over for the maintainer."""
     signed_on: Mapped[date | None]
     in_use_on: Mapped[date | None]
+
+    @classmethod
+    def did_not_pass(cls) -> ColumnElement[bool]:
+        """Something had to be mended: an item of its list, or what an upheld objection named."""
+        return cls.failed_at.is_not(None) | (cls.because == "substance")
 
 
 class CheckItem(HasState, Base):

@@ -49,7 +49,7 @@ def _records(contractor_ids: Sequence[int]) -> Executable:
             select(func.count())
             .select_from(Acceptance)
             .join(Contract, Contract.project_id == Acceptance.project_id)
-            .where(Acceptance.failed_at.is_not(None), _during(Acceptance.requested_at))
+            .where(Acceptance.did_not_pass(), _during(Acceptance.requested_at))
         ),
         _findings(),
         _of(_evaluated(Evaluation.answers)),

@@ -86,3 +86,10 @@ def test_no_retention_goes_back_before_the_work_is_accepted_anew(works: Works, p
     works.accepted().settled().pass_days(370)
     assert "质保期满了" in pages.letters("contractor1")
     works.paid("retention", 200)
+
+
+def test_the_acceptance_counts_as_one_that_failed(works: Works) -> None:
+    sent_back(drafted(works))
+    works.accepted()
+    assert records.records([firm(works, 1).id])[firm(works, 1).id].failed == 1
+    assert [one.failed for one in flag_queries.projects([places.place("FT-LH").path], {})] == [1]

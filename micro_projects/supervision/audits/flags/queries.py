@@ -113,7 +113,7 @@ def _projects(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .add_columns(
             varied.with_only_columns(func.sum(func.abs(Variation.amount))).label("varied"),
             varied.with_only_columns(func.count()).label("variations"),
-            checked.where(Acceptance.failed_at.is_not(None)).label("failed"),
+            checked.where(Acceptance.did_not_pass()).label("failed"),
             checked.where(Acceptance.confirmed_at.is_not(None)).label("passed"),
         )
         .select_from(Project)
