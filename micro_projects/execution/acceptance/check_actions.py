@@ -91,6 +91,7 @@ def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime
     permit(by, "project.accept", project.place_id, project.path)
     acceptance = _in_hand(project)
     require(by.id != acceptance.requested_by, refusals.OWN_WORK)
+    parties.require_apart(by, project)
     if acceptance.cosigned_by is not None:
         acceptance.cosigned_by = acceptance.cosigned_at = None
         db.session.flush()

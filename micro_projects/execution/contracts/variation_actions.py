@@ -204,6 +204,7 @@ def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) ->
     """The officer does not confirm, with a reason."""
     permit(by, "project.decide_variation", project.place_id, project.path)
     variation = found(queries.open_variation(project.id), refusals.NO_SUCH_PART)
+    parties.require_apart(by, project)
     _require_decided(project, variation)
     require(reason.strip(), refusals.REASON_NEEDED)
     variation.decided_by, variation.decided_reason = by.id, reason

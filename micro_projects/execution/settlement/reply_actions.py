@@ -70,6 +70,7 @@ def answer(
     permit(by, "project.answer_account", project.place_id, project.path)
     draft = found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     require(by.id != draft.replied_by, refusals.OWN_WORK)
+    parties.require_apart(by, project)
     points = settlement_queries.points(draft.id)
     rules.DRAFT.target(draft.state, "answer")
     require(all(answers.get(p.about, "").strip() for p in points), rules.EACH_ANSWERED)

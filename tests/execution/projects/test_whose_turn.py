@@ -1,0 +1,61 @@
+"""Who is asked, and who stands aside, when work is accepted and its account agreed on."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from makers.project_pages import ProjectPages
+from makers.projects import SUPERVISOR, Works
+from makers.visits import Visits
+from makers.warranty import firm
+from micro_projects.execution import desk_queries
+from micro_projects.execution.acceptance import impression_actions
+from micro_projects.execution.project import queries
+from micro_projects.execution.project.models import BidderTie
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def paid_and_accepted(works: Works) -> Works:
+    works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1)
+    return works.accepted().paid("milestone", 7_000, 2)
+
+
+def disputed(works: Works, pages: ProjectPages) -> None:
+    paid_and_accepted(works).pass_days(14)
+    pages.press("contractor1", "/account/dispute", work="少算了一项")
+
+
+def insisted(pages: ProjectPages, answers: str) -> None:
+    pages.press(answers, "/account/answer", work="没有少算")
+    pages.press("contractor1", "/account/insist", text="有签证单")
+
+
+def tied(works: Works, login: str) -> None:
+    """As an opening finds it."""
+    invitation, person = queries.procurement(works.project.id), works.as_(login).id
+    assert invitation is not None
+    tie = {"contractor_id": firm(works, 1).id, "person_id": person, "role": "officer", "why": "phone"}
+    with act() as now:
+        db.session.add(BidderTie(procurement_id=invitation.id, at=now, **tie))
+
+
+def asked(pages: ProjectPages, login: str) -> tuple[bool, bool, bool]:
+    """To decide: on the desk, by letter, by a button."""
+    desk = [row.what for row in desk_queries.waiting_for(pages.works.as_(login))]
+    button = "/account/decide" in pages.opens(login, "/account").html
+    return "decide_account" in desk, "请您在" in pages.letters(login), button
+
+
+def test_nor_refuses_a_variation_or_rejects_an_item(works: Works, pages: ProjectPages) -> None:
+    tied(works.to_execution(), "officer2")
+    pages.vary(-500)
+    pages.press("officer2", "/variation/refuse", 403, reason="不该核减")
+    pages.press("officer", "/variation/refuse", reason="不该核减")
+    works.pass_days(1)
+    works.verified(1, 2).asked_to_accept()
+    pages.press("officer2", "/acceptance/reject", 403, number="0", text="还有毛病")
