@@ -23,10 +23,12 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.project.models import (
+    Award,
+    BidderTie,
     Contract,
     Contractor,
     Mending,
@@ -35,6 +37,7 @@ from micro_projects.execution.project.models import (
     Project,
     Quotation,
     Reversal,
+    SettlementDraft,
     Wait,
 )
 from micro_projects.extensions import db
@@ -92,6 +95,8 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
             Wait.what != "draw_evaluation",  # it stands there as a lot
             or_(Wait.what != "request_acceptance", ~unfinished),
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
+            or_(Wait.what != "decide_account", ~_took_part(actor.id)),
+            or_(Wait.what.not_in(("answer_account", "decide_account")), ~_has_interest(actor.id)),
         )
     )
     if "finance" not in actor.roles:
@@ -128,6 +133,32 @@ def _had_a_hand(person_id: int) -> ColumnElement[bool]:
         or_(PaymentRequest.released_by == person_id, PaymentRequest.requested_by == person_id),
     )
     return or_(proposed, paid)
+
+
+def _took_part(person_id: int) -> ColumnElement[bool]:
+    """Whether somebody answered the project's account, or did anything about the project by its journal."""
+    answered = exists().where(
+        SettlementDraft.project_id == Wait.project_id, SettlementDraft.answered_by == person_id
+    )
+    did = exists().where(
+        JournalEntry.person_id == person_id,
+        JournalEntry.subject_id == Wait.project_id,
+        JournalEntry.subject_kind == "project",
+    )
+    return or_(answered, did)
+
+
+def _has_interest(person_id: int) -> ColumnElement[bool]:
+    """Whether somebody proposed the project, or was found tied to its firm."""
+    tied = exists().where(
+        Award.project_id == Wait.project_id,
+        Award.cancelled_at.is_(None),
+        Procurement.project_id == Wait.project_id,
+        BidderTie.procurement_id == Procurement.id,
+        BidderTie.contractor_id == Award.contractor_id,
+        BidderTie.person_id == person_id,
+    )
+    return or_(Project.author_id == person_id, tied)
 
 
 def _of_firm(person_id: int) -> ColumnElement[bool]:

@@ -36,6 +36,9 @@ TO_REINSPECT = N_("项目“%(title)s”的“%(item)s”已整改，请在%(at)
 IMPRESSION_ANSWERED = N_("您说项目“%(title)s”用着有毛病，社区已经答复。")
 ACCOUNT_DRAFTED = N_("项目“%(title)s”的决算草案已生成，请在%(at)s前核对：同意，或写明哪里不对。")
 ACCOUNT_DISPUTED = N_("项目“%(title)s”的承接单位对决算草案有不同意见，请在%(at)s前逐条答复。")
+ACCOUNT_INSISTED = N_(
+    "项目“%(title)s”的承接单位不接受对决算的答复。您没有经手过这个项目，请您在%(at)s前裁定。"
+)
 ACCOUNT_ANSWERED = N_("您的单位对项目“%(title)s”决算的意见有了答复，请看决算页。")
 PENALTY_WAIVED = N_("项目“%(title)s”的逾期违约金由%(was)s减为%(stands)s，理由见决算页。")
 TO_SAY_ITS_SIDE = N_("有人提请终止项目“%(title)s”，您的单位可以在%(at)s前说明情况，议事会表决时会看到。")

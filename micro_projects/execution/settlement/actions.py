@@ -19,7 +19,7 @@ from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import ACCOUNT_DRAFTED, TO_ASK_IN_TIME, TO_ASK_LEFT, url
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Contract, Project, Settlement, SettlementDraft
-from micro_projects.execution.settlement import claims, rules
+from micro_projects.execution.settlement import claims, reply_actions, rules
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.claims import earned
 from micro_projects.execution.settlement.claims import owed as owed
@@ -75,6 +75,8 @@ def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
         firm = queries.firm_person(parties.contract_in_force(project).contractor_id)
         words = say(ACCOUNT_DRAFTED, title=project.title, at=draft.due_at)
         inbox.send([firm], words, f"/projects/{project.code}/account", now)
+    elif draft.state in rules.TURNS:
+        reply_actions.tell_office(project, draft, now)
     words = say(TAKEN_UP, code=project.code, title=project.title)
     disclose(
         project, "moved", words, now, {"became": project.state, "project": project.code, "was": "accepted"}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import date, datetime
 from typing import Any
 
@@ -13,10 +13,15 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
-from micro_projects.execution.project import parties, queries, refusals, waiting
+from micro_projects.execution.project import asked_queries, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import ACCOUNT_ANSWERED, ACCOUNT_DISPUTED, PENALTY_WAIVED
+from micro_projects.execution.project.letters import (
+    ACCOUNT_ANSWERED,
+    ACCOUNT_DISPUTED,
+    ACCOUNT_INSISTED,
+    PENALTY_WAIVED,
+)
 from micro_projects.execution.project.models import PenaltyWaiver, Project, SettlementDraft, SettlementPoint
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules
@@ -59,8 +64,7 @@ def dispute(by: Actor, project: Project, points: Mapping[str, str], now: datetim
     )
     draft.replied_by = by.id
     _reply(by, project, draft, "dispute", now, holder="officer", what="answer_account")
-    officers = [h.person_id for h in people.holders(project.path, now, ("officer",))]
-    inbox.send(officers, say(ACCOUNT_DISPUTED, title=project.title, at=draft.due_at), _url(project), now)
+    tell_office(project, draft, now)
 
 
 def answer(
@@ -90,6 +94,7 @@ def insist(by: Actor, project: Project, text: str, now: datetime) -> None:
     require(text.strip(), refusals.REASON_NEEDED)
     draft.insisted = text
     _reply(by, project, draft, "insist", now, holder="officer", what="decide_account")
+    tell_office(project, draft, now)
 
 
 def decide(
@@ -105,8 +110,8 @@ def decide(
     permit(by, "project.decide_account", project.place_id, project.path)
     draft = found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, "decide")
-    took_part = by.id == draft.answered_by or settlement_queries.took_part(project.id, by.id)
-    require(not took_part, rules.TOOK_PART)
+    require(not _took_part(project, draft, by.id), rules.TOOK_PART)
+    parties.require_apart(by, project)
     require(text.strip(), refusals.REASON_NEEDED)
     require(how in rules.DECIDED, refusals.NO_SUCH_PART)
     require(how == "decision" or met_on is not None, rules.NO_MEETING_DAY)
@@ -209,6 +214,25 @@ def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
         SAID[draft.state], code=project.code, title=project.title, at=draft.due_at, penalty=late.stands
     )
     disclose(project, "account_reply", words, now, facts)
+
+
+def _took_part(project: Project, draft: SettlementDraft, person_id: int) -> bool:
+    return person_id == draft.answered_by or settlement_queries.took_part(project.id, person_id)
+
+
+def free_of(project: Project, draft: SettlementDraft, person_ids: Iterable[int]) -> set[int]:
+    """Who of them need not stand aside from an office's turn: for an interest, or, to decide, for having taken part."""
+    apart = set(person_ids) - asked_queries.interested(project.id)
+    return {one for one in apart if draft.state != "insisted" or not _took_part(project, draft, one)}
+
+
+def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None:
+    """It is an office's turn: the officers who may take it are told; where none may, the district."""
+    letter = ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED
+    for role in ("officer", "district"):
+        if free := free_of(project, draft, (h.person_id for h in people.holders(project.path, now, (role,)))):
+            inbox.send(free, say(letter, title=project.title, at=draft.due_at), _url(project), now)
+            return
 
 
 def _tell_firm(project: Project, draft: SettlementDraft, now: datetime) -> None:

@@ -38,6 +38,7 @@ def account(code: str) -> Any:
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),
         firm=by is not None and whole.contractor is not None and whole.contractor.person_id == by.person_id,
+        stands_aside=lambda: draft and not actions.free_of(project, draft, [me().id]),
         too_late=project.state == "settling"
         and draft
         and draft.state in rules.SILENT

@@ -88,6 +88,20 @@ def test_no_retention_goes_back_before_the_work_is_accepted_anew(works: Works, p
     works.paid("retention", 200)
 
 
+def test_a_meeting_held_before_still_ends_the_disagreement(works: Works, pages: ProjectPages) -> None:
+    drafted(works)
+    pages.press("contractor1", "/account/dispute", delay="有五天停电")
+    pages.press("officer", "/account/answer", delay="没有停电")
+    pages.press("contractor1", "/account/insist", text="有证明")
+    met = works.today()
+    sent_back(works, "procedure")
+    works.accepted().pass_days(14)
+    letters = pages.letters("district")
+    pages.press("district", "/account/decide", how="meeting", met_on=met.isoformat(), text="照旧")
+    assert pages.waits() == ["settle"]
+    assert "请您在" in letters  # the second officer took part by upholding the objection
+
+
 def test_the_acceptance_counts_as_one_that_failed(works: Works) -> None:
     sent_back(drafted(works))
     works.accepted()

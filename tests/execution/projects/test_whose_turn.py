@@ -51,6 +51,31 @@ def asked(pages: ProjectPages, login: str) -> tuple[bool, bool, bool]:
     return "decide_account" in desk, "请您在" in pages.letters(login), button
 
 
+def test_an_officer_who_took_no_part_is_asked_to_decide(works: Works, pages: ProjectPages) -> None:
+    disputed(works, pages)
+    insisted(pages, "officer")
+    assert asked(pages, "officer") == (False, False, False)
+    assert asked(pages, "officer2") == (True, True, True)
+    assert asked(pages, "district") == (False, False, True)
+
+
+def test_the_district_is_asked_where_every_officer_took_part(works: Works, pages: ProjectPages) -> None:
+    disputed(works, pages)
+    insisted(pages, "officer2")
+    assert asked(pages, "officer2") == (False, False, False)
+    assert asked(pages, "district") == (False, True, True)
+
+
+def test_who_is_tied_to_the_firm_neither_answers_nor_decides(works: Works, pages: ProjectPages) -> None:
+    disputed(works, pages)
+    tied(works, "officer2")
+    pages.press("officer2", "/account/answer", 403, work="少算了")
+    insisted(pages, "officer")
+    pages.press("officer2", "/account/decide", 403, how="decision", text="少算了")
+    assert asked(pages, "officer2") == (False, False, False)
+    assert asked(pages, "district") == (False, True, True)
+
+
 def test_nor_refuses_a_variation_or_rejects_an_item(works: Works, pages: ProjectPages) -> None:
     tied(works.to_execution(), "officer2")
     pages.vary(-500)
