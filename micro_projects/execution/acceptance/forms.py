@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from wtforms import BooleanField, IntegerField, RadioField, SelectField, StringField, TextAreaField
@@ -32,6 +33,11 @@ def ticks(items: Sequence[CheckItem]) -> Any:
 def ticked(form: Any) -> dict[int, str]:
     """What was chosen, by the items' numbers."""
     return {int(f.name.removeprefix("item")): f.data for f in form if f.name.startswith("item") and f.data}
+
+
+def said_to_fail(item: CheckItem) -> bool:
+    """Whether the list that was sent calls an item not good, though it may have no field for it any more."""
+    return request.form.get(f"item{item.number}") == "failed"
 
 
 def asking_for_photo(form: Any, item: CheckItem) -> Any:

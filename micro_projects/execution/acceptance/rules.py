@@ -122,6 +122,11 @@ PHOTO_NEEDED = Refusal(
 NOTHING_TICKED = Refusal(
     "nothing_ticked", N_("一项也没有选。"), N_("请在看过的项目上选“合格”或“不适用”。"), 422
 )
+TICKED_MEANWHILE = Refusal(
+    "ticked_meanwhile",
+    N_("您选了第%(number)d项不合格，别的监督员刚刚记下这一项没有问题；您选的都还没有登记。"),
+    N_("仍然认为不合格的，请先点这一项后面的“我看不合格”；否则再提交一次。"),
+)
 NOT_HEARD = Refusal(
     "impressions_over",
     N_("现在不收使用感受：从申请验收到验收公示期满才收。"),

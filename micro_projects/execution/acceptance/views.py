@@ -21,6 +21,7 @@ from micro_projects.execution.acceptance.forms import (
     MendForm,
     RejectForm,
     asking_for_photo,
+    said_to_fail,
     ticked,
     ticks,
 )
@@ -29,7 +30,7 @@ from micro_projects.execution.project import page_queries, parties, queries, ref
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import Accept, RequestAcceptance
 from micro_projects.execution.project.models import Acceptance, Project
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import Refused, found
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web import paging
@@ -108,25 +109,34 @@ def _newest(project: Project) -> Acceptance:
 def cosign(code: str) -> Any:
     """A supervisor's list: what is good is ticked at once, what is not is told one by one, with a photo."""
     project = queries.project(code)
-    items = queries.check_items(_newest(project).id)
+    newest = _newest(project)
+    items = queries.check_items(newest.id)
     form = ticks([one for one in items if one.state == "waiting"])
     chosen = ticked(form)
     wrong = [number for number, kind in chosen.items() if kind == "failed"]
     good = {number: kind for number, kind in chosen.items() if kind != "failed"}
-    if wrong and not good and form.validate():
+    overruled = [one.number for one in items if one.state in rules.TICKS and said_to_fail(one)]
+    if wrong and not (good or overruled) and form.validate():
         return redirect(url_for("projects.fail_item", code=code, number=wrong[0]), 303)
     left = len(good) < sum(one.state == "waiting" for one in items)
     follow = url_for("projects.fail_item", code=code, number=wrong[0]) if wrong else ""
+
+    def do(at: Any) -> None:
+        if overruled and newest.cosigned_at is None:
+            raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
+        checking.tick(me(), project, good, at)
+
     return answer(
         project,
         "project.cosign",
         form,
-        lambda at: checking.tick(me(), project, good, at),
+        do,
         title=_("逐项验收"),
         states=("acceptance", "rectifying"),
         template="execution/acceptance/cosign.html",
         back=follow or (url_for("projects.cosign", code=code) if left else ""),
         items=items,
+        open_to_fault=rules.TICKS if newest.cosigned_at is None else (),
         words=rules.ITEM_STATES,
         tones=rules.ITEM_TONES,
     )

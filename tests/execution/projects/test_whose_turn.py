@@ -84,3 +84,17 @@ def test_nor_refuses_a_variation_or_rejects_an_item(works: Works, pages: Project
     works.pass_days(1)
     works.verified(1, 2).asked_to_accept()
     pages.press("officer2", "/acceptance/reject", 403, number="0", text="还有毛病")
+
+
+def test_a_fault_is_not_lost_to_the_tick_of_somebody_quicker(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1, 2).asked_to_accept()
+    people, at = Visits(works.app, works.clock), f"/projects/{works.code}/acceptance"
+    tab, rest = people.opens(SUPERVISOR, f"{at}/cosign"), works.items("waiting")[1:]
+    works.looked_at(*rest)
+    page = people.presses(
+        SUPERVISOR, tab, "/cosign", 409, item1="failed", **{f"item{n}": "passed" for n in rest}
+    )
+    assert "第1项" in page.text
+    assert f"{at}/items/1/fail" in page.html
+    assert page.form("/cosign", frozenset()).values[f"item{rest[0]}"] == "passed"
+    assert works.failed(1).looked_at().project.state == "rectifying"
