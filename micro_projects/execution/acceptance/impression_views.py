@@ -8,6 +8,7 @@ from typing import Any
 from flask import url_for
 from flask_babel import gettext as _
 
+from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.acceptance import impression_actions as actions
 from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.acceptance.forms import AnswerForm, ImpressionForm
@@ -49,13 +50,14 @@ def answer_impression(code: str, token: str) -> Any:
     """What the community does about a fault somebody named."""
     project, form = queries.project(code), AnswerForm()
     said = acceptance_queries.impression(project.id, token)
+    hidden = conduct.standing_of({"impression": [said.id]})["impression", said.id].hidden
     return answer(
         project,
         "project.answer_impression",
         form,
         lambda at: actions.answer_impression(me(), project, said, form.text.data or "", at),
         title=_("答复居民说的毛病"),
-        lede=_("居民说：%(text)s", text=said.text),
+        lede="" if hidden else _("居民说：%(text)s", text=said.text),
         label=_("答复"),
         back=url_for("projects.acceptance", code=code, _anchor="impressions"),
     )

@@ -95,8 +95,9 @@ def meet(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:
 
 
 def meet_all(project: Project, now: datetime) -> None:
-    """Nothing is waited for any more, but what firms may still ask for or have to pay back."""
-    open_ = (Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.not_in(OF_FIRMS))
+    """Nothing is waited for any more, but what firms may ask for or have to pay back, and answers to residents."""
+    stays = (*OF_FIRMS, "answer_impression")
+    open_ = (Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.not_in(stays))
     db.session.execute(update(Wait).where(*open_).values(met_at=now))
 
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import sqlalchemy as sa
 
+from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct import review_actions, review_queries
@@ -245,7 +246,7 @@ def test_residents_say_how_it_is_in_use_and_a_fault_is_answered(works: Works) ->
 def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     finished(works)
     with act() as now:
-        impressions.say_impression(works.as_("resident10"), works.project, "某某是骗子", False, None, now)
+        impressions.say_impression(works.as_("resident10"), works.project, "某某是骗子", True, None, now)
         token = acceptance_queries.impressions(works.project.id, 0, 1)[0].standing.token
     path = f"/projects/{works.code}/acceptance"
     assert "某某是骗子" in client.get(path).get_data(as_text=True)
@@ -260,3 +261,6 @@ def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     page = client.get(path).get_data(as_text=True)
     assert "某某是骗子" not in page
     assert "这条发言已隐藏" in page
+    worker, answering = ProjectPages(works), f"/impressions/{token}/answer"
+    assert answering in worker.opens("worker1", "/acceptance").html  # its fault is still waited for
+    assert "某某是骗子" not in worker.read("worker1", answering)

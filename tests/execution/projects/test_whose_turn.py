@@ -98,3 +98,16 @@ def test_a_fault_is_not_lost_to_the_tick_of_somebody_quicker(works: Works, pages
     assert f"{at}/items/1/fail" in page.html
     assert page.form("/cosign", frozenset()).values[f"item{rest[0]}"] == "passed"
     assert works.failed(1).looked_at().project.state == "rectifying"
+
+
+def test_a_fault_that_a_resident_named_is_waited_for_after_the_account(
+    works: Works, pages: ProjectPages
+) -> None:
+    paid_and_accepted(works)
+    with act() as now:
+        impression_actions.say_impression(works.as_("resident10"), works.project, "夜里不亮", True, None, now)
+    works.settled()
+    assert pages.waits() == ["answer_impression"]
+    [tail] = re.findall(r'/impressions/[^"]+/answer', pages.opens("worker1", "/acceptance").html)
+    pages.press("worker1", tail, text="本周装灯")
+    assert pages.waits() == []
