@@ -26,7 +26,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
-from micro_projects.execution.project.models import Contractor, PaymentRequest
+from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.statements import another, built_once
 from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, Line, Paid
@@ -75,8 +75,9 @@ _NEVER = cast(null(), PaymentRequest.requested_at.type)
 
 
 def _bids(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
-    """Quotations opened, and who won."""
-    won = exists().where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None))
+    """Quotations opened, and who won: also a firm that signed and was replaced."""
+    signed = exists().where(Contract.project_id == Award.project_id, Contract.award_id == Award.id)
+    won = exists().where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None) | signed)
     columns = (
         SubjectRow.code,
         place_name(),

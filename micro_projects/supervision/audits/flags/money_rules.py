@@ -119,7 +119,7 @@ def invitations(bids: Iterable[Bid]) -> list[list[Bid]]:
     return [
         sorted(found[number], key=lambda bid: (bid.amount.fen, bid.firm_id))
         for number in sorted(found)
-        if sum(bid.won for bid in found[number]) == 1
+        if any(bid.won for bid in found[number])
     ]
 
 

@@ -8,8 +8,10 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
+    BigInteger,
     Executable,
     Exists,
+    ScalarSelect,
     Select,
     String,
     and_,
@@ -37,6 +39,7 @@ from micro_projects.execution.project.models import (
     Contract,
     Contractor,
     Evaluation,
+    Milestone,
     Project,
     Variation,
 )
@@ -94,13 +97,26 @@ def packs(paths: Sequence[str]) -> dict[int, Pack]:
 
 def projects(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[flag_rules.Project]:
     """What the flags look at of each project, newest first: one statement."""
-    return [_project(row, by_cycle) for row in db.session.execute(*_projects(paths))]
+    return contracted_and_whole(paths, by_cycle)[0]
+
+
+def contracted_and_whole(
+    paths: Sequence[str], by_cycle: dict[int, Pack]
+) -> tuple[list[flag_rules.Project], list[flag_rules.Project]]:
+    """The same twice: with the contract in force, and with what replaced firms earned added to it."""
+    rows = [(_project(row, by_cycle), row.before) for row in db.session.execute(*_projects(paths))]
+    return [p for p, _ in rows], [
+        p._replace(contract=p.contract + Money(int(before))) if p.contract and before else p
+        for p, before in rows
+    ]
 
 
 @built_once
 def _projects(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
     varied = select(Variation.amount).where(
-        Variation.project_id == Project.id, Variation.effective_at.is_not(None)
+        Variation.project_id == Project.id,
+        Variation.contract_id == Contract.id,
+        Variation.effective_at.is_not(None),
     )
     checked = select(func.count()).where(Acceptance.project_id == Project.id)
     return (
@@ -115,6 +131,7 @@ def _projects(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
             varied.with_only_columns(func.count()).label("variations"),
             checked.where(Acceptance.did_not_pass()).label("failed"),
             checked.where(Acceptance.confirmed_at.is_not(None)).label("passed"),
+            _earned_before().label("before"),
         )
         .select_from(Project)
         .join(SubjectRow, SubjectRow.id == Project.id)
@@ -127,6 +144,15 @@ def _projects(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .order_by(Project.id.desc())
         .limit(LOOKED_AT)
     )
+
+
+def _earned_before() -> ScalarSelect[int]:
+    """In fen, the verified milestones of a project's ended contracts, with their share of the advance."""
+    ended = another(Contract, "ended")
+    fen = cast(Milestone.amount, BigInteger) + cast(ended.advance, BigInteger) * Milestone.weight // 100
+    verified = func.sum(fen).filter(Milestone.state == "verified")  # here, so that they are found by contract
+    query = select(verified).join_from(ended, Milestone, Milestone.contract_id == ended.id)
+    return query.where(ended.project_id == Project.id, ended.ended_at.is_not(None)).scalar_subquery()
 
 
 def _compared() -> Exists:

@@ -175,7 +175,7 @@ def found(paths: Sequence[str], now: datetime) -> list[Flag]:
 def looked(paths: Sequence[str], now: datetime) -> Looked:
     """The same, and how far back it goes: eight statements, whatever the number of rows."""
     packs, windows = flag_queries.cycles(paths)
-    projects = flag_queries.projects(paths, packs)
+    projects, whole = flag_queries.contracted_and_whole(paths, packs)
     money = money_queries.money(paths, now)
     channels, last_minute = flag_queries.counts(paths, windows)
     notices = flag_queries.posted(paths)
@@ -190,7 +190,7 @@ def looked(paths: Sequence[str], now: datetime) -> Looked:
         "same_firm": flag_rules.same_firm(projects),
         "split": flag_rules.split(projects, {one.code for one in projects if one.compared}),
         "varied": flag_rules.varied(projects),
-        "dear": flag_rules.dear(projects),
+        "dear": flag_rules.dear(whole),
         "paper": flag_rules.paper(channels),
         "late": late,
         "last_minute": last_minute,
