@@ -124,15 +124,16 @@ def guidance(found: Sequence[Past], text: str) -> Guidance | None:
 
 
 _DIGITS = {char: n for n, char in enumerate("零一二三四五六七八九")} | {"两": 2}  # zh only
-_NUMBER = r"(\d+(?:\.\d{1,3})?|[零一二两三四五六七八九十百]+)\s*"  # zh only
+_POWERS = {"十": 10, "百": 100, "千": 1000}  # zh only
+_NUMBER = r"(\d+(?:,\d{3})*(?:\.\d{1,3})?|(?<!\d)[零一二两三四五六七八九十百千万]+)\s*"  # zh only
 
 
 def number_of(text: str, unit: str) -> int | None:
     """How many of a unit a text speaks of first, in thousandths: “装四张”, “10 张”, “180米”."""
     met = re.search(_NUMBER + re.escape(unit), text)
-    if met is None:
+    if met is None or "万" in met[1]:  # zh only
         return None
-    typed = met[1]
+    typed = met[1].replace(",", "")
     if typed[0].isdigit():
         whole, _, part = typed.partition(".")
         return int(whole[:9]) * 1000 + int(part.ljust(3, "0") or 0) or None
@@ -140,11 +141,11 @@ def number_of(text: str, unit: str) -> int | None:
 
 
 def _chinese(written: str) -> int:
-    """Up to 999, as people write it: 四, 十二, 二十, 一百零五."""
+    """Up to 9,999, as people write it: 四, 十二, 二十, 一百零五."""
     total = digit = 0
     for char in written:
-        if char in ("十", "百"):
-            total += (digit or 1) * (10 if char == "十" else 100)
+        if char in _POWERS:
+            total += (digit or 1) * _POWERS[char]
             digit = 0
         else:
             digit = _DIGITS[char]
