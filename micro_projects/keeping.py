@@ -6,9 +6,10 @@ database, so every file the copy names is there.
 
 from __future__ import annotations
 
+import filecmp
 import shutil
 import sqlite3
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 from urllib.parse import quote
 
@@ -30,6 +31,11 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 NOT_EMPTY = Refusal("not_empty", N_("目标数据库里已有数据，没有恢复。"), N_("请换一个空的数据库再恢复。"))
 NO_BACKUP = Refusal("no_backup", N_("这个文件夹里没有备份。"), N_("请指定 backup 命令写出的文件夹。"), 422)
+NOTHING_THERE = Refusal(
+    "nothing_to_back_up",
+    N_("这个数据库是空的，没有备份。"),
+    N_("请核对 MICRO_PROJECTS_HOME 和 MICRO_PROJECTS_DATABASE_URL：要和正在运行的程序用的一样。"),
+)
 NOT_WHOLE = Refusal("not_whole", N_("备份不完整，没有恢复：%(what)s"), N_("请换一份备份。"))
 
 OTHER_KIND = Refusal(
@@ -51,27 +57,37 @@ KINDS = (SQLITE, POSTGRES)
 
 
 def back_up(app: Flask, folder: Path) -> None:
-    """Copy database and stored files into `folder`; the database's copy has its name only once it is whole."""
+    """Copy database and stored files into `folder`; the database's copy has its name only once all is there.
+
+    One that fails gives its room back: the running database may lie on the same disk.
+    """
+    engine, new = db.engine, not folder.exists()
+    require(not migrating.is_empty(engine), NOTHING_THERE)
     folder.mkdir(parents=True, exist_ok=True)
-    engine = db.engine
     kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
     unfinished = kept.with_name(f"{kept.name}.part")
     unfinished.unlink(missing_ok=True)
-    if engine.dialect.name == "sqlite":
-        with closing(_open(engine)) as source, closing(sqlite3.connect(unfinished)) as target:
-            source.backup(target)
-            target.execute("PRAGMA journal_mode=DELETE")  # one file, to be read wherever it is kept
-    else:
-        postgresql_tools.dump(engine, unfinished)
+    try:
+        if engine.dialect.name == "sqlite":
+            with closing(_open(engine)) as source, closing(sqlite3.connect(unfinished)) as target:
+                source.backup(target)
+                target.execute("PRAGMA journal_mode=DELETE")  # one file, to be read wherever it is kept
+        else:
+            postgresql_tools.dump(engine, unfinished)
+        _copy_files(storage.store(), Folder(folder / "files"))
+    except BaseException:
+        unfinished.unlink(missing_ok=True)
+        if new:
+            shutil.rmtree(folder, ignore_errors=True)
+        raise
     unfinished.replace(kept)
-    _copy_files(storage.store(), Folder(folder / "files"))
 
 
 def restore(app: Flask, folder: Path) -> Log | None:
     """Bring a back-up into an empty database and check its log; refused when the target holds anything.
 
     What was withheld since the back-up is withheld again before anything is served. When the signer remembers more
-    than the back-up holds, a new log begins, and is returned.
+    than the back-up holds, a new log begins, and is returned. Unless the files came too, the database stays empty.
     """
     engine = db.engine
     kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
@@ -81,8 +97,6 @@ def restore(app: Flask, folder: Path) -> Log | None:
         _restore_sqlite(engine, kept)
     else:
         _restore_postgres(engine, kept)
-    if (folder / "files").is_dir():
-        _copy_files(Folder(folder / "files"), storage.store())
     if not schema.is_newest(engine):
         migrating.upgrade(engine)
     begun = _go_on(app)
@@ -95,13 +109,20 @@ def _copy_files(source: Store, target: Store) -> None:
     if not (isinstance(source, Folder) and isinstance(target, Folder)):
         copying.copy(source, target)
         return
-    for path in source.root.rglob("*"):
-        to = target.root / path.relative_to(source.root)
-        if path.is_dir():
-            to.mkdir(parents=True, exist_ok=True)
-        else:
-            to.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(path, to)
+    waiting = [Path()]
+    while waiting:
+        path = waiting.pop()
+        one, to = source.root / path, target.root / path
+        with suppress(FileNotFoundError):  # an upload whose act was refused meanwhile
+            if one.is_dir():
+                to.mkdir(parents=True, exist_ok=True)
+                waiting += [path / below.name for below in one.iterdir()]
+            elif not (to.exists() and filecmp.cmp(one, to, shallow=False)):
+                shutil.copyfile(one, to)
+
+
+def _restore_files(kept: Path) -> None:
+    _copy_files(Folder(kept.with_name("files")), storage.store())
 
 
 def _go_on(app: Flask) -> Log | None:
@@ -130,6 +151,7 @@ def _restore_sqlite(engine: Engine, kept: Path) -> None:
         raise Refused(UNREADABLE, what=str(broken.orig)) from broken
     finally:
         copy.dispose()
+    _restore_files(kept)
     with closing(sqlite3.connect(uri, uri=True)) as source, closing(_open(engine)) as target:
         source.backup(target)
 
@@ -146,7 +168,8 @@ def _restore_postgres(engine: Engine, kept: Path) -> None:
         connection.exec_driver_sql("ANALYZE")  # a dump holds nothing of what the server plans by
     try:
         _check_log(engine)
-    except Refused:
+        _restore_files(kept)
+    except BaseException:
         migrating.clear(engine)
         raise
 

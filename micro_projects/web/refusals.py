@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import sqlite3
 from datetime import date, datetime
 from typing import Any
 
@@ -184,7 +185,7 @@ def is_unavailable(error: Exception) -> bool:
         return error.errno in _NO_DISK
     if isinstance(error, DBAPIError) and error.connection_invalidated:
         return True  # the server ended it, and named the reason instead
-    return isinstance(error, OperationalError | NoConnectionFree)
+    return isinstance(error, OperationalError | sqlite3.OperationalError | NoConnectionFree)
 
 
 def cause(error: Exception) -> Refused | None:

@@ -1,0 +1,123 @@
+"""Back-up and restore on a bad day: a full disk, another machine, the second try, the wrong folder."""
+
+from __future__ import annotations
+
+import resource
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner, Result
+from flask import Flask
+from sqlalchemy import inspect
+
+from config import Settings
+from micro_projects import keeping
+from micro_projects.app import create_app
+from micro_projects.commands import cli
+from micro_projects.community.files import storage
+from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.extensions import db
+from micro_projects.kernel.clock import ManualClock
+from support import ballot
+from support.databases import Databases
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def copy(inside: Flask, settings: Settings, tmp_path: Path) -> Path:
+    """A back-up of the founded district, with one stored file."""
+    ballot.stamp(settings.database_url)
+    storage.write(storage.new_token(), {"document": b"%PDF"})
+    sign_due(inside)
+    keeping.back_up(inside, tmp_path / "copy")
+    db.session.rollback()
+    return tmp_path / "copy"
+
+
+@pytest.fixture
+def emptied(settings: Settings, databases: Databases, database_kind: str, clock: ManualClock):
+    """The same installation with an empty database."""
+
+    @contextmanager
+    def made(**other: str) -> Iterator[Flask]:
+        app = create_app(replace(settings, database_url=databases.bare(database_kind), **other), clock)
+        with app.app_context():
+            try:
+                yield app
+            finally:
+                db.session.remove()
+                db.engine.dispose()
+
+    return made
+
+
+@contextmanager
+def room_for(size: int) -> Iterator[None]:
+    """No file grows beyond it."""
+    before = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (size, before[1]))
+    try:
+        yield
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, before)
+
+
+def run(environment: dict[str, str], *words: object) -> Result:
+    return CliRunner().invoke(cli, [str(word) for word in words], env=environment)
+
+
+def another_machine(environment: dict[str, str], home: Path) -> dict[str, str]:
+    return environment | {
+        "MICRO_PROJECTS_HOME": str(home),
+        "MICRO_PROJECTS_DATABASE_URL": f"sqlite:///{home}/district.sqlite3",
+    }
+
+
+def test_on_a_full_disk_a_back_up_says_so_and_gives_the_room_back(copy, environment, tmp_path):
+    with room_for((copy / keeping.SQLITE).stat().st_size // 2):
+        done = run(environment, "backup", tmp_path / "tonight")
+    assert (done.exit_code, len(done.output.splitlines())) == (1, 1)
+    assert "磁盘" in done.output
+    assert not (tmp_path / "tonight").exists()
+
+
+def test_a_back_up_without_its_files_has_not_the_name_of_a_whole_one(copy, inside, tmp_path):
+    folder = tmp_path / "tonight"
+    folder.mkdir()
+    (folder / "files").touch()
+    with pytest.raises(FileExistsError):
+        keeping.back_up(inside, folder)
+    assert [path.name for path in folder.iterdir()] == ["files"]
+
+
+def test_an_upload_that_is_discarded_meanwhile_stops_no_back_up(copy, inside, tmp_path):
+    going = storage.folder(storage.new_token())
+    going.mkdir(parents=True)
+    (going / "document").symlink_to("listed, and gone when it is read")
+    keeping.back_up(inside, tmp_path / "tonight")
+    assert [path.read_bytes() for path in (tmp_path / "tonight").rglob("document")] == [b"%PDF"]
+
+
+def test_an_empty_database_does_not_take_the_place_of_a_back_up(copy, environment, tmp_path):
+    before = (copy / keeping.SQLITE).read_bytes()
+    done = run(another_machine(environment, tmp_path / "mistyped"), "backup", copy)
+    assert done.exit_code == 1
+    assert "MICRO_PROJECTS_HOME" in done.output
+    assert (copy / keeping.SQLITE).read_bytes() == before
+
+
+@pytest.mark.each_database
+def test_a_restore_that_could_not_write_the_files_is_done_again(copy, emptied, tmp_path):
+    files = tmp_path / "files"
+    files.touch()
+    with emptied(storage_url=str(files)) as app:
+        with pytest.raises(FileExistsError):
+            keeping.restore(app, copy)
+        assert inspect(db.engine).get_table_names() == []
+        files.unlink()
+        keeping.restore(app, copy)
+        assert len(list(storage.tokens())) == 1
