@@ -130,7 +130,10 @@ def _go_on(app: Flask) -> Log | None:
     settings = app.extensions["settings"]
     if not settings.signer:
         return None  # whoever holds the keys runs `log succeed --restored`
-    return log_succession.after_restore(settings.keys, settings.base_url)
+    begun = None
+    while later := log_succession.after_restore(settings.keys, settings.base_url):
+        begun = later  # the signer may remember this one too, from a restore before
+    return begun
 
 
 def _open(engine: Engine) -> sqlite3.Connection:

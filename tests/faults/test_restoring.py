@@ -14,13 +14,17 @@ from flask import Flask
 from sqlalchemy import inspect
 
 from config import Settings
-from micro_projects import keeping
+from micro_projects import doctor, keeping
 from micro_projects.app import create_app
 from micro_projects.commands import cli
 from micro_projects.community.files import storage
+from micro_projects.community.places import queries as places
+from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
 from support import ballot
 from support.databases import Databases
 
@@ -121,3 +125,24 @@ def test_a_restore_that_could_not_write_the_files_is_done_again(copy, emptied, t
         files.unlink()
         keeping.restore(app, copy)
         assert len(list(storage.tokens())) == 1
+
+
+def disclose(app: Flask) -> int:
+    """One more entry; whether the signer signed it."""
+    place = places.place("QH")
+    with act() as now:
+        facts = {"cycle": "FT-LH-2026", "year": 2026}
+        disclosing.disclose(
+            "cycle.ended", say("又一条"), place_id=place.id, path=place.path, at=now, facts=facts
+        )
+    return sign_due(app)
+
+
+def test_a_back_up_restored_a_second_time_is_signed_again(copy, inside, emptied):
+    assert disclose(inside)
+    for code in ("QH-2", "QH-3"):
+        with emptied() as app:
+            begun = keeping.restore(app, copy).code
+            assert disclose(app)
+            assert begun == code
+            assert [str(one) for one in doctor.examine(app) if one.check != "holidays"] == []
