@@ -18,6 +18,8 @@ from micro_projects import doctor, keeping
 from micro_projects.app import create_app
 from micro_projects.commands import cli
 from micro_projects.community.files import storage
+from micro_projects.community.people import actions as people
+from micro_projects.community.people.sign_in import sessions
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.signing.signer import sign_due
@@ -146,3 +148,18 @@ def test_a_back_up_restored_a_second_time_is_signed_again(copy, inside, emptied)
             assert disclose(app)
             assert begun == code
             assert [str(one) for one in doctor.examine(app) if one.check != "holidays"] == []
+
+
+def test_who_came_after_the_back_up_is_not_signed_in_as_who_gets_their_number(copy, founded, emptied):
+    def newcomer(name: str, login: str) -> tuple[int, int]:
+        with act() as now:
+            by, place = founded.actor("admin", now), places.place("FT-LH")
+            account = people.open_account(by, place, name, login, "hash", now, in_full=True)
+        return account.person_id, account.epoch
+
+    number, epoch = newcomer("张三", "first")
+    assert sessions.load(f"{number}:{epoch}") is not None
+    with emptied() as app:
+        keeping.restore(app, copy)
+        assert newcomer("李四", "second")[0] == number
+        assert sessions.load(f"{number}:{epoch}") is None

@@ -181,9 +181,7 @@ def make_account(
     by: Actor, place_id: int, person: Person, login: str, password_hash: str, now: datetime
 ) -> Account:
     """An account whose password somebody else knows: for `add_account`, and for whoever operates the machine."""
-    account = Account(
-        person_id=person.id, login=rules.typed_login(login), password_hash=password_hash, epoch=0
-    )
+    account = Account(person_id=person.id, login=rules.typed_login(login), password_hash=password_hash)
     db.session.add(account)
     if password_hash:
         ending.end_codes([person.id], now)

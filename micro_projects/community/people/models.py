@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
@@ -64,8 +65,9 @@ class Account(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
     login: Mapped[str] = mapped_column(unique=True)
     password_hash: Mapped[str]
-    epoch: Mapped[int] = mapped_column(default=0)
-    """Raised when the password changes: every older sign-in ends."""
+    epoch: Mapped[int] = mapped_column(default=lambda: secrets.randbits(30))
+    """Raised when the password changes: every older sign-in ends. It begins at random, since after a restore
+    the numbers of those who came since the back-up are given to others."""
     closed_at: Mapped[datetime | None]
 
 

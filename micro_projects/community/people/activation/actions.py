@@ -108,9 +108,7 @@ def choose(person_id: int, login: str, password_hash: str, now: datetime) -> Acc
     ending.end_codes([person_id], now)
     account = db.session.get(Account, person_id)
     if account is None:
-        account = Account(
-            person_id=person_id, login=_login(login, None), password_hash=password_hash, epoch=0
-        )
+        account = Account(person_id=person_id, login=_login(login, None), password_hash=password_hash)
         db.session.add(account)
         return account
     if not account.password_hash:

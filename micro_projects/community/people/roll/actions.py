@@ -62,9 +62,7 @@ def open_resident_account(
     require(entry.place_id == place.id and entry.removed_at is None, rules.NO_ENTRY)
     require(db.session.get(Account, entry.person_id) is None, rules.HAS_ACCOUNT)
     require(not queries.login_taken(login), rules.LOGIN_TAKEN)
-    account = Account(
-        person_id=entry.person_id, login=rules.typed_login(login), password_hash=password_hash, epoch=0
-    )
+    account = Account(person_id=entry.person_id, login=rules.typed_login(login), password_hash=password_hash)
     db.session.add(account)
     ending.end_codes([entry.person_id], now)
     journal.write(
