@@ -116,6 +116,7 @@ def serve() -> None:
         else:
             starting.migrate()
         starting.check_storage(app)
+        starting.check_key()
         _invite(app)
     from micro_projects.serving import serve as run
 
@@ -237,6 +238,7 @@ def restore(path: Path) -> None:
         starting.check_database()
         starting.check_storage(app)
         begun = run(app, path)
+        starting.check_key()
     click.echo("restored")
     if begun is not None:
         click.echo(f"the back-up holds less than was signed: the new log {begun.code} says what is missing")

@@ -17,6 +17,7 @@ from micro_projects import migrating, packages, schema, sqlite
 from micro_projects.extensions import db
 from micro_projects.kernel.finding import Finding
 from micro_projects.web.acting import leapt
+from micro_projects.web.refusals import is_unavailable
 
 LEAST_FREE = 512 * 1024 * 1024
 MOST_DRIFT = 60
@@ -29,7 +30,15 @@ def examine(app: Flask) -> list[Finding]:
         return findings
     for module in packages.modules("checks"):
         for check in module.CHECKS:
-            findings += check()
+            try:
+                findings += check()
+            except Exception as error:
+                if is_unavailable(error):
+                    raise
+                said = " ".join(f"{type(error).__name__} {error}".split())
+                findings.append(
+                    Finding("unchecked", f"{check.__module__}.{check.__name__} broke off: {said}")
+                )
             db.session.rollback()
     return findings
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import click
 from flask import Flask
 
 from micro_projects import schema
@@ -32,6 +33,14 @@ def check_storage(app: Flask) -> None:
     settings = app.extensions["settings"]
     if fault := stores.at(settings.storage_url, settings).fault():
         raise WrongSetting(f"MICRO_PROJECTS_STORAGE_URL: {fault}")
+
+
+def check_key() -> None:
+    """Say so when the key of personal data is another. It stops nothing: the right one may be lost for good."""
+    from micro_projects.community.people.checks import own_key
+
+    for finding in own_key():
+        click.echo(finding.what, err=True)
 
 
 def _derive() -> None:

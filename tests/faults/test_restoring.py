@@ -20,6 +20,7 @@ from micro_projects.commands import cli
 from micro_projects.community.files import storage
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.sign_in import sessions
+from micro_projects.community.people.vault import Vault
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.signing.signer import sign_due
@@ -163,3 +164,29 @@ def test_who_came_after_the_back_up_is_not_signed_in_as_who_gets_their_number(co
         keeping.restore(app, copy)
         assert newcomer("李四", "second")[0] == number
         assert sessions.load(f"{number}:{epoch}") is None
+
+
+def test_restore_and_doctor_say_that_the_key_of_personal_data_was_not_brought(
+    copy, environment, settings, tmp_path
+):
+    there = another_machine(environment, tmp_path / "new")
+    done = run(there, "restore", copy)
+    assert (done.exit_code, "people-1.key" in done.output) == (0, True)
+    assert "people-1.key" in run(there, "doctor").output
+    (tmp_path / "new" / "keys" / "people-1.key").write_bytes((settings.keys / "people-1.key").read_bytes())
+    assert "people-1.key" not in run(there, "doctor").output
+
+
+def test_a_key_that_found_no_room_is_not_left_empty(tmp_path):
+    with room_for(0), pytest.raises(OSError, match="too large"):
+        Vault.at(tmp_path)
+    Vault.at(tmp_path)
+    assert len((tmp_path / "people-1.key").read_bytes()) == 32
+
+
+def test_a_check_that_breaks_off_is_a_finding_beside_the_others(copy, inside, founded):
+    with act() as now:
+        for name in ("张三", "张四"):  # doctor opens the names of those who share a telephone
+            people.add_person(founded.actor("admin", now), name, now, phone="13900000001")
+    inside.extensions["vault"] = Vault(bytes(32))
+    assert {"keys", "unchecked"} <= {one.check for one in doctor.examine(inside)}

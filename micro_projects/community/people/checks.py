@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, and_, select
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import joining_actions as joining
 from micro_projects.community.people import queries
-from micro_projects.community.people.models import RoleHolding, RollEntry
+from micro_projects.community.people.models import PersonKey, RoleHolding, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import MACHINES, db
 from micro_projects.kernel import canonical
@@ -27,6 +27,10 @@ STANDS_FOR = {"panel": ("council_member",), "resident": ("worker",)}
 ANYBODY = "count"
 BY_ANYBODY = frozenset({"objection", "matter"})
 """Whoever is affected may object and take it back, or say whether what they reported is solved, on the roll or not."""
+OTHER_KEY = (
+    "keys/people-1.key does not open the personal data in this database. Before anybody is served or imported, put "
+    "the district's own in its place (or mount MICRO_PROJECTS_SHARED) and restart"
+)
 
 
 class Step(NamedTuple):
@@ -143,4 +147,12 @@ def one_person_each() -> Iterator[Finding]:
         )
 
 
-CHECKS = (holders, one_person_each)
+def own_key() -> Iterator[Finding]:
+    """The master key opens the first person's data and the last one's: where none was found, a new one was made."""
+    query = select(PersonKey.wrapped).where(PersonKey.wrapped.is_not(None)).limit(1)
+    ends = [db.session.scalar(query.order_by(by)) for by in (PersonKey.person_id, PersonKey.person_id.desc())]
+    if not all(queries.vault().fits(wrapped) for wrapped in ends if wrapped):
+        yield Finding("keys", OTHER_KEY)
+
+
+CHECKS = (holders, own_key, one_person_each)

@@ -8,6 +8,7 @@ import os
 from collections.abc import Callable
 from pathlib import Path
 
+from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 MASTER_VERSION = 1
@@ -27,14 +28,28 @@ class Vault:
         if not path.exists():
             folder.mkdir(parents=True, exist_ok=True, mode=0o700)
             fd = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
-            with os.fdopen(fd, "wb") as file:
-                file.write(os.urandom(32))
+            try:
+                with os.fdopen(fd, "wb") as file:
+                    file.write(os.urandom(32))
+                    file.flush()
+                    os.fsync(fd)
+            except OSError:
+                path.unlink()  # an empty one would be taken for the key
+                raise
         return cls(path.read_bytes())
 
     def new_key(self) -> bytes:
         """A fresh data key, wrapped for storing."""
         nonce = os.urandom(12)
         return nonce + self._wrap.encrypt(nonce, os.urandom(32), b"person")
+
+    def fits(self, wrapped: bytes) -> bool:
+        """Whether a data key was wrapped by this master."""
+        try:
+            self._data_key(wrapped)
+        except InvalidTag:
+            return False
+        return True
 
     def seal(self, wrapped: bytes, kind: str, value: str) -> bytes:
         """Encrypt one field of the person whose wrapped key this is."""
