@@ -41,6 +41,10 @@ LEAPT = (
 )
 
 
+class Unasked(Exception):  # noqa: N818 - reads as what happened
+    """A kind of work could not say what of it is due; all the others were done."""
+
+
 def jobs() -> list[Job]:
     """Every package's kinds of due work, lowest package first."""
     return [job for module in packages.modules("jobs") for job in module.JOBS]
@@ -100,10 +104,14 @@ def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PAC
     """Do all that is due; how many things were done. What one thing makes due is done in the same tick.
 
     Refused while the machine's clock cannot be believed. However long it takes, `alive` is called about every `pace`
-    seconds; as often, one thing that takes long pauses for all work of other kinds.
+    seconds; as often, one thing that takes long pauses for all work of other kinds. `Unasked` comes at its end.
     """
     require(leapt(app) is None, CLOCK_LEAPT)
-    return _tick(_Going(app, alive, pace))
+    going = _Going(app, alive, pace)
+    done = _tick(going)
+    for name, error in going.unasked.items():
+        raise Unasked(name) from error
+    return done
 
 
 @dataclass(slots=True)
@@ -116,6 +124,7 @@ class _Going:
     without: str = ""
     done: int = 0
     seen: float = field(default_factory=time.monotonic)
+    unasked: dict[str, Exception] = field(default_factory=dict)
 
     def show_life(self) -> bool:
         """Whether it was time to."""
@@ -140,7 +149,7 @@ def _tick(going: _Going) -> int:
     left: set[tuple[str, str]] = set()
     with going.app.app_context(), _set(_going, going), _set(meanwhile, None):
         for _ in range(MOST_ROUNDS):
-            waiting = [(due, job) for due, job in _due(now()) if (job.name, due.key) not in left]
+            waiting = [(due, job) for due, job in _due(going, now()) if (job.name, due.key) not in left]
             waiting = [(due, job) for due, job in waiting if job.name != going.without]
             if not waiting:
                 break
@@ -167,9 +176,16 @@ def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
         variable.reset(token)
 
 
-def _due(at: datetime) -> list[tuple[Due, Job]]:
+def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
     db.session.rollback()
-    every = [(due, job) for job in awake() for due in job.due(at)]
+    every = []
+    for job in awake():
+        try:
+            every += [(due, job) for due in job.due(at)]
+            going.unasked.pop(job.name, None)
+        except Exception as error:
+            db.session.rollback()
+            going.unasked[job.name] = error
     return sorted(every, key=lambda pair: pair[0].due_at)
 
 

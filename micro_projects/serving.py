@@ -225,7 +225,7 @@ def _clockwork(app: Flask, door: socket.socket) -> None:
     It looks whether pages are served first, so that no gate opens before an outage is known. Of several machines one at
     a time does what is due.
     """
-    from micro_projects.clockwork import Beat, run, tick
+    from micro_projects.clockwork import Beat, Unasked, run, tick
     from micro_projects.community.people.roll import carrying
     from micro_projects.disclosure.sheets.making import make_due
 
@@ -243,7 +243,11 @@ def _clockwork(app: Flask, door: socket.socket) -> None:
         watch.look()
         with app.app_context(), long_turn_if_free(db.engine, CLOCK) as keep_turn:
             if keep_turn:
-                tick(app, Beat(app, partial(alive, keep_turn)))
+                try:
+                    tick(app, Beat(app, partial(alive, keep_turn)))
+                except Unasked:
+                    make_due(app)
+                    raise  # no mark: /readyz tells
                 make_due(app)
         mark.touch()
 

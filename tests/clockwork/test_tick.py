@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 
 from makers.cycles import opened
-from micro_projects.clockwork import done_work, tick
+from micro_projects.clockwork import Unasked, done_work, tick
 from micro_projects.community.journal.queries import history
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
@@ -79,3 +79,13 @@ def test_a_long_tick_shows_life_between_two_things(inside, founded, clock):
     signs: list[None] = []
     done = tick(inside, lambda: signs.append(None), pace=0)
     assert len(signs) >= done > 1
+
+
+def test_a_kind_of_work_that_cannot_be_asked_holds_up_no_other(inside, founded, clock, home):
+    opened(founded, clock.now())
+    clock.forward(timedelta(days=40))
+    (home / "withheld.jsonl").write_text("{}\n")
+    with pytest.raises(Unasked, match=r"redaction\.again"):  # so that /readyz does not say ready
+        tick(inside)
+    db.session.rollback()
+    assert len(done_work("notice.gate")) == 1
