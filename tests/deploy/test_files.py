@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import subprocess
 from pathlib import Path
@@ -50,3 +51,39 @@ def test_the_manual_names_every_file_that_is_there() -> None:
     for path in DEPLOY.rglob("*"):
         if path.is_file():
             assert f"/{path.relative_to(DEPLOY)}" in manual, path
+
+
+def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_it(tmp_path: Path) -> None:
+    standby = "postgresql+psycopg://district:a$b@/district?host=10.0.0.5:5432&host=10.0.0.6:5432"
+    more = [
+        f"MICRO_PROJECTS_DATABASE_URL={standby}",
+        "; a remark",
+        "MICRO_PROJECTS_WECOM_ROBOTS=FT-LH=one FT-HL=two ",
+        "MICRO_PROJECTS_MAIL_FROM='District <a@example.cn>'",
+        r"MICRO_PROJECTS_STORAGE_SECRET=a\&b",
+        r'MICRO_PROJECTS_SMS_TOKEN="a$b\$c"',
+    ]
+    settings = tmp_path / "environment"
+    settings.write_text((DEPLOY / "etc" / "micro-projects" / "environment").read_text() + "\n".join(more))
+    (tmp_path / "runuser").write_text("#!/bin/sh\necho umask=$(umask)\nenv\n")
+    (tmp_path / "runuser").chmod(0o755)
+    script = (DEPLOY / "usr" / "local" / "bin" / "micro-projects").read_text()
+
+    def told(**given: str) -> dict[str, str]:
+        said = subprocess.check_output(
+            ["sh", "-c", script.replace("/etc/micro-projects/environment", str(settings)), "sh", "doctor"],
+            env={"PATH": f"{tmp_path}:{os.defpath}", **given},
+            text=True,
+        )
+        return dict(line.removeprefix("MICRO_PROJECTS_").split("=", 1) for line in said.splitlines())
+
+    assert told().items() >= {
+        ("HOME", "/var/lib/micro-projects"),
+        ("DATABASE_URL", standby),
+        ("WECOM_ROBOTS", "FT-LH=one FT-HL=two"),
+        ("MAIL_FROM", "District <a@example.cn>"),
+        ("STORAGE_SECRET", "a&b"),
+        ("SMS_TOKEN", "a$b$c"),
+        ("umask", "0077"),
+    }
+    assert told(MICRO_PROJECTS_DATABASE_URL="sqlite:///new")["DATABASE_URL"] == "sqlite:///new"
