@@ -213,22 +213,7 @@ def _check(s: Settings) -> None:
             "OIDC_ISSUER",
             "needs MICRO_PROJECTS_OIDC_CLIENT_ID and MICRO_PROJECTS_OIDC_CLIENT_SECRET too, and they need it",
         ),
-        (
-            not s.smtp_url or urlsplit(s.smtp_url).scheme in ("smtp", "smtps"),
-            "SMTP_URL",
-            "must begin with smtp:// or smtps://",
-        ),
-        (bool(s.smtp_url) == bool(s.mail_from), "MAIL_FROM", "and MICRO_PROJECTS_SMTP_URL need each other"),
-        (
-            not s.sms_url or urlsplit(s.sms_url).scheme in ("http", "https"),
-            "SMS_URL",
-            "must begin with https://",
-        ),
-        (
-            bool(s.wecom_corp) == bool(s.wecom_agent) == bool(s.wecom_secret),
-            "WECOM_CORP",
-            "needs MICRO_PROJECTS_WECOM_AGENT and MICRO_PROJECTS_WECOM_SECRET too, and they need it",
-        ),
+        *_channel_rules(s),
         ("openid" in s.oidc_scope.split(), "OIDC_SCOPE", f"is {s.oidc_scope!r}; it must hold openid"),
         (_clock_ok(s.clock), "CLOCK", f"is {s.clock!r}; give +40d, or 2026-03-02T09:00+08:00"),
         *_storage_rules(s),
@@ -272,6 +257,32 @@ def _address_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
     )
 
 
+def _channel_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
+    return (
+        (
+            not s.smtp_url or _names_server(s.smtp_url, "smtp", "smtps"),
+            "SMTP_URL",
+            "must be smtp://USER:PASSWORD@HOST:PORT or smtps://…; in a password write # / ? [ as %23 %2F %3F %5B",
+        ),
+        (bool(s.smtp_url) == bool(s.mail_from), "MAIL_FROM", "and MICRO_PROJECTS_SMTP_URL need each other"),
+        (
+            not s.sms_url or _names_server(s.sms_url, "http", "https"),
+            "SMS_URL",
+            "must begin with https://HOST",
+        ),
+        (
+            all(place and key and "=" not in key for place, key in s.robots.items()),
+            "WECOM_ROBOTS",
+            "must be COMMUNITY=KEY, several with spaces between them",
+        ),
+        (
+            bool(s.wecom_corp) == bool(s.wecom_agent) == bool(s.wecom_secret),
+            "WECOM_CORP",
+            "needs MICRO_PROJECTS_WECOM_AGENT and MICRO_PROJECTS_WECOM_SECRET too, and they need it",
+        ),
+    )
+
+
 def _storage_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
     url, server = urlsplit(s.storage_url), urlsplit(s.storage_endpoint)
     bucket = "://" in s.storage_url
@@ -294,6 +305,14 @@ def _storage_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
             f"is {s.storage_endpoint!r}; give an address such as https://10.0.0.7:9000",
         ),
     )
+
+
+def _names_server(address: str, *schemes: str) -> bool:
+    try:
+        parts = urlsplit(address)
+        return parts.scheme in schemes and bool(parts.hostname) and parts.port != 0
+    except ValueError:
+        return False
 
 
 def _may_be_asked(address: str, production: bool) -> bool:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from config import from_environment
+from config import WrongSetting, from_environment
 from support.code import ROOT
 
 DEPLOY = ROOT / "deploy"
@@ -87,3 +87,21 @@ def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_i
         ("umask", "0077"),
     }
     assert told(MICRO_PROJECTS_DATABASE_URL="sqlite:///new")["DATABASE_URL"] == "sqlite:///new"
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("SMTP_URL", "smtps://post:hidden#1@mail.example.cn:465"),
+        ("SMTP_URL", "smtps://post:hidden[1@mail.example.cn:465"),
+        ("SMTP_URL", "smtp:mail.example.cn"),
+        ("SMS_URL", "https:/sms.example.cn/send"),
+        ("WECOM_ROBOTS", "FT-LH:hidden"),
+        ("WECOM_ROBOTS", "FT-LH=hidden,FT-HL=hidden"),
+    ],
+)
+def test_a_channel_that_could_never_send_stops_the_start(name: str, value: str) -> None:
+    given = {"SECRET_KEY": "k", "SMTP_URL": "smtp://[::1]", "MAIL_FROM": "a@example.cn", name: value}
+    with pytest.raises(WrongSetting, match=f"^MICRO_PROJECTS_{name}") as wrong:
+        from_environment({f"MICRO_PROJECTS_{key}": one for key, one in given.items()})
+    assert "hidden" not in str(wrong.value)
