@@ -18,7 +18,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import sheet_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me
+from micro_projects.web.acting import me, pressed
 from micro_projects.web.refusals import lines
 from micro_projects.web.unchanged import require_unchanged, shows
 
@@ -31,6 +31,8 @@ class Line:
     typed: str
     hits: Sequence[Hit]
     why: str = ""
+    alone: bool = True
+    """Nobody else fits the line, not even somebody who may not second."""
 
 
 @bp.get("/c/<place>/counter/seconds")
@@ -82,7 +84,7 @@ def sheet_post(place: str, code: str) -> Any:
             return _page(place, proposal, typed, read)
         require(ticked, rules.NOBODY_TICKED)
         entries = [hit.entry for hit in search.of_codes(community.id, ticked)]
-        with act() as at:
+        with pressed() as at:
             require_unchanged(proposal.version)
             sheet_actions.second_sheet(me(), proposal, entries, at)
     except Refused as refused:
@@ -97,7 +99,8 @@ def _read(proposal: Proposal, found: Sequence[Found]) -> list[Line]:
     for one in found:
         only = one.hits[0] if len(one.hits) == 1 else None
         may = [h for h in one.hits if h.entry.id not in there and h.entry.person_id != proposal.author_id]
-        read.append(Line(one.typed, may, _why_not(proposal, one, only, there, seen)))
+        why = _why_not(proposal, one, only, there, seen) or ("" if may else "already")
+        read.append(Line(one.typed, may, why, alone=only is not None))
         seen |= {only.entry.id} if only else set()
     return read
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -12,6 +13,7 @@ from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll.resident_actions import Details, mend_resident
 from micro_projects.counter import rules
 from micro_projects.counter.rules import Scanned
 from micro_projects.disclosure.checking import printed
@@ -156,6 +158,30 @@ def test_a_sheet_of_thirty_names_is_entered_in_one_act(client, story):
     facts = db.session.scalars(select(JournalEntry.facts).where(JournalEntry.act == "proposal.support")).all()
     assert len(facts) == 30
     assert all('"paper":1' in one for one in facts)
+
+
+def test_of_two_who_fit_a_line_the_other_is_not_ticked_when_one_has_seconded(client, story):
+    sign_in(client)
+    code = db.session.scalars(select(Proposal)).one().code
+    (first, name), (other, _name) = of(200), of(201)
+    client.post(f"{COUNTER}/{first.code}/second", data={"proposal": code})
+    with story.app.test_request_context(), act() as now:
+        mend_resident(story.as_("worker1"), story.founded.place(), other, Details(name=name), now)
+    page = client.post(f"{COUNTER}/seconds/{code}", data={"names": name, "look": "1"}).text
+    assert f'value="{other.code}">' in page
+    assert " checked" not in page
+    assert "同样写法的不止一人" in page
+    for entry in re.findall(r'name="entry" value="([^"]+)"', page):
+        client.post(f"{COUNTER}/{entry}/second", data={"proposal": code})
+    assert "以前附议过" in client.post(f"{COUNTER}/seconds/{code}", data={"names": name, "look": "1"}).text
+
+
+def test_a_sheet_sent_twice_leads_where_it_led(client, story):
+    sign_in(client)
+    sheet = f"{COUNTER}/seconds/{db.session.scalars(select(Proposal)).one().code}"
+    sent = {"names": "", "entry": [of(50)[0].code], "enter": "1", "once": "one page"}
+    first, again = client.post(sheet, data=sent), client.post(sheet, data=sent)
+    assert (again.status_code, again.location) == (303, first.location)
 
 
 def test_one_who_may_not_second_stops_the_sheet(client, story):
