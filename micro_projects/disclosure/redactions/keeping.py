@@ -35,7 +35,7 @@ def lines(home: Path) -> list[Line]:
     if not path.is_file():
         return []
     found = []
-    for line in path.read_text("utf-8").splitlines():
+    for line in path.read_bytes().splitlines():
         try:
             found.append(json.loads(line))
         except ValueError:
@@ -64,8 +64,10 @@ def keep(home: Path, row: Redaction) -> None:
         **{name: at.isoformat() if (at := getattr(row, name)) else None for name in _INSTANTS},
     }
     home.mkdir(parents=True, exist_ok=True)
-    with (home / FILE).open("a", encoding="utf-8") as file:
-        file.write(json.dumps(line, ensure_ascii=False, sort_keys=True) + "\n")
+    with (home / FILE).open("a+b") as file:
+        file.seek(max(file.tell() - 1, 0))
+        after_cut = b"" if file.read(1) in (b"", b"\n") else b"\n"
+        file.write(after_cut + json.dumps(line, ensure_ascii=False, sort_keys=True).encode() + b"\n")
         file.flush()
         os.fsync(file.fileno())
 

@@ -407,6 +407,16 @@ def test_an_appeal_nobody_decides_is_overdue_publicly(story, client):
     assert story.row(code).state == "hidden"
 
 
+def test_a_line_cut_within_a_character_stops_nothing_and_spoils_no_other(story):
+    home = story.app.extensions["settings"].home
+    (home / redaction_keeping.FILE).write_bytes('{"reference": "个人信息'.encode()[:-1])
+    assert redaction_keeping.carry_out(home) == 0
+    code = story.ask()
+    story.confirm(code)
+    story.tick()
+    assert [line["code"] for line in redaction_keeping.lines(home)] == [code]
+
+
 def test_an_older_backup_does_not_bring_it_back(story, tmp_path, client):
     """The part is there again, the redaction unknown, as after restoring; the list of HOME carries it out again."""
     code = story.ask()
