@@ -18,6 +18,11 @@ MOST_LINES = 60
 NOBODY_TICKED = Refusal(
     "nobody_ticked", N_("没有选中任何人，一个附议也没有登记。"), N_("请勾选签了名的居民，再登记。"), 422
 )
+NAMES_CHANGED = Refusal(
+    "names_changed",
+    N_("核对以后名字又改过，一个附议也没有登记。"),
+    N_("已经重新核对；请看过勾选的人，再登记。"),
+)
 TOO_MANY_LINES = Refusal(
     "too_many_lines",
     N_("一次最多核对%(most)d个名字。"),

@@ -82,6 +82,7 @@ def sheet_post(place: str, code: str) -> Any:
         read = _read(proposal, search.several(community.id, named)) if named else ()
         if "enter" not in request.form:
             return _page(place, proposal, typed, read)
+        require(rules.names(request.form.get("looked_up", typed)) == named, rules.NAMES_CHANGED)
         require(ticked, rules.NOBODY_TICKED)
         entries = [hit.entry for hit in search.of_codes(community.id, ticked)]
         with pressed() as at:

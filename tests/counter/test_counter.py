@@ -184,6 +184,18 @@ def test_a_sheet_sent_twice_leads_where_it_led(client, story):
     assert (again.status_code, again.location) == (303, first.location)
 
 
+def test_a_name_added_after_looking_up_is_not_dropped(client, story):
+    sign_in(client)
+    sheet = f"{COUNTER}/seconds/{db.session.scalars(select(Proposal)).one().code}"
+    (first, one), (second, other) = of(50), of(51)
+    assert f'name="looked_up" value="{one}"' in client.post(sheet, data={"names": one, "look": "1"}).text
+    sent = {"looked_up": one, "names": f"{one}\r\n{other}", "entry": [first.code], "enter": "1"}
+    answer = client.post(sheet, data=sent)
+    assert (answer.status_code, f'value="{second.code}"' in answer.text) == (409, True)
+    sent |= {"looked_up": f"{one}\n{other}", "entry": [first.code, second.code]}
+    assert client.post(sheet, data=sent).location.endswith("entered=2")
+
+
 def test_one_who_may_not_second_stops_the_sheet(client, story):
     sign_in(client)
     proposal = db.session.scalars(select(Proposal)).one()
