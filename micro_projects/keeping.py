@@ -19,7 +19,7 @@ from sqlalchemy.engine import Engine
 from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import Session
 
-from micro_projects import migrating, postgresql_tools, schema
+from micro_projects import migrating, postgresql_tools, schema, starting
 from micro_projects.community.files import copying, storage
 from micro_projects.community.files.stores import Folder, Store
 from micro_projects.disclosure.checks import log_findings
@@ -97,10 +97,12 @@ def restore(app: Flask, folder: Path) -> Log | None:
         _restore_sqlite(engine, kept)
     else:
         _restore_postgres(engine, kept)
-    if not schema.is_newest(engine):
+    if older := not schema.is_newest(engine):
         migrating.upgrade(engine)
     begun = _go_on(app)
     redaction_keeping.carry_out(app.extensions["settings"].common)
+    if older:
+        starting.derive()
     return begun
 
 

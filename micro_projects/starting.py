@@ -17,7 +17,7 @@ def migrate() -> None:
         from micro_projects import migrating  # Alembic takes its time to load, and is seldom needed
 
         migrating.upgrade(db.engine)
-        _derive()
+        derive()
 
 
 def check_database() -> None:
@@ -43,7 +43,7 @@ def check_key() -> None:
         click.echo(finding.what, err=True)
 
 
-def _derive() -> None:
+def derive() -> None:
     """What is only derived and a migration cannot compute."""
     from micro_projects.deliberation.council.live import now as live
     from micro_projects.execution.firms import actions as firm_actions

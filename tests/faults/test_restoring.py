@@ -11,10 +11,11 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 from flask import Flask
-from sqlalchemy import inspect
+from sqlalchemy import delete, inspect
 
 from config import Settings
-from micro_projects import doctor, keeping
+from makers.proposals import Story
+from micro_projects import doctor, keeping, migrating
 from micro_projects.app import create_app
 from micro_projects.commands import cli
 from micro_projects.community.files import storage
@@ -26,6 +27,7 @@ from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.proposals.similar.models import SimilarTerm
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support import ballot
@@ -190,3 +192,17 @@ def test_a_check_that_breaks_off_is_a_finding_beside_the_others(copy, inside, fo
             people.add_person(founded.actor("admin", now), name, now, phone="13900000001")
     inside.extensions["vault"] = Vault(bytes(32))
     assert {"keys", "unchecked"} <= {one.check for one in doctor.examine(inside)}
+
+
+def test_a_backup_of_an_older_schema_gets_what_an_upgrade_derives(
+    inside, settings, founded, clock, emptied, tmp_path
+):
+    Story(inside, clock, founded).begin().submitted()
+    db.session.execute(delete(SimilarTerm))
+    db.session.commit()
+    ballot.stamp(settings.database_url)
+    migrating.downgrade(db.engine, "0036")
+    keeping.back_up(inside, tmp_path / "copy")
+    with emptied() as app:
+        keeping.restore(app, tmp_path / "copy")
+        assert db.session.query(SimilarTerm).count() > 0
