@@ -95,7 +95,19 @@ def agreed(case: Case) -> Iterator[Line]:
         return
     cycle = code.rpartition("-")[0]
     notices = [entry for entry in case.of("notice.") if entry.subject.startswith(f"cycle:{cycle}-")]
-    if "/" in of or not notices:
+    if "/" in of or not notices or _is_of_another(case):
         yield fault(MANIFEST, "manifest_of", of=of)
     elif not any(json.dumps(code) in json.dumps(entry.facts) for entry in notices):
-        yield cannot(MANIFEST, "manifest_of", of=of)  # a proposal is first named by a notice of its cycle
+        listed = any(
+            entry.kind == "notice.D1" and entry.code == f"{cycle}-D1" and entry.facts for entry in notices
+        )
+        yield (fault if listed else cannot)(MANIFEST, "manifest_of", of=of)  # D1 names every proposal
+
+
+def _is_of_another(case: Case) -> bool:
+    """Of other proposals and projects a proposal's bundle holds only money and redactions."""
+    return any(
+        subject.startswith(("proposal:", "project:")) and not kind.startswith(("money.", "redaction"))
+        for log in case.logs.values()
+        for kind, subject in log.subjects.values()
+    )
