@@ -12,7 +12,7 @@ from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry, Place
 from micro_projects.verification.verifying.checks.each import each
-from micro_projects.verification.verifying.postings import Ledger, Posting, ledgers, posting_of
+from micro_projects.verification.verifying.postings import MONTH, YEAR, Ledger, Posting, ledgers, posting_of
 from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
 
 
@@ -30,7 +30,7 @@ def ledger(case: Case) -> Iterator[Line]:
             one = book.postings[number]
             of_project[one.subject].append((one, case.place(book.where[number])))
 
-    untold = {entry.subject for entry in case.untold("money.")}
+    untold = {entry.subject: case.place(entry) for entry in reversed(case.untold("money."))}
 
     def final(entry: Entry) -> Iterator[Line]:
         return _final(entry, case.place(entry), of_project, untold)
@@ -71,6 +71,7 @@ def _untold_since(case: Case, book: Ledger, last: int, year: Entry) -> bool:
     return any(
         since < case.place(one) < case.place(year) and f"{one.code}-".startswith(f"{book.cycle}-")
         for one in case.untold("money.")
+        if one.kind not in (MONTH, YEAR)
     )
 
 
@@ -158,7 +159,7 @@ def _carried(found: dict[str, Ledger]) -> Iterator[Line]:
 
 
 def _final(
-    entry: Entry, place: Place, of_project: dict[str, list[tuple[Posting, Place]]], untold: set[str]
+    entry: Entry, place: Place, of_project: dict[str, list[tuple[Posting, Place]]], untold: dict[str, Place]
 ) -> Iterator[Line]:
     """A project's final account (E4) repeats its postings, and its sums are theirs."""
     facts = entry.facts
@@ -170,7 +171,7 @@ def _final(
     said = [posting_of(line, project) for line in shape.listed(facts, "postings")]
     # what came after the statement (the retention's return) is not in it
     expected = [one for one, at in of_project.get(project, ()) if at < place]
-    if project in untold and set(expected) <= set(said):
+    if untold.get(project, place) < place and set(expected) <= set(said):
         yield cannot(entry.where, "rests_withheld")
     elif expected and said != expected:
         yield fault(entry.where, "final_postings")

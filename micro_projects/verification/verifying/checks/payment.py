@@ -49,6 +49,8 @@ def payment(case: Case) -> Iterator[Line]:
     """Follow each project's money in the log's order."""
     money = _Money()
     untold = {entry.subject for entry in case.untold("money.")}
+    # from where on a project may have had more than is known: a payment gives it nothing
+    more = {one.subject: case.place(one) for one in reversed(case.untold("money.")) if one.kind not in PAYS}
 
     def look(entry: Entry) -> Iterator[Line]:
         assert entry.facts is not None
@@ -56,8 +58,9 @@ def payment(case: Case) -> Iterator[Line]:
             for line in shape.listed(entry.facts, "projects"):
                 money.resolved[shape.text(line, "code")] = shape.number(line, "cost")
         elif entry.subject.startswith("project:") and "postings" in entry.facts:
+            unsure = entry.subject in more and more[entry.subject] < case.place(entry)
             for line in _project(entry, money):
-                unknown = entry.subject in untold and isinstance(line, Fault) and line.code in SUMS
+                unknown = unsure and isinstance(line, Fault) and line.code in SUMS
                 yield cannot(entry.where, "rests_withheld") if unknown else line
             if entry.subject not in untold:  # shares follow from everything before
                 yield from returned(entry, money.sources[entry.code])

@@ -27,6 +27,7 @@ from micro_projects.verification.verifying.report import Cannot, Checked, Fault,
 def period(case: Case) -> Iterator[Line]:
     """Count every period again, and every extension of one; `case.periods` then holds what is in force when."""
     calendars: dict[str, Calendar] = {}
+    untold = {entry.subject: case.place(entry) for entry in reversed(case.untold("notice.extended"))}
 
     def version(entry: Entry) -> Iterator[Line]:
         try:
@@ -39,7 +40,7 @@ def period(case: Case) -> Iterator[Line]:
 
     def look(entry: Entry) -> Iterator[Line]:
         if entry.kind == "notice.extended":
-            yield from _extended(case, entry, calendars)
+            yield from _extended(case, entry, calendars, untold.get(entry.subject))
         elif "period" in shape.mapping(entry.facts):
             yield from _posted(case, entry, calendars)
 
@@ -69,7 +70,10 @@ def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterato
     yield Checked(1)
 
 
-def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterator[Line]:
+def _extended(
+    case: Case, entry: Entry, calendars: dict[str, Calendar], untold: Place | None
+) -> Iterator[Line]:
+    """`untold`: where the notice's first extension without facts stands."""
     facts = entry.facts
     periods = case.periods.get(shape.text(facts, "notice"))
     calendar = calendars.get(shape.text(facts, "calendar"))
@@ -78,6 +82,8 @@ def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Itera
         yield cannot(entry.where, "no_notice", notice=shape.text(facts, "notice")[:64])
         return
     before = periods[-1][1]
+    if untold is not None and untold < case.place(entry):
+        before = replace(before, ends=max(before.ends, shape.instant(facts, "ended_at")))
     if ends <= before.ends:
         yield fault(entry.where, "shortened")
     if calendar is None:
