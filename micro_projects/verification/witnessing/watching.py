@@ -98,8 +98,8 @@ def look(
     fetcher = Fetcher(base, client)
     code = code or _current(fetcher)
     raw = _text(fetcher.get(f"/log/{code}/checkpoint"))
-    told = _keys(fetcher, code, key)
     origin = raw.split("\n", 1)[0]
+    told = _keys(fetcher, code, key if memory.log(origin) is None else "")
     with memory.alone():
         log = memory.log(origin)
         new = log is None
@@ -126,7 +126,8 @@ def leave(seen: Seen, address: str, client: httpx.Client | None = None) -> None:
 
 
 def _current(fetcher: Fetcher) -> str:
-    logs = _json(fetcher.get("/log"))
+    told = _json(fetcher.get("/log"))
+    logs = told if isinstance(told, list) else []
     current = [one.get("id") for one in logs if isinstance(one, dict) and one.get("current")]
     if len(current) != 1 or not isinstance(current[0], str):
         raise NotSigned("no_log", fetcher.address)
