@@ -72,8 +72,9 @@ def of_place(place: Place) -> Dataset | None:
 PAYING = (
     *("money.commit", "money.contract", "money.replace", "project.mending"),
     *("money.pay", "money.release_retention", "money.reverse", "money.reclaim"),
+    *("project.milestone", "money.terminate", "project.terminated"),
 )
-"""What tells who was paid how much."""
+"""What tells who was paid how much, and whose advance came back."""
 
 
 def of_district(place: Place) -> Dataset | None:
