@@ -7,6 +7,8 @@ from typing import Any
 import pytest
 from disclosure.open_data.test_life import CODE, A, B, Log, record, rows
 
+from micro_projects.disclosure.open_data.producing import PAYING
+
 CYCLE, ROUND, RIVAL, THIRD = "FT-LH-2026", "FT-LH-2026-R1", "FT-LH-2026-002", "FT-LH-2026-003"
 CODES = (CODE, RIVAL, THIRD)
 
@@ -66,6 +68,30 @@ def test_an_acceptance_that_fell_is_none_and_each_step_after_it_is_told() -> Non
         assert rows(log.tell(kind), "projects")[0]["stage"] == stage
 
 
+@pytest.mark.parametrize("became", ["acceptance", "rectifying"])
+def test_an_acceptance_falls_also_while_the_account_is_drafted(became: str) -> None:
+    log = accepted().tell("project.account_drafted").tell("project.moved", became=became, was="settling")
+    (row,) = rows(log, "projects")
+    assert (row["stage"], row["accepted_at"]) == (became, "")
+    log.tell("notice.E3", after=14, notice=f"{CODE}-E3.2", in_use_on="2026-04-21", number=2)
+    (row,) = rows(log.tell("project.moved", became="settling", was="accepted"), "projects")
+    assert (row["stage"], row["in_use_on"], row["days_late"]) == ("settling", "2026-04-21", "16")
+
+
+def test_a_corrected_acceptance_does_not_take_the_drafted_account_back() -> None:
+    log = accepted().tell("project.account_drafted").tell("notice.E3", notice=f"{CODE}-E3.2", number=1)
+    assert rows(log, "projects")[0]["stage"] == "settling"
+
+
+def test_the_districts_table_gives_back_an_advance_to_the_same_firm_as_the_years() -> None:
+    log = Log().proposed().awarded(B, 1).contracted(B, "合1")
+    log.move("money.replace", ("contracted", "committed", 9_000)).awarded(A, 2).contracted(A, "合2")
+    pay(log, A, 1, "advance", 2_000).move("money.terminate", ("contracted", "pool", 7_000))
+    of_year = rows(log.move("money.reclaim", ("paid", "pool", 2_000)), "firms")
+    log.told = [one for one in log.told if one.kind in PAYING]
+    assert rows(log, "firms") == of_year
+
+
 def listed(log: Log, kind: str, outcome: str, **more: Any) -> Log:
     lines = [{"proposal": code, "outcome": outcome, "text": {"title": code}, **more} for code in CODES]
     return log.tell(f"notice.{kind}", about=CYCLE, of="cycle", notice=f"{CYCLE}-{kind}", proposals=lines)
@@ -122,3 +148,8 @@ def test_a_void_round_is_marked_and_funds_only_what_was_approved() -> None:
 
 def test_a_rounds_row_stands_without_the_facts_of_its_opening() -> None:
     assert len(rows(counted().tell("round.opened", about=ROUND, of="round"), "rounds")) == 1
+
+
+def test_a_void_that_puts_nothing_back_leaves_each_where_it_is() -> None:
+    log = counted().tell("proposal.moved", about=THIRD, of="proposal", became="deferred", was="selected")
+    assert stages(log.tell("round.voided", about=ROUND, of="round")) == ["approved", "not_funded", "deferred"]

@@ -95,6 +95,8 @@ class Life:
         self.seen.append(told)
         if self.earlier and told.kind in READ_LATER:
             return
+        if told.kind == "notice.E3" and self.acceptance is not None and not self.earlier:
+            return  # a correction posts the same acceptance again
         if step := STEPS.get(told.kind):
             step(self, told)
         became = told.facts.get("became") if told.kind == "project.moved" else STAGES.get(told.kind)
@@ -255,12 +257,11 @@ def _vary_ended(life: Life, told: Disclosure) -> None:
 
 
 def _accepted(life: Life, told: Disclosure) -> None:
-    if life.acceptance is None or life.earlier:  # a correction posts the same acceptance again
-        life.acceptance = told
+    life.acceptance = told
 
 
 def _sent_on(life: Life, told: Disclosure) -> None:
-    if told.facts.get("was") == "accepted" and not life.earlier:  # an objection to it was upheld
+    if told.facts.get("became") in ("acceptance", "rectifying") and not life.earlier:  # E3 fell
         life.acceptance = None
 
 
