@@ -20,6 +20,7 @@ from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.log import letters, queries, rules
 from micro_projects.disclosure.log.disclosing import current_log, disclose
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, PostingReport
+from micro_projects.disclosure.objections.rules import AT_ONCE
 from micro_projects.disclosure.periods import actions as extension_actions
 from micro_projects.disclosure.periods import queries as extension_queries
 from micro_projects.disclosure.periods import rules as extension_rules
@@ -177,7 +178,7 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
     require(not extension_queries.unsettled(notice, now), extension_rules.NOT_ALONE)
     if notice.letter_box_at is None and not queries.was_disclosed(notice, "notice.unconfirmed"):
         _disclose(
-            notice, "notice.unconfirmed", UNCONFIRMED_URGENT if notice.kind == "E8" else UNCONFIRMED, now
+            notice, "notice.unconfirmed", UNCONFIRMED_URGENT if notice.kind in AT_ONCE else UNCONFIRMED, now
         )
     db.session.execute(
         update(NoticeSubject)

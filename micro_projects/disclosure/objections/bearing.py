@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, Select, and_, exists, or_, select
+from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
+from micro_projects.disclosure.objections.rules import AT_ONCE
 from micro_projects.extensions import db
 from micro_projects.statements import another
 
@@ -39,9 +40,9 @@ def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int
 
 
 def overtaken(notice: Notice, at: datetime) -> bool:
-    """Whether, before an instant, what a notice tells was past changing: an urgent project born, a round void."""
+    """Whether, before an instant, what a notice tells was past changing: its gate has done it, a round is void."""
     of_notice = NoticeSubject.notice_id == notice.id
-    if notice.kind == "E8":
+    if notice.kind in AT_ONCE:
         return bool(db.session.scalar(select(exists().where(of_notice, NoticeSubject.released_at <= at))))
     if notice.kind != "D3":
         return False
@@ -49,6 +50,18 @@ def overtaken(notice: Notice, at: datetime) -> bool:
     void = void.where(of_notice, JournalEntry.act.in_(("round.void", "proposal.void")))
     void = void.where(JournalEntry.at >= notice.posted_at, JournalEntry.at < at)
     return db.session.scalar(void.limit(1)) is not None
+
+
+def let_go() -> ColumnElement[datetime | None]:
+    """Of a `NoticeSubject` with its `Notice`: when its gate opened, or that of a later notice in its place."""
+    later, of = another(Notice, "later"), another(NoticeSubject, "of_later")
+    instead = (
+        select(func.min(of.released_at))
+        .join(later, later.id == of.notice_id)
+        .where(of.subject_id == NoticeSubject.subject_id, later.kind == Notice.kind, later.id > Notice.id)
+        .correlate(Notice, NoticeSubject)
+    )
+    return func.coalesce(NoticeSubject.released_at, instead.scalar_subquery())
 
 
 def _follows_from_upholding(notice_id: int) -> ColumnElement[bool]:

@@ -22,7 +22,7 @@ from micro_projects.disclosure.objections.models import (
     ObjectionDecision,
     ObjectionVote,
 )
-from micro_projects.disclosure.objections.rules import NO_OBJECTION, OPEN
+from micro_projects.disclosure.objections.rules import AT_ONCE, NO_OBJECTION, OPEN
 from micro_projects.extensions import db
 from micro_projects.kernel import desk
 from micro_projects.kernel.refusal import found
@@ -293,13 +293,14 @@ def _of_notice(notice_id: int) -> Executable:
 def moved_on(notice_id: int, subject_id: int | None) -> bool:
     """Whether all an objection would bear on has taken a step after its gate was let go.
 
-    What the gate itself set going, at the instant it opened, does not count; but for E8 it does, since
-    there a project is born and its money committed. A result has gone on once its cycle has ended.
+    What the gate itself set going, at the instant it opened, does not count, but for kinds `AT_ONCE`.
+    A result has gone on once its cycle has ended.
     """
+    let_go = bearing.let_go()
     moved = exists().where(
         JournalEntry.subject_id == NoticeSubject.subject_id,
         JournalEntry.subject_kind == SubjectRow.kind,
-        JournalEntry.at > NoticeSubject.released_at,
+        JournalEntry.at > let_go,
         JournalEntry.facts.contains('"to":"', autoescape=True),
     )
     query = (
@@ -307,7 +308,7 @@ def moved_on(notice_id: int, subject_id: int | None) -> bool:
         .join(SubjectRow, SubjectRow.id == NoticeSubject.subject_id)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.notice_id == notice_id, ~moved)
-        .where(or_(Notice.kind != "E8", NoticeSubject.released_at.is_(None)))
+        .where(or_(Notice.kind.not_in(AT_ONCE), let_go.is_(None)))
         .where(or_(Notice.kind != "D3", ~exists().where(Cycle.id == Notice.cycle_id, Cycle.state == "ended")))
     )
     if subject_id is not None:

@@ -73,6 +73,8 @@ CONSEQUENCES = {
 
 OF_SUPPLIERS = ("E1", "E7")
 """Notices to which every firm may object, wherever it is from."""
+AT_ONCE = ("E6", "E7", "E8")
+"""Notices whose gate itself does what cannot be undone: a variation or a suspension begins, a project is born."""
 
 EFFECTS = {
     ("C1", "fact"): N_("更正后重新公示。"),
@@ -103,6 +105,8 @@ EFFECTS = {
 """What follows, in words, for whoever decides and whoever reads it."""
 OVERTAKEN = {
     "D3": N_("这一轮投票在这以前已经作废；重新投票的结果另行公示，不受这件异议影响。"),
+    "E6": N_("公示期满时变更已经办结，不因此改变；要改，须另行报批变更。"),
+    "E7": N_("公示期满时暂停承接已经生效，不因此解除。"),
     "E8": N_("公示期满时项目已经立项，不因此停下；要停，须另行终止项目。"),
 }
 """What is said instead, where what the notice tells was past changing when the objection was upheld."""
