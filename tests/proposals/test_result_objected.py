@@ -98,7 +98,7 @@ def test_an_objection_to_a_void_round_leaves_the_next_alone(year: Story, outcome
     notice, winner = voted(year, 20), year.codes[0]
     first, second = (visits.objects(who, notice, winner) for who in ("resident02", "resident03"))
     visits.decides(visits.takes_up(first), "procedure")
-    assert "本轮投票作废，重新投票。" in visits.sees("", first)
+    assert "有提案回到待投票状态的，再投一轮。" in visits.sees("", first)
     year.to(objections.find(second.rpartition("/")[2]).objection.due_at)
     taken_up_late(year, visits, second)
     year.cast_many([[winner]] * 20)

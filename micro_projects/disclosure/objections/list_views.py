@@ -13,14 +13,14 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.forms import Decide
 from micro_projects.disclosure.notices import showing
-from micro_projects.disclosure.objections import deciding, handling, queries, rules
+from micro_projects.disclosure.objections import bearing, deciding, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.views import outcomes
 from micro_projects.kernel.domain import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import act, me
+from micro_projects.web.acting import act, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -101,7 +101,7 @@ def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
     case = queries.find(code)
     require(deciding.holds(me(), case.objection, case.notice), rules.NOT_HANDLER)
     require(case.objection.office != "panel", rules.PANEL_VOTES)
-    form.outcome.choices = outcomes(case.notice.kind)
+    form.outcome.choices = outcomes(case.notice.kind, overtaken=bearing.overtaken(case.notice, now()))
     beside = queries.beside(case.objection)
     return render_template(
         "disclosure/objections/together.html",

@@ -76,17 +76,23 @@ OF_SUPPLIERS = ("E1", "E7")
 AT_ONCE = ("E6", "E7", "E8")
 """Notices whose gate itself does what cannot be undone: a variation or a suspension begins, a project is born."""
 
+_NEW_VERSION = N_(
+    "修改成新版本，重新征求意见，再由议事会表决。"
+    "已经交付居民投票、还没有审定的，不能立项；计票以后，顺延的提案留到下一周期。"
+)
 EFFECTS = {
     ("C1", "fact"): N_("更正后重新公示。"),
     ("D1", "fact"): N_("更正后补充公示。"),
-    ("D1", "substance"): N_("修改成新版本，重新征求意见，议事会重新表决。"),
+    ("D1", "substance"): _NEW_VERSION,
     ("D1", "procedure"): N_("出错的那一步作废，重新办理。"),
     ("D2", "fact"): N_("更正后补充公示。"),
-    ("D2", "substance"): N_("修改成新版本，重新征求意见，议事会重新表决。"),
-    ("D2", "procedure"): N_("那次会议的表决作废，重新表决。"),
+    ("D2", "substance"): _NEW_VERSION,
+    ("D2", "procedure"): N_(
+        "还没有交付居民投票的提案，议事会的表决作废，重新表决；计票以后，顺延的提案留到下一周期。"
+    ),
     ("D3", "fact"): N_("更正公示后补充公示；提案的文字和金额不变。"),
     ("D3", "substance"): N_("提案顺延，钱留在资金池，不由别的提案递补。"),
-    ("D3", "procedure"): N_("本轮投票作废，重新投票。"),
+    ("D3", "procedure"): N_("本轮投票作废。已经审定或者顺延的提案不变；有提案回到待投票状态的，再投一轮。"),
     ("E1", "fact"): N_("更正后重新公示。"),
     ("E1", "substance"): N_("重新采购。"),
     ("E1", "procedure"): N_("重新采购。"),
