@@ -1,4 +1,4 @@
-"""Who reported without an account stands on no roll: their name and contact go some years after their matter."""
+"""Who reported or objected without an account and is on no roll: their name and contact go some years after."""
 
 from __future__ import annotations
 
@@ -9,8 +9,9 @@ from sqlalchemy import Select, exists, func, select
 
 from micro_projects.community.journal.waiting import NOW, Moment, any_of
 from micro_projects.community.people.jobs import AT_ONCE, forget
-from micro_projects.community.people.models import Account, PersonSecret
+from micro_projects.community.people.models import Account, PersonSecret, RoleHolding, RollEntry
 from micro_projects.community.people.own_data.rules import KEPT
+from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.due import Due, Job
 from micro_projects.neighbourhood.actions import FOLLOW_CODE
@@ -20,15 +21,22 @@ from micro_projects.statements import another
 
 
 def select_forgotten(ended: Moment) -> Select[int]:
-    """People known by a code alone whose matter, or what it was joined to, had ended by then."""
+    """People known by a code alone whose matter, or what it was joined to, had ended by then; objectors likewise."""
     own = another(Matter, "own")
     needed = exists().where(
         own.reporter_id == PersonSecret.person_id,
         Matter.id == func.coalesce(own.joined_id, own.id),
         OPEN | (Matter.state_since > ended),
     )
-    account = exists().where(Account.person_id == PersonSecret.person_id)
-    return select(PersonSecret.person_id).where(PersonSecret.kind == FOLLOW_CODE, ~needed, ~account)
+    objects = exists().where(
+        Objection.person_id == PersonSecret.person_id,
+        Objection.state.in_(OPEN_STATES) | (Objection.state_since > ended),
+    )
+    known = [
+        exists().where(one.person_id == PersonSecret.person_id) for one in (Account, RollEntry, RoleHolding)
+    ]
+    strangers = select(PersonSecret.person_id).where(PersonSecret.kind.in_((FOLLOW_CODE, "objector")))
+    return strangers.where(~needed, ~objects, *(~one for one in known))
 
 
 def forgotten(now: datetime) -> Iterator[Due]:

@@ -19,6 +19,7 @@ from micro_projects.deliberation.viewpoints.arguments import queries as argument
 from micro_projects.disclosure import desk_queries as desk
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices import correcting, page_queries
+from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.open_data import queries as open_data
 from micro_projects.execution.bank.differences import queries as differences
 from micro_projects.execution.bank.statements import explain_queries as explained
@@ -26,6 +27,7 @@ from micro_projects.execution.bank.statements import queries as bank
 from micro_projects.execution.payments import queries as payments
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.neighbourhood import forgetting
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.proposals.proposal import page_queries as proposals
 from micro_projects.verification.evidence import queries as evidence
@@ -65,6 +67,8 @@ ASKED = {
     "whether an invoice was used": lambda: payments.invoice_use("91440300DEM000003A", "1"),
     "what the bank's statements cover": lambda: differences.coverage("QH/FT/FT-LH/"),
     "what finance said once": lambda: explained.remembered(1),
+    "whether a letter comes too late": lambda: objections.moved_on(1, None),
+    "strangers to forget": lambda: list(forgetting.forgotten(now())),
     "a community's feed": lambda: open_data.place_state("QH/FT/FT-LH/"),
 }
 

@@ -90,7 +90,7 @@ def enter_objection(
         require(not queries.moved_on(notice.id, about), rules.MOVED_ON)
     person_id = person_id or queries.with_phone_and_name(phone, name)
     if person_id is None:
-        person_id = people_actions.add_person(by, name, now, phone=phone).id
+        person_id = people_actions.add_person(by, name, now, phone=phone, objector=notice.code).id
     entry = people_queries.entry_of(person_id)
     standing = rules.standing(entry is not None and entry.place_id == notice.place_id, False, said.affected)
     shown = people_queries.names([person_id])[person_id]

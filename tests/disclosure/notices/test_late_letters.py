@@ -1,0 +1,80 @@
+"""A timely letter that is found late is an objection only while upholding it can change something."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.objecting import Objecting, newest
+from makers.project_pages import ProjectPages
+from makers.projects import Works
+from makers.warranty import firm, under_mending
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.own_data.rules import KEPT
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.objections import queries
+from micro_projects.execution.contracts import variation_actions
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+PETITION = "请按信访来信登记"
+
+
+@pytest.fixture
+def works(inside, clock, founded, monkeypatch) -> Works:
+    made = Works(inside, clock, founded)
+    made.begin()
+    made.oversee(monkeypatch)
+    return made
+
+
+def varied(works: Works) -> None:
+    pages = ProjectPages(works.to_execution())
+    pages.vary(2_000)
+    pages.carried()
+    with act() as now:
+        variation_actions.confirm_variation(works.as_("officer"), works.project, now)
+
+
+def awarded(works: Works) -> None:
+    works.born().registered().procuring().quoted()
+    ProjectPages(works).press("officer", "/award", contractor=firm(works, 1).id, reason="最低")
+
+
+@pytest.mark.parametrize(("kind", "corrected"), [("E6", False), ("E6", True), ("E7", False)])
+def test_none_against_what_took_effect_when_its_gate_opened(works: Works, kind: str, corrected: bool) -> None:
+    varied(works) if kind == "E6" else under_mending(ProjectPages(works))
+    visits, first = Objecting(works), newest(works.project, kind)
+    if corrected:
+        visits.decides(visits.takes_up(visits.objects("resident11", first, "procedure")), "fact")
+    works.pass_days(20)
+    assert PETITION in visits.letter(first, "procedure", 409)
+    said = [one.sentence for one in notices.entries_of(works.project.ref) if f"-{kind}" in one.subject_code]
+    assert not any("仍然作数" in one for one in said)
+
+
+@pytest.mark.each_database
+def test_a_corrected_notice_has_gone_on_when_its_correction_has(works: Works) -> None:
+    awarded(works)
+    visits, first = Objecting(works), newest(works.project, "E1")
+    visits.decides(visits.takes_up(visits.objects("resident11", first, "procedure")), "fact")
+    works.pass_days(14)
+    assert not queries.moved_on(first.id, None)
+    works.pass_days(1)
+    works.contracted()
+    assert PETITION in visits.letter(first, "procedure", 409)
+
+
+@pytest.mark.each_database
+def test_an_objector_known_by_nothing_else_is_forgotten_three_years_after_the_end(works: Works) -> None:
+    awarded(works)
+    visits, notice = Objecting(works), newest(works.project, "E1")
+    works.pass_days(1)
+    ended, still_open = (visits.letter(notice, "procedure") for _ in range(2))
+    visits.sends("worker2", f"{ended}/withdraw")
+    gone, kept = (queries.find(at.rpartition("/")[2]).objection.person_id for at in (ended, still_open))
+    visits.days(KEPT.days - 1)
+    assert people.secret(gone, "name") == "赵六"
+    visits.days(1)
+    assert (people.key_of(gone), people.secret(kept, "name")) == (None, "赵六")
+    assert "撤回" in visits.sees("", ended)
