@@ -9,13 +9,15 @@ from typing import NamedTuple
 
 from micro_projects.community.people.rules import ROLES
 
+_OF_SYSTEM = "系统|平台|后台|网站|网络|信息化?|IT|[账帐][号户]|用户|权限|微实事(项目)?"  # zh only
+_OF_OFFICE = "(?<![小片园景])区|[县市镇乡局办]|街道|办事处|办公室|居委会|信息中心"  # zh only
 _TITLES: Sequence[tuple[str, str]] = (
     ("council_member", r"议事会成员|议事员|议事代表"),  # zh only
     ("moderator", r"召集人|主持人"),  # zh only
     ("affairs", r"监督委员会|监委会|居务监督"),  # zh only
     ("supervisor", r"监督员"),  # zh only
+    ("admin", rf"(^|{_OF_SYSTEM}|{_OF_OFFICE}|[总主副级兼、，,/（(]|兼任|[兼专]职)管理员"),  # zh only
     ("worker", r"网格管理员"),  # zh only
-    ("admin", r"(^|系统|平台|账号|微实事|(?<!小)区|街道|[镇局办级兼、，,/（(])管理员"),  # zh only
     ("", r"管理员"),  # zh only
     ("finance", r"财务|会计|出纳"),  # zh only
     ("auditor", r"审计"),  # zh only

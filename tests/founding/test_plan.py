@@ -201,6 +201,12 @@ def test_who_has_a_number_on_one_sheet_and_only_the_telephone_on_another_is_one_
         ("系统管理员", "admin"),
         ("社区管理员", "admin"),
         ("区民政局管理员", "admin"),
+        ("总管理员", "admin"),
+        ("后台管理员", "admin"),
+        ("信息中心管理员", "admin"),
+        ("青禾县管理员", "admin"),
+        ("网格管理员兼系统管理员", "admin"),
+        ("片区管理员", None),
         ("网格管理员", "worker"),
         ("社区网格管理员", "worker"),
         ("档案管理员", None),
@@ -219,6 +225,8 @@ def test_a_place_that_is_there_is_known_by_its_short_name_and_by_its_offices() -
         ("", "", "第3网格"),
         ("河湾", "柳荫村", ""),
         ("", "香梅", ""),
+        ("福田坊", "莲花北", ""),
+        ("", "莲花二社区", ""),
     ]
     again = plan(workbook({"辖区": rows}), known)
     assert not again.faults
@@ -226,6 +234,8 @@ def test_a_place_that_is_there_is_known_by_its_short_name_and_by_its_offices() -
         ("福田坊街道", "莲花社区", "第3网格"),
         ("河湾街道", "柳荫村"),
         ("河湾街道", "香梅"),
+        ("福田坊街道", "莲花北"),
+        ("福田坊街道", "莲花二社区"),
     ]
 
 
