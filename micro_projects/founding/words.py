@@ -51,6 +51,8 @@ class Term(NamedTuple):
 
 
 _DAY = re.compile(r"(\d{4})\s*[-./年]\s*(\d{1,2})\s*(?:[-./月]\s*(\d{1,2})\s*日?|月)?")  # zh only
+_FROM = re.compile(rf"起?\s*{_DAY.pattern}[\s起至到\-—~]*(今|长期)?")  # zh only
+"""A first day alone. A last day alone says no term."""
 
 
 def term(first: str, last: str = "") -> Term | None:
@@ -58,11 +60,12 @@ def term(first: str, last: str = "") -> Term | None:
     found = [*_DAY.finditer(first), *_DAY.finditer(last)]
     if not found or len(found) > 2 or (last.strip() and len(found) < 2 and not is_open(last)):
         return None
-    if len(found) == 1 and re.sub(r"[至到\-—~起今长期]", "", _DAY.sub("", first).strip()):  # zh only
+    if int(found[0][1]) == date.max.year or (len(found) == 1 and not _FROM.fullmatch(first.strip())):
         return None
+    closed = len(found) == 2 and int(found[1][1]) < date.max.year  # offices write 9999-12-31 for no end
     try:
         begins = _day(found[0], last=False)
-        ends = _day(found[1], last=True) + timedelta(days=1) if len(found) == 2 else None
+        ends = _day(found[1], last=True) + timedelta(days=1) if closed else None
     except ValueError:
         return None
     return Term(begins, ends)
