@@ -158,7 +158,9 @@ class Plan:
         return [
             office
             for office in self.offices
-            if office.role == "admin" and office.place == self.district and office.from_on <= today
+            if office.role == "admin"
+            and office.place == self.district
+            and office.from_on <= today < (office.until_on or date.max)
         ]
 
 

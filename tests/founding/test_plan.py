@@ -261,3 +261,10 @@ def test_a_community_has_the_address_and_telephone_that_its_grids_rows_agree_on(
         ("香梅路1号", ""),
         ("", ""),
     ]
+
+
+@pytest.mark.parametrize(("last", "count"), [("2026.3.1", 0), ("2026.3.2", 1), ("9999.12.31", 1)])
+def test_an_administrator_whose_term_has_ended_founds_nothing(last: str, count: int) -> None:
+    rows = staff()
+    rows[1][6] = f"2023.1.1-{last}"
+    assert len(of(people=rows).administrators(TODAY)) == count
