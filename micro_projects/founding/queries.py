@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Mapping
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
 from sqlalchemy import select
@@ -69,7 +69,7 @@ def begun(path: str) -> list[Begun]:
 def without_what_is_there(plan: Plan) -> tuple[Plan, int]:
     """The plan without the offices and seats that the same people hold in that term already; how many those are.
 
-    A row that says no first day renews no term that has ended: it is left out, and named.
+    A row lengthens no term, and without a first day renews none that has ended: it is left out, and named.
     """
     every = list(plan.humans())
     known = {who.same: one for who, one in zip(every, identity.recognised(every), strict=True) if one}
@@ -79,24 +79,28 @@ def without_what_is_there(plan: Plan) -> tuple[Plan, int]:
     terms: defaultdict[tuple[int, str, int], list[RoleHolding]] = defaultdict(list)
     for row in db.session.scalars(select(RoleHolding).where(RoleHolding.person_id.in_(known.values()))):
         terms[row.person_id, row.role, row.place_id].append(row)
-    ended: list[Remark] = []
+    named: list[Remark] = []
 
     def is_new(one: Office | Member, role: str, place: Key) -> bool:
         held = terms[known.get(one.who.same, 0), role, ids.get(place, 0)]
         if not held:
             return True
-        if max(term.until_on or date.max for term in held) > one.from_on:
+        facts = {"name": one.who.name, "place": place[-1], "role": ROLES[role]}
+        until = max(term.until_on or date.max for term in held)
+        if until > one.from_on:
+            if until < (one.until_on or date.max):
+                days = {"last_on": (until - timedelta(days=1)).isoformat(), "from_on": until.isoformat()}
+                named.append(Remark("", 0, reading.LONGER, facts | days))
             return False
         if one.dated and all(term.from_on != one.from_on for term in held):
             return True
-        facts = {"name": one.who.name, "place": place[-1], "role": ROLES[role]}
-        ended.append(Remark("", 0, reading.ENDED, facts))
+        named.append(Remark("", 0, reading.ENDED, facts))
         return False
 
     offices = [o for o in plan.offices if is_new(o, o.role, o.place)]
     members = [m for m in plan.members if is_new(m, "council_member", m.community)]
-    left = len(plan.offices) + len(plan.members) - len(offices) - len(members) - len(ended)
-    return replace(plan, offices=offices, members=members, left_out=[*ended, *plan.left_out]), left
+    left = len(plan.offices) + len(plan.members) - len(offices) - len(members) - len(named)
+    return replace(plan, offices=offices, members=members, left_out=[*named, *plan.left_out]), left
 
 
 def planned(

@@ -45,3 +45,14 @@ def test_who_was_dismissed_is_not_appointed_again(inside, clock, founded, term, 
     assert not people.holdings(person, clock.now())
     bring(visits, "2026.3.22至今")
     assert people.holdings(person, clock.now())
+
+
+@pytest.mark.parametrize("longer", ["2026.1.1-2029.12.31", "长期"])
+def test_a_longer_term_is_named_and_not_counted_as_there(inside, clock, founded, longer):
+    visits = Visits(inside, clock)
+    bring(visits, "2026.1.1-2026.12.31")
+    assert "不照这份表格延长" not in bring(visits, "2026.1.1-2026.12.31")
+    page = bring(visits, longer)
+    assert "任期登记到2026-12-31为止，不照这份表格延长" in page
+    assert "个任职和席位已经登记过" not in page
+    assert "/people/add/confirm" in bring(visits, "2027.1.1-2029.12.31")
