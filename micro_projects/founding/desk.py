@@ -26,7 +26,7 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
         return []
     code = top.rstrip("/").rpartition("/")[2]
     made = []
-    for year in queries.holidays_missing(now):
+    for year in queries.holidays_missing(now) if top == f"{code}/" else ():  # the calendar is the district's
         made.append(DeskItem(HOLIDAYS, "founding.holidays", {}, None, {"year": str(year)}))
     waiting = [one for one in activation.officials(top, now) if one.slip_until is None]
     if waiting:

@@ -7,6 +7,8 @@ from datetime import datetime
 import pytest
 from flask import Flask
 
+from makers.visits import Visits
+from micro_projects.community.people import actions as people_actions
 from micro_projects.community.places import actions, calendar_source
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import Founded
@@ -50,3 +52,13 @@ def test_once_they_are_there_nothing_is_asked(inside: Flask, founded: Founded, c
         actions.import_calendar(CLOCK_ACTOR, lines, at)
     assert 2027 in places.calendar().years
     assert not list(checks.holidays())
+
+
+def test_only_who_administers_the_district_is_asked(
+    inside: Flask, founded: Founded, clock: ManualClock
+) -> None:
+    clock.move_to(datetime.fromisoformat("2026-11-01T09:00+08:00"))
+    with act() as at:
+        admin, person = founded.actor("admin", at), founded.actor("resident01", at).id
+        people_actions.give_role(admin, places.place("FT"), person, "admin", at.date(), None, at)
+    assert "年的放假安排" not in Visits(inside, clock).sees("resident01", "/desk")
