@@ -82,7 +82,7 @@ def look_at_map(place: str) -> Any:
     if not form.validate():
         return _upload_page(community, form), 422
     try:
-        checked = _read(community, form.file.data.stream.read(map_rules.LARGEST + 1))
+        checked = _read(community, form)
     except Refused as refused:
         form.file.errors = lines(refused)
         return _upload_page(community, form), refused.refusal.status
@@ -95,8 +95,10 @@ def look_at_map(place: str) -> Any:
     )
 
 
-def _read(community: Place, data: bytes) -> map_rules.Map:
-    return map_rules.read(data, {grid.code for grid in queries.grids(community.id)})
+def _read(community: Place, form: ImportMap, written: str = "") -> map_rules.Map:
+    """The form's file, or what was written anew of one."""
+    data = written.encode() or form.file.data.stream.read(map_rules.LARGEST + 1)
+    return map_rules.read(data, {grid.code for grid in queries.grids(community.id)}, kept=bool(written))
 
 
 @bp.post("/c/<place>/map/upload")
@@ -115,7 +117,7 @@ def import_map_post(place: str) -> Any:
         lambda at, checked: map_actions.import_map(me(), community, checked, at),
         page,
         lambda row: url_for("places.map_page", place=community.code, done=row.edition),
-        ahead=lambda: _read(community, written.encode() or form.file.data.stream.read(map_rules.LARGEST + 1)),
+        ahead=lambda: _read(community, form, written),
     )
 
 

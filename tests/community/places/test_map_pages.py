@@ -128,3 +128,22 @@ def test_it_is_seen_beside_the_old_one_first(client: Client, inside: Flask, foun
     shown = map_queries.in_force(founded.community)
     assert shown is not None
     assert len(shown.drawing.areas) == 3
+
+
+def test_a_file_that_is_longer_once_written_anew_is_put_in_force(
+    client: Client, inside: Flask, founded: Founded
+) -> None:
+    sign_in(client, "worker1")
+    whole = json.loads(MAP.read_bytes())
+    paths = {"type": "MultiLineString", "coordinates": [[[114.503, 21.906], [114.504, 21.907]]] * 5000}
+    whole["features"].append({"type": "Feature", "properties": {"kind": "path"}, "geometry": paths})
+    sent = {"file": (BytesIO(json.dumps(whole, separators=(",", ":")).encode()), "map.geojson")}
+    seen = client.post("/c/FT-LH/map/look", data=sent).text
+    written = html.unescape(re.findall(r'name="written" value="([^"]+)"', seen)[0])
+    assert len(written) > map_rules.LARGEST
+    assert 'enctype="multipart/form-data"' in seen, (
+        "encoded as an address it would be more than a form may hold"
+    )
+    done = client.post("/c/FT-LH/map/upload", data={"written": written}, content_type="multipart/form-data")
+    assert done.status_code == 303
+    assert upload(client, written.encode()).status_code == 422
