@@ -7,11 +7,14 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
 from makers.proposals import Story
+from micro_projects.community.places import actions as place_actions
 from micro_projects.community.places import map_queries
+from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.points import actions as point_actions
 from micro_projects.proposals.points import queries as point_queries
+from micro_projects.proposals.points.models import ProposalPoint
 from micro_projects.proposals.points.rules import Where
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
@@ -152,3 +155,30 @@ def test_the_list_shows_who_lies_where(client: Client, story: Story) -> None:
     sign_in(client, "resident03")
     assert client.get(f"/proposals/{here.code}/point").status_code == 403
     assert client.post(f"/proposals/{here.code}/point", data={"grid": "FT-LH-G2"}).status_code == 403
+
+
+def grid_added(story: Story) -> tuple[int, int]:
+    """The map as this process has read it, and a grid that came afterwards."""
+    read = map_queries.in_force(story.founded.community)
+    assert read is not None
+    with act() as now:
+        home = places.place("FT-LH")
+        grid = place_actions.add_place(story.as_("admin"), home, "grid", "FT-LH-G5", "第5网格", "Grid 5", now)
+    return read.id, grid.id
+
+
+def test_a_grid_that_is_added_after_the_map_can_be_chosen(story: Story, client: Client) -> None:
+    at = f"/proposals/{story.submitted().code}"
+    grid_added(story)
+    sign_in(client, "resident01")
+    assert client.post(f"{at}/point", data={"grid": "FT-LH-G5"}).status_code == 303
+    assert "第5网格" in client.get(at).text
+
+
+def test_it_is_named_also_when_another_process_took_the_choice(story: Story, client: Client) -> None:
+    proposal = story.submitted()
+    map_id, grid_id = grid_added(story)
+    with act() as now:
+        there = {"map_id": map_id, "grid_id": grid_id, "by_id": proposal.author_id, "at": now}
+        db.session.add(ProposalPoint(proposal_id=proposal.id, **there))
+    assert "第5网格" in client.get(f"/proposals/{proposal.code}").text

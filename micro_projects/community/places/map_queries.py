@@ -1,4 +1,4 @@
-"""Reading a community's map. Editions never change, so each is read and drawn once per process."""
+"""Reading a community's map. Editions never change, so a process reads one again only for a new grid."""
 
 from __future__ import annotations
 
@@ -54,8 +54,20 @@ class Edition:
 
 def in_force(place_id: int) -> Edition | None:
     """The map of a community, if it has one: one statement."""
-    newest = db.session.scalar(select(func.max(PlaceMap.id)).where(PlaceMap.place_id == place_id))
-    return None if newest is None else edition(newest)
+    grids = select(func.count()).where(Place.parent_id == place_id, Place.level == "grid").scalar_subquery()
+    query = select(func.max(PlaceMap.id), grids).where(PlaceMap.place_id == place_id)
+    newest, count = db.session.execute(query).one()
+    if newest is None:
+        return None
+    if len(edition(newest).grids) != count:
+        _edition.cache_clear()
+    return edition(newest)
+
+
+def learn(map_id: int, grid: str) -> None:
+    """From now on an edition knows this grid of its community, also one that was added after it was read."""
+    if grid not in edition(map_id).grids:
+        _edition.cache_clear()
 
 
 def edition(map_id: int) -> Edition:

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.places import map_queries
 from micro_projects.community.places.models import Place, PlaceMap
 from micro_projects.extensions import db
 from micro_projects.proposals.points.models import ProposalPoint
@@ -37,7 +38,9 @@ def of(codes: Sequence[str]) -> dict[str, Point]:
 
 def _points(query: Located, given: dict[str, Any]) -> dict[str, Point]:
     rows = db.session.execute(query, given)
-    points = (Point(code, id_, lon, lat, grid or "") for code, id_, lon, lat, grid in rows)
+    points = [Point(code, id_, lon, lat, grid or "") for code, id_, lon, lat, grid in rows]
+    for map_id, grid in {(row.map_id, row.grid) for row in points if row.grid}:
+        map_queries.learn(map_id, grid)
     return {row.code: row for row in points if row.lon is not None or row.grid}
 
 
