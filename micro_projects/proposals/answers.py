@@ -12,6 +12,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described
 from micro_projects.proposals import desk_queries, due_queries, postponing
+from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.proposal import (
     actions,
@@ -166,6 +167,7 @@ ANSWERS = {
     ("interested", "proposal"): interested,
     ("interested_each", "proposal"): page_queries.authors_of,
     ("site", "proposal"): site,
+    ("owns_file", "proposal"): photo_queries.is_authors,
     ("agenda_due", "proposal.readmit"): readmissions,
     ("motion_decided", "proposal.readmit"): readmission_decided,
     ("agenda_due", "proposal.ask_district"): refusals,

@@ -10,6 +10,8 @@ from PIL import Image
 
 from makers import conditions
 from makers.proposals import Story
+from micro_projects.community.files.models import File
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.moving import take
@@ -88,3 +90,22 @@ def test_they_are_changed_until_the_ballot(story: Story, client: Client, step: s
         conditions.meet(story.as_("officer"), proposal, now)
         take(proposal, step, by=CLOCK_ACTOR, at=now)
     assert add(client, proposal.code, 2) == status
+
+
+def test_the_author_opens_what_a_worker_put_beside_her_draft(story: Story, client: Client) -> None:
+    draft = story.draft()
+    sign_in(client, "worker1")
+    assert add(client, draft.code) == 303
+    (token, *_) = shown(client, f"/proposals/{draft.code}")
+    for login, status in (("resident01", 200), ("resident02", 404)):
+        sign_in(client, login)
+        assert client.get(f"/files/{token}/480").status_code == status
+
+
+def test_but_no_signed_paper_that_the_office_keeps_about_it(story: Story, client: Client) -> None:
+    proposal = story.deliberating()
+    with act() as now:
+        kept = db.session.get_one(File, conditions.consent(story.as_("worker1"), proposal, now).file_id)
+        at = f"/files/{kept.token}/{480 if kept.is_photo else 'document'}"
+    sign_in(client, "resident01")
+    assert client.get(at).status_code == 404

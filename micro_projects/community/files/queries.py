@@ -11,6 +11,7 @@ from micro_projects.community.files import rules, storage
 from micro_projects.community.files.models import File
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found, require
 
 
@@ -27,9 +28,15 @@ def is_named(token: str) -> bool:
 def openable(token: str, by: Actor | None) -> File:
     """The file, if `by` may open it: public, one's own, or held by a role of its place; else as if it were not."""
     row = file(token)
-    allowed = by is not None and (row.by_id == by.person_id or by.holds(rules.READERS, row.path))
-    require(row.public or allowed, rules.NO_FILE)
+    require(row.public or (by is not None and _may_open(by, row)), rules.NO_FILE)
     return row
+
+
+def _may_open(by: Actor, row: File) -> bool:
+    """One's own is also what a worker put there on one's behalf."""
+    if row.by_id == by.person_id or by.holds(rules.READERS, row.path):
+        return True
+    return any(calls("owns_file", kind, by.person_id, row.id) for kind in calls.kinds("owns_file"))
 
 
 def by_ids(ids: Iterable[int | None]) -> dict[int, File]:

@@ -10,6 +10,7 @@ from sqlalchemy.orm import InstrumentedAttribute
 from micro_projects.community.files.models import File
 from micro_projects.extensions import db
 from micro_projects.proposals.photos.models import ProposalPhoto
+from micro_projects.proposals.proposal.models import Proposal
 
 
 def of(proposal_id: int) -> Sequence[tuple[int, File]]:
@@ -21,6 +22,13 @@ def of(proposal_id: int) -> Sequence[tuple[int, File]]:
         .order_by(ProposalPhoto.id)
     )
     return [(row[0], row[1]) for row in db.session.execute(query)]
+
+
+def is_authors(person_id: int | None, file_id: int) -> bool:
+    """Whether a file is a picture beside a proposal of theirs, whoever put it there."""
+    query = select(Proposal.id).join(ProposalPhoto, ProposalPhoto.proposal_id == Proposal.id)
+    query = query.where(ProposalPhoto.file_id == file_id, Proposal.author_id == person_id)
+    return db.session.scalar(query) is not None
 
 
 def first(
