@@ -286,3 +286,22 @@ def test_a_document_that_a_refused_form_says_it_has_is_still_there(story: Story,
     assert client.post(here, data={**again, "signed_on": "2026-01-05"}).status_code == 303
     kept = files.named()[-1]
     assert sha256(storage.read(kept.token, kept.part)).digest() == kept.sha256
+
+
+def test_a_consent_is_not_recorded_for_another_text_than_its_form_showed(
+    story: Story, client: Client
+) -> None:
+    proposal = story.deliberating()
+    here = f"/proposals/{proposal.code}/conditions/consent"
+    sign_in(client, "worker1")
+    opened = Page(here, 200, client.get(here).text).form("/consent").values
+    with act() as now:
+        text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, location="五号楼前"), now)
+    filled = {"party": "committee", "who": "业委会", "site": "三号楼前", "signed_by": "王某某"}
+    document = {"document": (BytesIO(picture(here, 1)), "a.jpg"), "signed_on": "2026-01-05"}
+    stale = client.post(here, data={**opened, **filled, **document})
+    assert stale.status_code == 409
+    assert not condition_queries.promises(proposal.id)
+    again = Page(here, stale.status_code, stale.text).form("/consent").values
+    assert client.post(here, data=again).status_code == 303
+    assert [row.version for row in condition_queries.promises(proposal.id)] == [2]

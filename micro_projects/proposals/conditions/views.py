@@ -176,11 +176,14 @@ def promise_post(code: str, promise_kind: str) -> Any:
     """Record it."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form, proposal = PROMISES[promise_kind](), queries.by_code(code)
+
+    def do(at: datetime) -> None:
+        require_unchanged(proposal.version)
+        condition_actions.record_promise(me(), proposal, _promise(promise_kind, form, proposal, at), at)
+
     return handle_form(
         form,
-        lambda at: condition_actions.record_promise(
-            me(), proposal, _promise(promise_kind, form, proposal, at), at
-        ),
+        do,
         lambda refused: _promise_page(code, promise_kind, form, lines(refused)),
         url_for("proposals.conditions", code=code),
         within=publish,
