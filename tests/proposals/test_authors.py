@@ -11,8 +11,11 @@ from pypdf import PdfReader
 
 from makers.cycles import opened
 from makers.proposals import TEXT, Story
+from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.people.roll.actions import remove_from_roll
+from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
@@ -173,3 +176,17 @@ def test_the_button_that_carries_a_deferred_one_on_is_there_when_it_works(
     opened(story.founded, story.now, year=2027)
     story.pass_days(14)
     assert f"{address}/carry" in client.get(address).text
+
+
+def test_nothing_is_carried_on_for_an_author_who_left_the_roll(story: Story) -> None:
+    proposal = story.deliberating()
+    with act() as now:
+        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        entry = queries.entry_of(proposal.author_id, proposal.place_id)
+        remove_from_roll(story.as_("worker1"), places.place("FT-LH"), entry, "迁出", now)
+    opened(story.founded, story.now, year=2027)
+    story.pass_days(14)
+    visits, address = Visits(story.app, story.clock), f"/proposals/{proposal.code}"
+    assert "不在本社区的名册上" in visits.sends("worker1", f"{address}/carry", 422)
+    assert f"{address}/carry" not in visits.opens("worker1", address).html
+    assert not db.session.scalars(db.select(Letter).filter_by(msgid=letters.TO_CARRY)).all()

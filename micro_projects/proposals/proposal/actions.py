@@ -188,6 +188,7 @@ def carry(
     require(queries.carried_to(old.id) is None, rules.ALREADY_CARRIED)
     require_no_vote(old)
     _require_window(cycle, now)
+    require(queries.entry_of(old.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
     words = queries.text_of(queries.version(old.id, old.version))
     cap = cycle.pack.cap(words.kind)
     require(words.estimate <= cap, rules.OVER_CAP, estimate=words.estimate, cap=cap)

@@ -155,7 +155,8 @@ def _may_carry(sheet: Sheet, now: datetime) -> bool:
     if following is None or not queries.waits_to_be_carried(p):
         return False
     window = cycles.phases(following.id)["proposing"]
-    return window_open(window.starts_at, window.ends_at, now)
+    in_time = window_open(window.starts_at, window.ends_at, now)
+    return in_time and queries.entry_of(p.author_id, p.place_id) is not None
 
 
 def unsent(sheet: Sheet, now: datetime) -> bool:
