@@ -12,22 +12,28 @@ from sqlalchemy import select
 from sqlalchemy.exc import DatabaseError
 
 from makers import conditions
-from makers.proposals import TEXT, Story
+from makers.proposals import OTHER, TEXT, Story
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.people.actions import give_role
+from micro_projects.community.places import queries as places
 from micro_projects.deliberation.discussion.opinions import queries as deliberations
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry, Notice
+from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import letters, page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.moving import take
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
 from micro_projects.web.show import last_minute
 from support.client import Client
 
@@ -269,3 +275,23 @@ def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
     story.pass_days(34)
     assert queries.by_id(proposal.id).state == "refused_finally"
     assert codes("proposal.refused_finally") == [proposal.code]
+
+
+def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> None:
+    part = story.screened(True, OTHER, "resident02")
+    proposal = story.advanced()
+    with act() as now:
+        part.merged_into_id = proposal.id
+        take(part, "merge", by=story.as_("resident02"), at=now, into=proposal.code)
+        give_role(story.as_("admin"), places.place("FT"), part.author_id, "officer", now.date(), None, now)
+    story.pass_days(20)
+    with act() as now:
+        conditions.meet(story.as_("officer"), proposal, now)
+        take(proposal, "ballot", by=CLOCK_ACTOR, at=now)
+        take(proposal, "select", by=CLOCK_ACTOR, at=now)
+        facts: dict[str, object] = {"proposals": [proposal.code]}
+        post_notice(CLOCK_ACTOR, "D3", story.cycle.subject, [proposal.ref], say("决议公开"), now, facts=facts)
+    story.pass_days(20)
+    refused("own_interest", lambda now: decision_actions.decide(story.as_("resident02"), proposal, YES, now))
+    with act() as now:
+        decision_actions.decide(story.as_("officer"), proposal, YES, now)

@@ -132,7 +132,7 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
 
 
 def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
-    require(by.person_id not in (proposal.author_id, proposal.entered_by), rules.OWN_INTEREST)
+    require(by.person_id not in (*page_queries.authors(proposal.id), proposal.entered_by), rules.OWN_INTEREST)
     require(ruling.meeting_number.strip(), rules.MEETING_NEEDED)
     require(ruling.approved or ruling.ground in LEGAL_GROUNDS, rules.GROUND_NEEDED)
     require(ruling.approved or ruling.reason.strip(), rules.REASON_NEEDED)
