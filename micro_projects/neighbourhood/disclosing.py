@@ -29,6 +29,7 @@ CLOSED = {
     "built": N_("%(matter)s要花钱，提成的提案%(proposal)s由居民选上，已经立项。"),
 }
 COSTLY = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前谁都可以把它提成提案。")
+COSTLY_WHILE = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前，只要在征集提案期间，谁都可以把它提成提案。")
 PROPOSED = N_("%(matter)s提成了提案，由居民商议和投票决定办不办。")
 RESUMED = N_("%(matter)s没有办成项目，继续按反映办理，须在%(due)s前答复。")
 OVERDUE = {
@@ -69,11 +70,10 @@ def closed(matter: Matter, now: datetime, other: str = "") -> None:
     _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=other or None)
 
 
-def costly(matter: Matter, now: datetime) -> None:
-    """Who has it cannot pay for it: anybody may make a proposal of it."""
-    _disclose(
-        "matter.costly", matter, say(COSTLY, matter=matter.code, due=matter.due_at), now, until=_until(matter)
-    )
+def costly(matter: Matter, now: datetime, *, throughout: bool = True) -> None:
+    """Who has it cannot pay for it: anybody may make a proposal of it, `throughout` or while proposals are taken."""
+    words = say(COSTLY if throughout else COSTLY_WHILE, matter=matter.code, due=matter.due_at)
+    _disclose("matter.costly", matter, words, now, until=_until(matter))
 
 
 def proposed(matter: Matter, now: datetime) -> None:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from sqlalchemy import select
+
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.places import queries as places
@@ -17,6 +19,7 @@ from micro_projects.neighbourhood import disclosing, letters, queries
 from micro_projects.neighbourhood import rules as matter_rules
 from micro_projects.neighbourhood.actions import fit
 from micro_projects.neighbourhood.dispatching import assign, handles, note
+from micro_projects.neighbourhood.exchange.queries import time_to_propose
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import ABOVE, ASK_AGAIN, MACHINE
 from micro_projects.neighbourhood.troubles import rules
@@ -39,8 +42,9 @@ def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     move(matter, MACHINE, "price", by=by, at=now, office=matter.office)
     matter.due_at = now + ASK_AGAIN
     db.session.flush()
-    letters.to(queries.reporters(matter), letters.COSTLY, matter, now)
-    disclosing.costly(matter, now)
+    throughout = bool(db.session.scalar(select(time_to_propose(matter.place_id, now + ASK_AGAIN))))
+    letters.to(queries.reporters(matter), letters.COSTLY if throughout else letters.COSTLY_WHILE, matter, now)
+    disclosing.costly(matter, now, throughout=throughout)
 
 
 def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import html
 import re
+from datetime import timedelta
 from io import BytesIO
 
 import pytest
@@ -12,9 +13,12 @@ from neighbourhood.test_pages import newest
 from makers.pictures import picture
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
+from micro_projects.cycles import queries as cycles
 from micro_projects.demo.visitor import Page
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.neighbourhood import queries
-from micro_projects.neighbourhood.rules import PER_ADDRESS
+from micro_projects.neighbourhood.rules import ASK_AGAIN, PER_ADDRESS
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 
@@ -164,3 +168,20 @@ def test_a_proposal_is_offered_only_while_proposals_are_taken(here: Neighbourhoo
     assert "现在不在征集提案的时间" in page.text
     here.begin()
     assert Visits(here.app, here.clock).opens("resident05", at).form("/propose")
+
+
+@pytest.mark.parametrize("throughout", [True, False])
+def test_nobody_is_promised_a_proposal_for_days_on_which_none_is_taken(
+    here: Neighbourhood, throughout: bool
+) -> None:
+    here.begin()
+    if throughout:
+        with act():
+            cycles.phases(here.cycle_id)["proposing"].ends_at = here.now + ASK_AGAIN + timedelta(days=1)
+    visits, matter = Visits(here.app, here.clock), here.trouble()
+    at = f"/matters/{matter.code}"
+    visits.presses("officer", at, "/price", **{"price-text": "两万多"})
+    assert ("只要在征集提案期间" not in visits.sees("resident05", "/letters")) == throughout
+    (entry,) = (one for one in notices.entries_of(matter.ref) if one.kind == "matter.costly")
+    assert ("只要在征集提案期间" not in entry.sentence) == throughout
+    assert "征集提案期间，名册上的居民" in visits.sees("", at)
