@@ -8,6 +8,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, and_, case, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -146,3 +147,15 @@ def _lines(
         Line(matter, turn.text if own or (turn.shown_at and turn.id not in hidden) else "")
         for matter, turn in rows
     ]
+
+
+def around(trouble: Matter) -> tuple[int, bool]:
+    """How many neighbours said that they have the same, and whether its community has an open cycle."""
+    of_place = select(Cycle.id).join(SubjectRow, SubjectRow.id == Cycle.id)
+    is_open = of_place.where(
+        SubjectRow.place_id == trouble.place_id, SubjectRow.kind == Cycle.KIND, Cycle.state == "open"
+    ).exists()
+    row = db.session.execute(
+        select(func.count(Matter.id), is_open).where(Matter.joined_id == trouble.id)
+    ).one()
+    return row[0], row[1]

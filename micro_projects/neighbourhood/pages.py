@@ -99,7 +99,8 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     look = looks(matter, unseen)
     course = _course(matter, rows, look)
     others = queries.others_open(matter) if look.handles else ()
-    offers: dict[str, Any] = handling.offers(matter, me_or_none(), rows, handles=look.handles)
+    neighbours, in_cycle = page_queries.around(matter) if matter.about_id is None else (0, False)
+    offers = handling.offers(matter, me_or_none(), rows, handles=look.handles, in_cycle=in_cycle)
     if look.handles:
         offers |= {"answer": forms.Answer(formdata=None), "join": forms.Join(formdata=None, others=others)}
         if not matter.returned and rules.ABOVE[matter.office] != matter.office:
@@ -117,7 +118,7 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     return {
         "matter": matter,
         "about": _about(matter),
-        "neighbours": queries.joined(matter.id) if matter.about_id is None else 0,
+        "neighbours": neighbours,
         "positions": positions.of(matter) if look.handles or "part" in offers else None,
         "life": life.line(matter),
         "in_charge": signals.in_charge(matter, now) if matter.kind == "signal" else (),

@@ -102,11 +102,6 @@ def reported_by(person_id: int) -> Select[int]:
     return select(func.coalesce(own.joined_id, own.id)).where(own.reporter_id == person_id)
 
 
-def joined(matter_id: int) -> int:
-    """How many neighbours said that they have the same."""
-    return db.session.scalar(select(func.count()).where(Matter.joined_id == matter_id)) or 0
-
-
 def answerers(turns_: Sequence[MatterTurn]) -> set[int | None]:
     """Who answered in a course: none of them enters a reporter's reply."""
     return {turn.by_id for turn in turns_ if turn.act == "answer"}

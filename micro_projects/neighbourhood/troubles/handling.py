@@ -22,9 +22,9 @@ from micro_projects.web.acting import now
 
 
 def offers(
-    matter: Matter, who: Actor | None, turns: Sequence[MatterTurn], *, handles: bool
+    matter: Matter, who: Actor | None, turns: Sequence[MatterTurn], *, handles: bool, in_cycle: bool = True
 ) -> dict[str, Any]:
-    """Forms by name, each empty."""
+    """Forms by name, each empty. `in_cycle`: one is open, whose reserve can pay for what is urgent."""
     found: dict[str, Any] = {}
     if who is None:
         return found
@@ -39,7 +39,7 @@ def offers(
     if handles and prices and may(who, "matter.price", matter.place_id, matter.path):
         found["price"] = Reason(formdata=None, prefix="price-")
     orders = matter.about_id is None and may(who, "proposal.urge", matter.place_id, matter.path)
-    if orders and matter.state in ("dispatched", "costly"):
+    if orders and in_cycle and matter.state in ("dispatched", "costly"):
         found["urgent"] = Urgent(formdata=None, prefix="urgent-")
     if matter.state == "dispatched" and any(answers_as(who, one, matter) for one in open_parts(turns)):
         found["part"] = Part(formdata=None, prefix="part-")

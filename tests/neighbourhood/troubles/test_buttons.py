@@ -185,3 +185,9 @@ def test_nobody_is_promised_a_proposal_for_days_on_which_none_is_taken(
     (entry,) = (one for one in notices.entries_of(matter.ref) if one.kind == "matter.costly")
     assert ("只要在征集提案期间" not in entry.sentence) == throughout
     assert "征集提案期间，名册上的居民" in visits.sees("", at)
+
+
+def test_an_urgent_order_is_offered_only_while_a_cycle_is_open(here: Neighbourhood, visits: Visits) -> None:
+    assert "/urgent" not in visits.opens("officer", f"/matters/{here.trouble().code}").html
+    here.begin()
+    assert Visits(here.app, here.clock).opens("officer", f"/matters/{here.trouble().code}").form("/urgent")
