@@ -15,7 +15,7 @@ from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.actions import Stranger
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.troubles import proposing_actions, signals
+from micro_projects.neighbourhood.troubles import proposing_actions
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -52,13 +52,15 @@ def test_the_first_the_others_and_who_joined_one_of_them_are_asked(
 
 
 @pytest.mark.each_database
-def test_the_clock_brings_neighbours_whom_a_signal_left_behind(
-    here: Neighbourhood, visits: Visits, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    visits.presses("resident20", f"/matters/{here.trouble('井盖缺失').code}", "/also")
-    with monkeypatch.context() as earlier:
-        earlier.setattr(signals, "_move_along", lambda matter: None)
-        signal = raised(here)
+def test_the_clock_brings_neighbours_whom_a_signal_left_behind(here: Neighbourhood, visits: Visits) -> None:
+    first = here.trouble("地上有个洞")
+    visits.presses("resident20", f"/matters/{first.code}", "/also")
+    here.trouble("井盖缺失", "resident03")
+    signal = raised(here)
+    with act() as now:  # as an earlier release took it in: its neighbour still points at it
+        taken = {"state": "joined", "state_since": now, "joined_id": signal.id, "signal_id": signal.id}
+        db.session.execute(db.update(Matter).where(Matter.id == first.id).values(**taken, due_at=None))
+    assert here.as_("resident20").id not in queries.reporters(signal)
     visits.days(0)
     is_asked(here, visits, here.read(signal), "resident20")
 

@@ -13,8 +13,10 @@ from makers.troubles import Neighbourhood
 from micro_projects import doctor
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.objections import queries as objections
+from micro_projects.disclosure.objections import handling
 from micro_projects.disclosure.objections.actions import Said, file_objection
+from micro_projects.disclosure.objections.models import Objection
+from micro_projects.disclosure.objections.rules import MACHINE as OBJECTION
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.funds import queries as funds
 from micro_projects.execution.project import actions as project_actions
@@ -207,13 +209,41 @@ def test_a_letter_found_after_the_project_was_born_is_no_objection(here: Neighbo
     assert told[-1].endswith("之后找到的来信按信访来信答复。")
 
 
+def letter_taken_late(here: Neighbourhood, proposal: Proposal) -> str:
+    """As an earlier release took one after the project was born: its address."""
+    notice = newest(proposal, "E8")
+    with act() as now:
+        row = Objection(
+            code=f"{notice.code}-O1",
+            number=1,
+            notice_id=notice.id,
+            subject_id=proposal.id,
+            person_id=here.as_("resident02").id,
+            shielded=True,
+            objector="不公开",
+            standing="roll",
+            affected="",
+            channel="letter",
+            text="不同意。",
+            received_at=notice.posted_at,
+            entered_at=now,
+            level=0,
+            office="officer",
+            state=OBJECTION.start,
+            state_since=now,
+        )
+        db.session.add(row)
+        db.session.flush()
+        handling.assign(here.as_("worker2"), row, notice, now)
+    return f"/objections/{row.code}"
+
+
 def test_a_letter_that_an_earlier_release_took_stops_no_project_on_paper_alone(
-    here: Neighbourhood, client, monkeypatch
+    here: Neighbourhood, client
 ) -> None:
     _, proposal, visits = on_notice(here, client)
     here.pass_days(8)
-    monkeypatch.setattr(objections, "moved_on", lambda *_: False)
-    at = visits.takes_up(visits.letter(newest(proposal, "E8"), proposal.code))
+    at = visits.takes_up(letter_taken_late(here, proposal))
     assert "不因此停下" in visits.sees(visits.handler(at), at)
     visits.decides(at)
     assert "不因此停下" in visits.sees("", at)
