@@ -295,3 +295,17 @@ def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> 
     refused("own_interest", lambda now: decision_actions.decide(story.as_("resident02"), proposal, YES, now))
     with act() as now:
         decision_actions.decide(story.as_("officer"), proposal, YES, now)
+
+
+@pytest.mark.each_database
+def test_an_author_stays_one_through_two_mergers(story: Story) -> None:
+    first, second, third = (story.screened(True, OTHER, f"resident0{n}") for n in (2, 3, 4))
+    story.advanced()
+    with act() as now:
+        for part, whole in ((first, second), (second, third)):
+            part.merged_into_id = whole.id
+            take(part, "merge", by=story.as_("resident02"), at=now, into=whole.code)
+    assert page_queries.authors_of([first.id, third.id]) == {
+        first.id: {first.author_id},
+        third.id: {first.author_id, second.author_id, third.author_id},
+    }

@@ -76,23 +76,27 @@ def released_at(proposal_id: int, notice_id: int) -> datetime | None:
 
 
 def authors(proposal_id: int) -> set[int]:
-    """The author, and the authors of what was merged into it."""
+    """The author, and the authors of what was merged into it, directly or by way of another."""
     return authors_of([proposal_id])[proposal_id]
 
 
 def authors_of(ids: Sequence[int]) -> dict[int, set[int]]:
     """The same for each of these: one statement."""
     found: dict[int, set[int]] = {one: set() for one in ids}
-    for own, merged_into, author in db.session.execute(*_authors(list(found))):
-        for one in found.keys() & {own, merged_into}:
-            found[one].add(author)
+    for one, author in db.session.execute(*_authors(list(found))):
+        found[one].add(author)
     return found
 
 
 @built_once
-def _authors(ids: Sequence[int]) -> Select[int, int | None, int]:
-    query = select(Proposal.id, Proposal.merged_into_id, Proposal.author_id)
-    return query.where(or_(Proposal.id.in_(ids), Proposal.merged_into_id.in_(ids)))
+def _authors(ids: Sequence[int]) -> Select[int, int]:
+    own = select(Proposal.id.label("whole"), Proposal.id, Proposal.author_id).where(Proposal.id.in_(ids))
+    parts = own.cte("parts", recursive=True)
+    merged = select(parts.c.whole, Proposal.id, Proposal.author_id).where(
+        Proposal.merged_into_id == parts.c.id
+    )
+    parts = parts.union(merged)
+    return select(parts.c.whole, parts.c.author_id)
 
 
 def refused(place_id: int) -> Sequence[Proposal]:
