@@ -51,8 +51,8 @@ class PersonSecret(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     kind: Mapped[str]
     """``name``, ``phone``, ``address``, ``national_id`` (the whole as index only; sealed is what
-    `roll.clue_rules.part_of` leaves of it); of strangers ``contact``, ``follow_code``; of two-step sign-in
-    ``two_step`` and what begins so."""
+    `roll.clue_rules.part_of` leaves of it); of strangers ``contact``, ``follow_code``, ``objector``; of two-step
+    sign-in ``two_step`` and what begins so."""
     ciphertext: Mapped[bytes | None]
     blind_index: Mapped[bytes | None]
 

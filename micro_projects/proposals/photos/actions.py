@@ -52,6 +52,7 @@ def publish_photos(proposal: Proposal) -> None:
 
 def copies(by: Actor, proposal: Proposal) -> list[tuple[Prepared, str]]:
     """Its pictures and what they show, for the proposal that carries it on. Slow: before the act."""
+    permit(by, "proposal.carry", proposal.place_id, proposal.path)
     require_author(by, proposal)
     made = []
     for _number, file in queries.of(proposal.id):
