@@ -139,8 +139,21 @@ class Participant(NamedTuple):
     row: ForumParticipant
     public: str
     entry: str
-    household: str = ""
-    number: int = 0
+
+    @property
+    def shown(self) -> str:
+        """The name of who was invited, or the public name."""
+        return self.row.name or self.public
+
+
+class Numbered(NamedTuple):
+    """A participant as the lists tell them apart."""
+
+    row: ForumParticipant
+    public: str
+    entry: str
+    household: str
+    number: int
     """In the list, from 1; it stays when others leave."""
 
     @property
@@ -151,6 +164,11 @@ class Participant(NamedTuple):
 
 def participants(forum_id: int) -> list[Participant]:
     """Everybody asked or taking part, in order, also who is out: one statement."""
+    return [Participant(p.row, p.public, p.entry) for p in numbered(forum_id)]
+
+
+def numbered(forum_id: int) -> list[Numbered]:
+    """The same, each with household and number."""
     query = (
         select(
             ForumParticipant,
@@ -166,7 +184,7 @@ def participants(forum_id: int) -> list[Participant]:
         .where(ForumParticipant.forum_id == forum_id)
         .order_by(ForumParticipant.id)
     )
-    return [Participant(*row) for row in db.session.execute(query)]
+    return [Numbered(*row) for row in db.session.execute(query)]
 
 
 def participant(forum_id: int, participant_id: int) -> ForumParticipant | None:

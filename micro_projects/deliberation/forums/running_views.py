@@ -42,7 +42,7 @@ def run(code: str) -> Any:
 def _run(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     one = queries.page(code)
     require(may(me(), "forum.open", one.place.id, one.place.path), NOT_ALLOWED)
-    rows = queries.participants(one.forum.id)
+    rows = queries.numbered(one.forum.id)
     context = {"number": NameNumber(None), "note": Note(None), "cancelling": Reason(None), **forms}
     return render_template(
         "deliberation/forums/run.html",
@@ -204,7 +204,7 @@ def _sheet(code: str) -> Document:
     forum = one.forum
     rows = [
         [p.number, p.shown, _(rules.PARTICIPANT_STATES[p.row.state]), ""]
-        for p in queries.participants(forum.id)
+        for p in queries.numbered(forum.id)
         if p.row.state != "out"
     ]
     columns = [(_("序号"), "text"), (_("姓名"), "text"), (_("报名情况"), "text"), (_("签名"), "blank")]

@@ -96,7 +96,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
     """The page, with the form somebody is filling in."""
     one = queries.page(code)
     own, place, who = one.forum, one.place, me_or_none()
-    rows = queries.participants(own.id)
+    rows = queries.numbered(own.id)
     mine = next((p for p in rows if who and p.row.person_id == who.person_id and p.row.state != "out"), None)
     listed = bool(who and who.roll_entry(place.id) is not None)
     inside = [p for p in rows if p.row.state == "taking_part"]

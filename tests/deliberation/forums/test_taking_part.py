@@ -122,3 +122,10 @@ def test_participants_are_told_apart_by_a_number_that_stays(
     assert f"2. {who.name} · {entry.household}" in Person(inside, "worker1").open(RUN).text
     chair = Person(inside, "moderator").open(RUN).text
     assert (f"2. {who.name}" in chair, entry.household in chair) == (True, False)
+
+
+def test_programs_unpack_a_participant_as_they_always_did(inside: Flask, founded: Founded) -> None:
+    call(founded, "open")
+    Person(inside, "resident01").press(HERE, "报名")
+    ((row, _public, _entry),) = queries.participants(queries.forum(CODE).id)
+    assert row.state == "taking_part"
