@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import TYPE_CHECKING
 
 import pytest
@@ -10,12 +11,13 @@ from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError
 
 from makers.council import Council, Waiting
+from makers.pressing import Person
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.deliberation.council.speaking import actions as speaking_actions
-from micro_projects.disclosure.log.models import LotPlace
+from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
@@ -142,3 +144,14 @@ def test_who_was_ticked_by_mistake_is_not_drawn_to_sign(council: Council, waitin
     council.draw()
     drawn = db.session.query(LotPlace).filter_by(lot_id=minutes_actions.minutes_of(council.session).lot_id)
     assert {one.member_id for one in drawn} == {council.member(n).id for n in range(1, 17)}
+
+
+def test_signers_are_drawn_again_by_a_number_that_nobody_knows_yet(moved: Council) -> None:
+    moved.close()
+    with act() as now:
+        minutes_actions.name_lot(
+            moved.moderator, moved.session, "双色球第26031期", now + timedelta(days=1), now
+        )
+    moved.pass_days(8)
+    minutes = minutes_actions.minutes_of(moved.session)
+    assert (minutes.round, db.session.get_one(Lot, minutes.lot_id).number_source) == (2, minutes_actions.DICE)

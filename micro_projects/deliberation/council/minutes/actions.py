@@ -264,7 +264,6 @@ def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
         minutes.reservation = True
         _stand(by, session, minutes, "stand", now)
         return
-    before = db.session.get(Lot, minutes.lot_id) if minutes.lot_id else None
     minutes.round, minutes.due_at, minutes.lot_id = 2, _deadline(session, now), None
     db.session.flush()
     assert session.chair_id is not None
@@ -273,8 +272,8 @@ def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
     if len(people) <= rules.SIGNERS:
         _signers_are(session, minutes, people, now)
     else:
-        due = places.due_after(now, 1)
-        _prepare(by, session, minutes, people, before.number_source if before else DICE, due, now)
+        # the number that the first lot named is known by now
+        _prepare(by, session, minutes, people, DICE, places.due_after(now, 1), now)
     journal.write(by, "minutes.redraw", session.ref, now)
 
 
