@@ -146,6 +146,23 @@ def test_who_was_ticked_by_mistake_is_not_drawn_to_sign(council: Council, waitin
     assert {one.member_id for one in drawn} == {council.member(n).id for n in range(1, 17)}
 
 
+@pytest.mark.parametrize(
+    ("login", "part", "label"), [("council02", "seat", "附议"), ("moderator", "chair", "登记附议")]
+)
+def test_who_seconds_means_the_words_that_were_shown(
+    moved: Council, login: str, part: str, label: str
+) -> None:
+    who, path = Person(moved.app, login), f"/sessions/{moved.code}/{part}"
+    typed = {"member": listed(moved, 2)[0].split()[0]} if part == "chair" else {}
+    page = who.open(path)
+    with act() as now:
+        motion_actions.reword(moved.member(1), moved.session, moved.motion(), "楼道不再清理。", now)
+    assert "和您看到的不一样" in who.press(page, label, 409, **typed).text
+    who.press(path, label, **typed)
+    db.session.expire_all()
+    assert moved.motion().state == "seconded"
+
+
 def test_signers_are_drawn_again_by_a_number_that_nobody_knows_yet(moved: Council) -> None:
     moved.close()
     with act() as now:

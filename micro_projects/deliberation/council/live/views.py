@@ -31,6 +31,7 @@ from micro_projects.web.forms import Form, said_wrong
 from micro_projects.web.numbers import whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import mark
 
 
 @bp.get("/sessions/<code>/chair")
@@ -52,6 +53,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
         **live_watch.shown_of(code),
         count=hall.count(),
         shown=wording.shown,
+        mark_of=mark,
         move=move or Move(None),
         extra=extra,
         ready=rules.may_check_in(now(), session.starts_at),
@@ -80,6 +82,7 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
         **live_watch.shown_of(code),
         count=hall.count(),
         shown=wording.shown,
+        mark_of=mark,
         own=me().id,
         excused=me().id in hall.excused,
         move=move or Move(None),

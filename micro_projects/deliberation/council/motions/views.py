@@ -20,6 +20,7 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.numbers import whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged
 
 
 @bp.post("/sessions/<code>/items/<int:number>/motions")
@@ -68,6 +69,7 @@ def second(code: str, number: int) -> Any:
     session, people = queries.session(code), ticked()
     motion = queries.motion(session.id, number)
     with act() as at:
+        require_unchanged(motion.text_facts)
         motion_actions.second(me(), session, motion, at, seconder_id=people[0] if people else None)
     return back(code, not people)
 
