@@ -8,10 +8,12 @@ from datetime import date, datetime, timedelta
 from typing import Any
 
 import pytest
-from sqlalchemy import text
+from sqlalchemy import select, text
 
 from makers.council import Council, Waiting
-from micro_projects.deliberation.council import answers, checks, desk
+from makers.pressing import Person
+from micro_projects.community.letters.models import Letter
+from micro_projects.deliberation.council import answers, checks, desk, letters
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
@@ -19,6 +21,7 @@ from micro_projects.deliberation.council.convening import actions as convening_a
 from micro_projects.deliberation.council.convening import moving
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.seats import checks as seat_checks
+from micro_projects.deliberation.council.sessions import actions as session_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
@@ -158,9 +161,7 @@ def test_it_decides_within_its_limits_and_reports(
     with refused("no_such_member"):
         council.come(8)
     council.come(1, 2, 3, 4, 5)
-    from micro_projects.deliberation.council.sessions import actions
-
-    done(actions.open_session, council.moderator, council.session)
+    done(session_actions.open_session, council.moderator, council.session)
     with refused("beyond_limits"):
         done(motion_actions.move_new_item, council.member(1), council.session, "别的事")
     council.open_item()
@@ -247,6 +248,8 @@ def test_its_sessions_without_quorum_do_not_lower_the_councils(
         council.tick()
     with refused("not_third"):
         council.convene("楼道", third=True)
+    led_to = set(db.session.scalars(select(Letter.url).where(Letter.msgid == letters.THIRD)))
+    assert led_to == {"/c/FT-LH/sessions/new?committee=1"}
     assert council.convene("楼道", third=True, committee=True).third
 
 
@@ -294,3 +297,44 @@ def test_its_session_is_on_the_desks_of_its_own_members_only(
     council.begin()
     desks = [[item.what for item in desk.desk(council.member(n), council.now)] for n in (7, 8)]
     assert [desk.ATTEND in one for one in desks] == [True, False]
+
+
+def test_a_committee_that_was_replaced_holds_no_session(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("free",))
+    later = council.convene("楼道", days=9, committee=True).code
+    beside = council.convene("门禁", committee=True).code
+    draft(council, range(8, 15), may=("free",))
+    whole = council.convene().code
+    council.code = beside
+    council.begin()
+    council.come(*range(1, 8))
+    council.code = whole
+    carry(council)
+    council.code = later
+    assert council.session.state == "cancelled"
+    assert "已由新一届取代" in council.app.test_client().get(f"/sessions/{later}").text
+    council.code = beside
+    with refused("committee_replaced"):
+        done(session_actions.open_session, council.moderator, council.session)
+
+
+def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("free",))
+    sitting = council.convene("门禁", committee=True).code
+    draft(council, range(8, 15), may=("free",))
+    whole = council.convene().code
+    council.code = sitting
+    council.open(7)
+    council.open_item()
+    council.move("main", "加装门禁。")
+    council.second(1)
+    council.code = whole
+    carry(council)
+    council.code = sitting
+    with refused("committee_replaced"):
+        council.call()
+    assert council.close()

@@ -18,6 +18,7 @@ from micro_projects.deliberation.council.committee.models import (
 )
 from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.committee.rules import COMMITTEE, MAY
+from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.hall import typed_text
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
@@ -28,7 +29,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.access import permit
+from micro_projects.web.access import may, permit
 from micro_projects.web.sentence import AgendaDue, fill, say
 from micro_projects.web.show import ZONE
 
@@ -40,6 +41,7 @@ SET_TEXT = N_(
 REPORT_TITLE = N_("常务委员会会议%(code)s的报告")
 REPORT_TEXT = N_("听取常务委员会会议%(code)s的报告：%(results)s。")
 DISCLOSED = N_("居民议事会设立常务委员会，成员%(n)d人，期限到%(until)s以前；每项决定都向议事会报告。")
+REPLACED = "这一届常务委员会已由新一届取代"  # zh only
 
 
 def draft(
@@ -54,13 +56,13 @@ def draft(
     """The moderator prepares what the council is to vote on: members, purposes, amount, until when."""
     permit(by, "committee.draft", place.id, place.path)
     today = now.astimezone(ZONE).date()
-    chosen, may = sorted(set(members)), sorted(set(purposes))
+    chosen, allowed = sorted(set(members)), sorted(set(purposes))
     require(committee_queries.drafted(place.id) is None, committee_rules.DRAFT_WAITS)
     in_office = {m.person_id for m in queries.members(place.id, today)}
     fits = committee_rules.FEWEST <= len(chosen) <= committee_rules.MOST and set(chosen) <= in_office
     size = {"fewest": committee_rules.FEWEST, "most": committee_rules.MOST}
     require(fits, committee_rules.WRONG_SIZE, **size)
-    require(may and set(may) <= MAY.keys(), committee_rules.NO_PURPOSE)
+    require(allowed and set(allowed) <= MAY.keys(), committee_rules.NO_PURPOSE)
     require(until_on > today, committee_rules.WRONG_UNTIL)
     number = committee_queries.next_number(place.code, today.year)
     subject = journal.new_subject(
@@ -78,7 +80,7 @@ def draft(
     db.session.add(row)
     db.session.flush()
     db.session.add_all(CommitteeMember(committee_id=row.id, person_id=one) for one in chosen)
-    db.session.add_all(CommitteePurpose(committee_id=row.id, purpose=one) for one in may)
+    db.session.add_all(CommitteePurpose(committee_id=row.id, purpose=one) for one in allowed)
     db.session.flush()
     journal.write(by, "committee.draft", row.ref, now, members=len(chosen))
     return row
@@ -123,8 +125,17 @@ def set_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     old = committee_queries.standing(row.place_id)
     if old is not None:
         journal.move(old, COMMITTEE, "replace", by=by, at=now)
+        _call_off(old, by, now)
     journal.move(row, COMMITTEE, "set", by=by, at=now)
     _disclose(waiting, now)
+
+
+def _call_off(old: StandingCommittee, by: Actor, now: datetime) -> None:
+    """Nobody comes to a session of a committee that is no more; one that has begun can decide nothing."""
+    if may(by, "session.cancel", old.place_id, old.path):
+        for session, _ in committee_queries.sessions(old.place_id):
+            if session.committee_id == old.id and session.state == "convened" and now < session.starts_at:
+                convening_actions.cancel(by, session, REPLACED, now)
 
 
 def _disclose(set_: Committee, now: datetime) -> None:

@@ -8,8 +8,10 @@ from datetime import date
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
+from micro_projects.deliberation.council.committee.models import StandingCommittee
 from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found, require
@@ -41,5 +43,6 @@ def require_within(session: CouncilSession, asked: Sequence[tuple[str, int | Non
 def require_runs(session: CouncilSession, on: date) -> None:
     """Refuse a day for a committee's session on which that committee may not meet."""
     if session.committee_id is not None:
-        there = committee_queries.in_force(session.place_id, on)
-        require(there is not None and there.row.id == session.committee_id, committee_rules.NO_COMMITTEE)
+        row = db.session.get_one(StandingCommittee, session.committee_id)
+        require(row.state == "in_force", committee_rules.REPLACED)
+        require(committee_rules.runs(row.until_on, on), committee_rules.NO_COMMITTEE)

@@ -10,11 +10,12 @@ from sqlalchemy import update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.deliberation.council import refusals
+from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.live.now import in_session
 from micro_projects.deliberation.council.motions import vote_effects, vote_refusals, vote_rules
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.secret_votes import actions as secret_actions
-from micro_projects.deliberation.council.sessions import actions, rules
+from micro_projects.deliberation.council.sessions import actions, queries, rules
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions.hall import Hall
 from micro_projects.deliberation.council.sessions.models import (
@@ -48,6 +49,7 @@ def call_vote(
     """
     permit(by, "motion.call", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
+    committee_limits.require_runs(session, queries.day_of(session))
     require(form in vote_rules.FORMS, refusals.WRONG_CHOICE)
     item = db.session.get_one(AgendaItem, motion.item_id)
     require(item.state == "open", refusals.ITEM_NOT_OPEN)

@@ -172,6 +172,7 @@ def open_session(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Open a session; refused below quorum, and before its time (procedure: Sessions)."""
     permit(by, "session.open", session.place_id, session.path)
     require(now >= session.starts_at, refusals.NOT_YET_DUE, starts=session.starts_at)
+    committee_limits.require_runs(session, queries.day_of(session))
     count = halls.hall(session).count()
     require(count.met, refusals.NO_QUORUM, **count._asdict())
     note_count(session, "opening", count, now)
