@@ -338,3 +338,22 @@ def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(
     with refused("committee_replaced"):
         council.call()
     assert council.close()
+
+
+@pytest.mark.parametrize("free", [False, True])
+def test_its_pages_offer_only_what_was_left_to_it(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, free: bool
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("project.vary", *["free"] * free))
+    varied = Waiting(waiting.subject)
+    monkeypatch.setitem(calls._answers, ("agenda_due", "project.vary"), varied.agenda_due)
+    monkeypatch.setitem(calls._answers, ("motion_amounts", "project.vary"), lambda ids: {})
+    council.convene(committee=True)
+    waiting.due = True
+    at, chair = f"/sessions/{council.code}", Person(council.app, "moderator")
+    page = chair.open(f"{at}/supplement").text
+    assert "提案一" not in page
+    assert ("补充并通知成员" in page) == free
+    council.open(7)
+    for page in (chair.open(f"{at}/chair"), Person(council.app, "council01").open(f"{at}/seat")):
+        assert ("列入议程末尾" in page.text) == free

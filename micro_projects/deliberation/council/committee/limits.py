@@ -11,6 +11,7 @@ from micro_projects.deliberation.council.committee import rules as committee_rul
 from micro_projects.deliberation.council.committee.models import StandingCommittee
 from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.rules import FREE
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
@@ -38,6 +39,11 @@ def require_within(session: CouncilSession, asked: Sequence[tuple[str, int | Non
     if session.committee_id is None:
         return
     require(all(within(committee_queries.one(session.committee_id), asked)), committee_rules.BEYOND_LIMITS)
+
+
+def takes_topics(session: CouncilSession) -> bool:
+    """Whether members' own topics may come before a session."""
+    return session.committee_id is None or FREE in committee_queries.purposes(session.committee_id)
 
 
 def require_runs(session: CouncilSession, on: date) -> None:

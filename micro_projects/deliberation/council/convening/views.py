@@ -13,6 +13,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
+from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.convening import actions as convening_actions
@@ -148,13 +149,15 @@ def _supplement(code: str, form: Supplement, extra: list[str] | None = None) -> 
     session, place = queries.session_and_place(code)
     require(may(me(), "session.supplement", place.id, place.path), NOT_ALLOWED)
     pack = cycles.pack_of(place.id)
+    board = committee_queries.one(session.committee_id) if session.committee_id else None
     return render_template(
         "deliberation/council/convening/supplement.html",
         session=session,
         place=place,
         form=form,
         extra=extra,
-        due=convening_actions.due_motions(place.id, now()),
+        due=convening_actions.waiting(place.id, board, now()),
+        takes_topics=committee_limits.takes_topics(session),
         picked=set(request.form.getlist("item")),
         until=session.starts_at - timedelta(days=pack.convene_days),
         in_time=convening_supplement.may_add(session, now()),

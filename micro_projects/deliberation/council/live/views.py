@@ -11,6 +11,7 @@ from flask import redirect, render_template, request, url_for
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.apologies import queries as apology_queries
 from micro_projects.deliberation.council.blueprint import bp
+from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.convening import moving
 from micro_projects.deliberation.council.convening.pages import session_page
@@ -54,6 +55,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
         count=hall.count(),
         shown=wording.shown,
         mark_of=mark,
+        takes_topics=committee_limits.takes_topics(session),
         move=move or Move(None),
         extra=extra,
         ready=rules.may_check_in(now(), session.starts_at),
@@ -83,6 +85,7 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
         count=hall.count(),
         shown=wording.shown,
         mark_of=mark,
+        takes_topics=committee_limits.takes_topics(session),
         own=me().id,
         excused=me().id in hall.excused,
         move=move or Move(None),

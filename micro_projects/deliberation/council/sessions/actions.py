@@ -283,7 +283,8 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
     place = db.session.get_one(Place, session.place_id)
     officers = people.holders(session.path, now, ["officer"])
     told = say(letters.THIRD, place=place.name)
-    inbox.send((o.person_id for o in officers), told, f"/c/{place.code}/sessions/new", now)
+    form = f"/c/{place.code}/sessions/new" + ("?committee=1" if session.committee_id else "")
+    inbox.send((o.person_id for o in officers), told, form, now)
 
 
 def _leave_rest(by: Actor, hall: Hall, now: datetime) -> None:
