@@ -31,7 +31,7 @@ KINDS = (
     DisclosureKind(
         "session.adjourned",
         N_("会议休会"),
-        N_("到会人数不足、会议自行休会时公开。"),
+        N_("会议因到会人数不足休会，或者过了一天还没有结束、自行休会时公开。"),
         "session.adjourn",
     ),
     DisclosureKind(

@@ -163,6 +163,14 @@ def test_who_seconds_means_the_words_that_were_shown(
     assert moved.motion().state == "seconded"
 
 
+def test_the_chair_is_told_that_no_vote_is_called_without_quorum(moved: Council) -> None:
+    moved.second(1)
+    moved.go(14, 15, 16)
+    chair = browser(moved, "moderator")
+    assert "不能付表决" in chair.get(f"/sessions/{moved.code}/chair").text
+    assert chair.post(f"/sessions/{moved.code}/motions/1/call", data={"form": "open"}).status_code == 409
+
+
 def test_signers_are_drawn_again_by_a_number_that_nobody_knows_yet(moved: Council) -> None:
     moved.close()
     with act() as now:

@@ -238,3 +238,7 @@ def test_a_session_left_lying_with_its_quorum_is_not_said_to_have_lacked_it(
     for path in (f"/sessions/{council.code}", "/c/FT-LH/sessions"):
         page = resident.open(path).text
         assert not any(words in page for words in ("人数不够，会议", "人数不足，"))
+    for login, part in (("resident01", "live"), ("moderator", "projector"), ("moderator", "chair")):
+        page = Person(council.app, login).open(f"/sessions/{council.code}/{part}").text
+        assert "会议已经结束" in page
+        assert "人数不足" not in page
