@@ -25,8 +25,10 @@ from micro_projects.deliberation.council.requirements import actions as requirem
 from micro_projects.deliberation.council.requirements import rules as requirement_rules
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
@@ -251,3 +253,13 @@ def test_a_planned_pack_does_not_bind_the_session_that_votes_on_it(
     done(cycles.decided, cycle.id, True, CLOCK_ACTOR)
     done(cycles.open_cycle, council.as_("officer"), cycle)
     assert cycle_queries.pack_of(place.id).quorum == 9_000
+
+
+def test_why_something_is_left_out_can_be_withheld_alone(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    waiting.answer(calls, "project.vary", monkeypatch)
+    why = "老刘住院了，等他回来"
+    council.convene("楼道", left_out={"project.vary:X-1": why})
+    parts = db.session.scalars(select(ContentPart))
+    assert [part.name for part in parts if why.encode() in (part.body or b"")] == ["said-1"]

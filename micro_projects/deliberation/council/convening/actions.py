@@ -265,7 +265,7 @@ def called_facts(
     return {
         "agenda": agenda_facts(items),
         "kind": session.kind,
-        "left_out": [{"code": d.due.code, "purpose": d.purpose, "reason": why} for d, why in out],
+        "left_out": [{"code": d.due.code, "purpose": d.purpose, "reason": said(why)} for d, why in out],
         "members": members,
         "observers": session.observers,
         "online": session.online,
