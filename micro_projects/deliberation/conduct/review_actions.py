@@ -55,12 +55,24 @@ def report(by: Actor, words: Contribution, ground: str, text: str, now: datetime
     db.session.add(row)
     db.session.flush()
     journal.write(by, "conduct.report", _ref(review), now, ground=ground)
+    _hand_on(review, said, now)
+    return row
+
+
+def words_changed(kind: str, said_id: int, now: datetime) -> None:
+    """Words have a new edition: reported ones may now speak of the office that was to decide on them."""
+    review = queries.of_words(kind, said_id)
+    if review is not None and review.state == "open":
+        _hand_on(review, queries.said(kind, said_id), now)
+
+
+def _hand_on(review: WordsReview, said: rules.Said, now: datetime) -> None:
+    """To the next office, when nobody of this one may decide any more."""
     free = _deciders(review, said, now)
-    if not free.holders[review.office] - free.apart:  # the only one who could decide has now reported it
+    if not free.holders[review.office] - free.apart:
         review.office = free.office(review.office)
         db.session.flush()
         letters.to_office(review, free, letters.REPORTED, now)
-    return row
 
 
 def _open(words: Contribution, said: rules.Said, by: Actor, now: datetime) -> WordsReview:

@@ -349,3 +349,17 @@ def test_the_database_itself_guards_reviews(story: Story) -> None:
 def test_months_are_those_of_the_place() -> None:
     assert conduct_actions.month_of(datetime.fromisoformat("2026-03-31T23:59+08:00")) == "2026-03"
     assert conduct_actions.month_of(datetime.fromisoformat("2026-03-31T16:00+00:00")) == "2026-04"
+
+
+def test_words_changed_to_speak_of_who_decides_go_to_the_next_office(story: Story) -> None:
+    proposal = story.deliberating()
+    words = said(story, proposal)
+    review = reported(story, words)
+    with act() as now:
+        comment = db.session.get_one(Comment, words.said_id)
+        comment_actions.revise(
+            story.as_("resident05"), proposal, comment, f"{BAD}召集人也不管。", now, correcting=False
+        )
+    assert review.office == "affairs"
+    assert told(story.as_("affairs").id, letters.REPORTED) == 1
+    assert hidden(story, review, "affairs").state == "hidden"

@@ -8,6 +8,7 @@ from micro_projects.community.files.preparing import Prepared
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.conduct import actions as conduct_actions
+from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.discussion import letters, rules
 from micro_projects.deliberation.discussion.comments import queries
 from micro_projects.deliberation.discussion.comments import rules as own_rules
@@ -80,6 +81,7 @@ def revise(
     text = _write(comment, newest.number + 1, words, late, now)
     act = "deliberation.correct" if late else "deliberation.edit"
     journal.write(by, act, proposal.ref, now, comment=comment.id, number=text.number)
+    review_actions.words_changed("comment", comment.id, now)
     return text
 
 
