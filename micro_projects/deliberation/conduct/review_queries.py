@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import exists, func, or_, select
 
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.conduct import rules
@@ -155,7 +155,7 @@ def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_qu
 
 
 def waiting_below(actor: Actor) -> list[WordsReview]:
-    """Reviews that lie with an office somebody holds."""
+    """Reviews that lie with an office somebody holds, but for what they wrote, reported or have decided on."""
     holdings = [h for h in actor.holdings if h.role in rules.CHAIN]
     if not holdings:
         return []
@@ -165,7 +165,12 @@ def waiting_below(actor: Actor) -> list[WordsReview]:
             for h in holdings
         )
     )
-    query = select(WordsReview).where(WordsReview.state.in_(("open", "appealed")), below)
+    own = or_(
+        WordsReview.author_id == actor.person_id,
+        exists().where(Report.review_id == WordsReview.id, Report.reporter_id == actor.person_id),
+        exists().where(WordsDecision.review_id == WordsReview.id, WordsDecision.by_id == actor.person_id),
+    )
+    query = select(WordsReview).where(WordsReview.state.in_(("open", "appealed")), below, ~own)
     return list(db.session.scalars(query.order_by(WordsReview.due_at, WordsReview.id).limit(MOST)))
 
 

@@ -351,6 +351,18 @@ def test_months_are_those_of_the_place() -> None:
     assert conduct_actions.month_of(datetime.fromisoformat("2026-03-31T16:00+00:00")) == "2026-04"
 
 
+def test_a_report_is_not_on_the_desk_of_who_reported_it(story: Story) -> None:
+    words = said(story, story.deliberating())
+    second = story.as_("resident09").id
+    with act() as now:
+        place = story.founded.community
+        db.session.add(RoleHolding(person_id=second, role="moderator", place_id=place, from_on=now.date()))
+    assert reported(story, words, "moderator").office == "moderator"
+    now = story.clock.now()
+    desks = [desk.desk(story.founded.actor(login, now), now) for login in ("moderator", "resident09")]
+    assert [len(one) for one in desks] == [0, 1]
+
+
 def test_words_changed_to_speak_of_who_decides_go_to_the_next_office(story: Story) -> None:
     proposal = story.deliberating()
     words = said(story, proposal)
