@@ -100,6 +100,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     author = actor is not None and actor.person_id == review.author_id
     require(was_hidden or works or mine is not None or (author and review.state != "open"), rules.NO_REVIEW)
     deciding = works and review.state in ("open", "appealed") and actions.may_decide(_sure(actor), review, at)
+    handles = deciding or _decided(actor, decisions)
     said = queries.said(review.kind, review.said_id)
     shows(said.edition)
     withholds = was_hidden and may(actor, "redaction.request", review.place_id, review.path)
@@ -113,12 +114,13 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
         second=decisions.get(True),
         appeal=queries.appeal(review.id),
         # whoever is spoken of, wrote the words or reads for another office learns nothing of who reported
-        reports=queries.reports(review.id) if deciding or _decided(actor, decisions) else [],
+        reports=queries.reports(review.id) if handles else [],
+        handles=handles,
         works=works,
         deciding=deciding,
         author=author,
         may_appeal=author and review.state == "hidden" and at < review.due_at,
-        may_read=works or (actor is not None and actor.holds(frozenset({"auditor"}), review.path)),
+        may_read=handles or (actor is not None and actor.holds(frozenset({"auditor"}), review.path)),
         hiding=review.state in rules.HIDING,
         words=words,
         late=review.due_at <= at,

@@ -208,3 +208,17 @@ def test_words_are_kept_or_stay_hidden_on_appeal(story: Story) -> None:
     ]
     shown = reporter.open(f"/proposals/{proposal.code}/discussion").text
     assert ("我不赞成" in shown, BAD in shown) == (True, False)
+
+
+def test_an_appeal_and_the_way_to_the_words_are_for_those_who_decide(story: Story, client: Client) -> None:
+    token = said(story, story.deliberating(), "召集人收了好处")
+    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    with act() as now:
+        review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+        review = db.session.scalars(sa.select(WordsReview)).one()
+        review_actions.decide(story.as_("affairs"), review, True, "insult", "没有根据。", now)
+        review_actions.appeal(story.as_("resident05"), review, "我在他家门口看见的", now)
+    for login, decides in (("moderator", False), ("affairs", True), ("officer", True)):
+        sign_in(client, login)
+        page = client.get(f"/words/reviews/{review.token}").text
+        assert ("我在他家门口" in page, "查看并记下" in page) == (decides, decides), login
