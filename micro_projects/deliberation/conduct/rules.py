@@ -83,7 +83,7 @@ REPORTED = Refusal(
 DECIDED = Refusal(
     "already_decided",
     N_("这条发言已经有人举报，处理决定已经作出。"),
-    N_("决定和理由在发言管理的公开页。发言改动以后，可以再举报。"),
+    N_("这条发言保留。发言改动以后，可以再举报。"),
 )
 ALREADY_HIDDEN = Refusal("already_hidden", N_("这条发言已经隐藏。"), N_("隐藏的理由写在原来的位置。"))
 NOT_YOURS = Refusal(

@@ -75,6 +75,7 @@ def _report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
         if review is not None and (review.state == "open" or review.edition == said.edition)
         else None,
         hidden=hidden,
+        decided=review is not None and review.state != "open" and review.edition == said.edition,
         form=form,
         what=rules.KINDS[words.kind],
         extra=list(extra),

@@ -222,3 +222,16 @@ def test_an_appeal_and_the_way_to_the_words_are_for_those_who_decide(story: Stor
         sign_in(client, login)
         page = client.get(f"/words/reviews/{review.token}").text
         assert ("我在他家门口" in page, "查看并记下" in page) == (decides, decides), login
+
+
+def test_words_that_were_kept_are_not_offered_for_reporting(story: Story, client: Client) -> None:
+    token = said(story, story.deliberating())
+    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    with act() as now:
+        review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+        review = db.session.scalars(sa.select(WordsReview)).one()
+        review_actions.decide(story.as_("moderator"), review, False, "", "没有骂人。", now)
+    sign_in(client, "resident09")
+    page = client.get(f"/words/{token}/report").text
+    assert "处理决定已经作出" in page
+    assert "提交举报" not in page
