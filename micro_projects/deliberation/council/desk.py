@@ -39,17 +39,17 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         return []
     items = [
         item
-        for line in desk_queries.sessions_on_desk(actor, now.astimezone(ZONE).date())
+        for line in desk_queries.sessions(actor, now.astimezone(ZONE).date())
         for item in _of_session(line, actor.roles_in(line.path), now)
     ]
-    for line in desk_queries.requirements_on_desk(actor):
+    for line in desk_queries.requirements(actor):
         there = actor.roles_in(line.path)
         if line.state != "open" and there & {"moderator", "officer"}:
             asked = REQUIRED if line.by == "members" else REQUIRED_BY_RESIDENTS
             where, what = {"place": line.place}, {"topic": line.topic}
             items.append(DeskItem(asked, "council.convene", where, line.due_at, what))
         elif line.state == "open" and line.by == "members" and "council_member" in there and not line.signed:
-            where, until = {"place": line.place}, line.started_at + COLLECTING
+            where, until = {"place": line.place}, line.started_at and line.started_at + COLLECTING
             items.append(DeskItem(SUPPORT, "council.sessions", where, until, {"topic": line.topic}))
     for holding in actor.holdings if "moderator" in roles else ():
         if holding.role == "moderator":
@@ -86,7 +86,7 @@ def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
     return items
 
 
-def _of_session(line: desk_queries.SessionOnDesk, roles: set[str], now: datetime) -> list[DeskItem]:
+def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) -> list[DeskItem]:
     named = {"code": line.code}
     facts = {"session": line.code}
     items = []

@@ -30,21 +30,7 @@ from micro_projects.web.show import ZONE
 
 
 class SessionLine(NamedTuple):
-    """A session that is not over."""
-
-    code: str
-    state: str
-    starts_at: datetime
-    due_at: datetime | None
-    lot: int | None
-    number_due_at: datetime | None
-    drawn: int
-    open_corrections: int
-    must_sign: bool
-
-
-class SessionOnDesk(NamedTuple):
-    """The same, and what else a desk needs of it."""
+    """A session that is not over, as a desk needs it."""
 
     code: str
     state: str
@@ -73,14 +59,9 @@ class SessionOnDesk(NamedTuple):
 
 
 def sessions(actor: Actor, on: date | None = None) -> Sequence[SessionLine]:
-    """Sessions of the actor's places that wait for somebody."""
-    return [SessionLine._make(one[: len(SessionLine._fields)]) for one in sessions_on_desk(actor, on)]
-
-
-def sessions_on_desk(actor: Actor, on: date | None = None) -> Sequence[SessionOnDesk]:
-    """The same for a desk; members as of a day."""
+    """Sessions of the actor's places that wait for somebody; members as of a day."""
     return [
-        SessionOnDesk(*row)
+        SessionLine(*row)
         for row in db.session.execute(*_sessions(actor, on or now().astimezone(ZONE).date()))
     ]
 
@@ -186,29 +167,13 @@ class RequirementLine(NamedTuple):
     due_at: datetime | None
     by: str
     signed: bool
-
-
-class RequirementOnDesk(NamedTuple):
-    """The same, with where it lies and since when."""
-
-    place: str
-    topic: str
-    state: str
-    due_at: datetime | None
-    by: str
-    signed: bool
-    path: str
-    started_at: datetime
+    path: str = ""
+    started_at: datetime | None = None
 
 
 def requirements(actor: Actor) -> Sequence[RequirementLine]:
     """Requirements of the actor's places that wait."""
-    return [RequirementLine._make(one[: len(RequirementLine._fields)]) for one in requirements_on_desk(actor)]
-
-
-def requirements_on_desk(actor: Actor) -> Sequence[RequirementOnDesk]:
-    """The same for a desk."""
-    return [RequirementOnDesk(*row) for row in db.session.execute(*_requirements(actor))]
+    return [RequirementLine(*row) for row in db.session.execute(*_requirements(actor))]
 
 
 @built_once

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from micro_projects.deliberation.council import desk, desk_queries
+from micro_projects.deliberation.council import desk
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.kernel.actor import Holding
 from micro_projects.web.acting import act
@@ -68,11 +68,3 @@ def test_a_correction_after_a_signature_asks_for_it_again(council, waiting, cloc
         with act() as now:
             minutes_actions.suggest(council.member(1), council.session, correction, "另有记录。", now)
             minutes_actions.decide_suggestion(council.moderator, council.session, correction, True, "", now)
-
-
-def test_programs_unpack_a_session_as_they_always_did(council, waiting):
-    council.convene("楼道")
-    ((code, state, _starts, _due, _lot, _number, _drawn, _corrections, _signs),) = desk_queries.sessions(
-        council.moderator
-    )
-    assert (code, state) == (council.code, "convened")

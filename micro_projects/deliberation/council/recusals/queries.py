@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
@@ -84,10 +84,11 @@ class Stood(NamedTuple):
     name: str
     source: str
     reason: str
+    person_id: int = 0
 
 
-def aside_in(session_id: int, names: Mapping[int, str] | None = None) -> dict[int, list[Stood]]:
-    """Who stands aside in a session, by item; under `names` where those have them: one statement."""
+def aside_in(session_id: int) -> dict[int, list[Stood]]:
+    """Who stands aside in a session, by item: one statement."""
     query = (
         select(Recusal.item_id, Person.public_name, Recusal.source, Recusal.reason, Person.id)
         .join(AgendaItem, AgendaItem.id == Recusal.item_id)
@@ -95,8 +96,8 @@ def aside_in(session_id: int, names: Mapping[int, str] | None = None) -> dict[in
         .where(AgendaItem.session_id == session_id)
     )
     by_item: dict[int, list[Stood]] = {}
-    for item_id, name, source, reason, person_id in db.session.execute(query.order_by(Recusal.id)):
-        by_item.setdefault(item_id, []).append(Stood((names or {}).get(person_id, name), source, reason))
+    for row in db.session.execute(query.order_by(Recusal.id)):
+        by_item.setdefault(row[0], []).append(Stood(*row[1:]))
     return by_item
 
 

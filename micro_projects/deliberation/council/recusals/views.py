@@ -37,7 +37,6 @@ def recusals(code: str) -> Any:
 def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any = None) -> str:
     who, items = me_or_none(), recusal_queries.items(session.id)
     members = member_queries.members_of(session)
-    names = {m.person_id: m.name for m in members}
     open_items = [i for i in items if i.state == "waiting" and i.purpose not in rules.NO_RECUSAL]
     # nothing is chosen beforehand: a careless press must not name somebody
     form.item.choices = [
@@ -60,8 +59,8 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
         session=session,
         place=place,
         items=items,
-        names=names,
-        stood=recusal_queries.aside_in(session.id, names),
+        names={m.person_id: m.name for m in members},
+        stood=recusal_queries.aside_in(session.id),
         form=form,
         extra=extra,
         challenges=recusal_queries.challenges_in(session.id),
