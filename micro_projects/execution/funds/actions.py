@@ -34,6 +34,7 @@ RESERVED = N_("居民投票的预算%(amount)s已从资金池冻结。")
 RESERVED_FOR_COUNCIL = N_("议事会逐项表决的预算%(amount)s已从资金池冻结。")
 VOIDED = N_("投票作废，预算%(amount)s退回资金池。")
 VOIDED_IN_PART = N_("投票作废，预算中的%(amount)s退回资金池；%(kept)s留给还可能经复议立项的提案。")
+OVER_KEPT = N_("还可能经复议立项的提案超出投票预算%(amount)s，按冻结的规则从应急预备金留出。")
 REST = N_("投票预算没有用完的%(amount)s已退回资金池。")
 
 
@@ -168,6 +169,18 @@ def reserve(
     """X1: freezing a round moves its whole budget from pool to reserved. `subject` is the round."""
     words = say(RESERVED_FOR_COUNCIL if by_council else RESERVED, amount=budget)
     post(by, "reserve", subject, [("pool", "reserved", budget)], words, now)
+
+
+def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
+    """Before a round is void: what its budget lacks for what the district may still approve, within its allowance."""
+    assert subject.cycle_id is not None
+    cycle_id = subject.cycle_id
+    lacking = queries.under_review(cycle_id) - queries.balance(cycle_id, "reserved")
+    over = min(lacking, queries.allowance_left(cycle_id), queries.balance(cycle_id, "urgent_reserve"))
+    if over > ZERO:
+        post(
+            by, "overshoot", subject, [("urgent_reserve", "reserved", over)], say(OVER_KEPT, amount=over), now
+        )
 
 
 def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:

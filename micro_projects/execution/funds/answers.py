@@ -27,6 +27,11 @@ def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
     actions.reserve(by, round_.subject, round_.budget, now, by_council=round_.resolve_by == "council")
 
 
+def round_voiding(round_: Any, by: Actor, now: datetime) -> None:
+    """Its allowance ends with it."""
+    actions.keep_overshoot(by, round_.subject, now)
+
+
 def round_voided(round_: Any, by: Actor, now: datetime) -> None:
     """P12: it goes back."""
     actions.release_voided(by, round_.subject, now)
@@ -61,6 +66,7 @@ LISTENS = (
     ("cycle_opened", "cycle", cycle_opened),
     ("cycle_ended", "cycle", closing_actions.end_year),
     ("round_frozen", "round", round_frozen),
+    ("round_voiding", "round", round_voiding),
     ("round_voided", "round", round_voided),
     ("cycle_unfinished", "cycle", cycle_unfinished),
     ("cycle_waits", "cycle", queries.cycle_waits),

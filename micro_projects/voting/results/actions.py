@@ -149,6 +149,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     few = few_voted(round_)
     if few and lacks_roots(round_):
         fix_roots(round_)
+    calls.emit("round_voiding", "round", round_, by, now)
     journal.move(round_, MACHINE, "void", by=by, at=now, ground=ground)
     round_.void_ground = ground
     if few:

@@ -6,7 +6,12 @@ import pytest
 
 from makers.objecting import Objecting
 from makers.visits import Visits
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.funds import checks, queries
+from micro_projects.execution.funds.freezes import actions as freezes
+from micro_projects.execution.funds.freezes.models import MoneyFreeze
+from micro_projects.execution.funds.top_ups import actions as top_ups
+from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.results import actions as results
@@ -97,3 +102,46 @@ def test_the_year_closes_when_no_round_follows_and_the_refusal_stands(year: Stor
     year.to(decision_actions.ask_until(proposals.by_code(code)))
     year.pass_days(2)
     assert (year.cycle.state, held(year, "pool", "reserved")) == ("ended", [0, 0])
+
+
+# -- beyond the budget, and while the money is frozen ----------------------------------------------------
+
+
+def overshot(year: Story, *, with_district: bool = True) -> tuple[list[str], Objection]:
+    """¥93,000 won of ¥90,000; the first is approved, the second as well or with the district; the third objected to."""
+    caps = dict.fromkeys(("service", "goods", "works"), 60_000_00)
+    year.open_cycle(pool=100_000_00, caps=caps, overshoot=400, rule="greedy")
+    year.advance({"长者饭堂": 50_000, "夜间照明": 43_000, "健身角": 10_200})
+    year.freeze()
+    a, b, c = codes = year.codes
+    notice = voids.adopted(year, [[a, b]] * 15 + [[a]] * 2)
+    voids.take_up_last(year, objection := voids.object_to(year, notice, c))
+    year.to(notice.gate_unconfirmed_at)
+    voids.approve(year, a)
+    ruled(year, b, not with_district, "officer")
+    if with_district:
+        with act() as now:
+            decision_actions.asked(proposals.by_code(b).id, True, year.actor("moderator"), now)
+    return codes, objection
+
+
+def stop(year: Story, document: str = "执保58号") -> MoneyFreeze:
+    with act() as now:
+        row = freezes.ask(year.actor("district"), year.cycle, year.cycle.subject, "court", document, now)
+        freezes.confirm(year.actor("finance"), year.cycle, row, now)
+    return row
+
+
+def lift(year: Story, row: MoneyFreeze) -> None:
+    with act() as now:
+        freezes.ask_thaw(year.actor("district"), year.cycle, row, "执保58号之一", now)
+        freezes.thaw(year.actor("finance"), year.cycle, row, now)
+
+
+def test_what_goes_beyond_the_budget_is_kept_as_well(year: Story) -> None:
+    (_, b, _), objection = overshot(year)
+    voids.uphold(year, objection)
+    assert held(year, "pool", "reserved", "urgent_reserve") == [0, 43_000, 2_000]
+    year.pass_days(1)
+    ruled(year, b, True)
+    assert held(year, "pool", "reserved", "urgent_reserve") == [0, 0, 2_000]
