@@ -13,7 +13,7 @@ from micro_projects.execution.funds import actions, queries
 from micro_projects.execution.funds.desk import desk
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
@@ -53,13 +53,19 @@ def pool_available(cycle_id: int) -> Money:
 
 
 def urgent_available(cycle_id: int) -> Money:
-    """What the last project of a round could take beyond its budget."""
+    """What an urgent project could take."""
     return queries.balance(cycle_id, "urgent_reserve")
+
+
+def overshoot_available(cycle_id: int) -> Money:
+    """What the last project of a round could take beyond its budget; that is paid once in a cycle."""
+    return ZERO if queries.overshot(cycle_id) else queries.balance(cycle_id, "urgent_reserve")
 
 
 ANSWERS = {
     ("pool_available", "cycle"): pool_available,
     ("urgent_available", "cycle"): urgent_available,
+    ("overshoot_available", "cycle"): overshoot_available,
     ("desk", "funds"): desk,
 }
 LISTENS = (

@@ -60,8 +60,13 @@ def allowance_left(cycle_id: int) -> Money:
     row = db.session.execute(allowed).first()
     if row is None or not row[1]:
         return ZERO
+    return Money(row[0].fen * row[1] // 10_000) - overshot(cycle_id)
+
+
+def overshot(cycle_id: int) -> Money:
+    """What went beyond the budgets of a cycle's rounds, void ones too: the database counts it against each."""
     taken = select(func.sum(Posting.amount)).where(Posting.cycle_id == cycle_id, Posting.act == "overshoot")
-    return Money(row[0].fen * row[1] // 10_000 - _fen(db.session.scalar(taken) or 0))
+    return Money(_fen(db.session.scalar(taken) or 0))
 
 
 def balances(owner_id: int) -> dict[str, Money]:

@@ -68,8 +68,8 @@ def _budget(cycle: Cycle) -> Money:
 
 def _urgent_reserve(cycle: Cycle) -> Money:
     """What the last project may take beyond the budget: no more than this."""
-    if calls.knows("urgent_available", "cycle"):
-        available: Money = calls("urgent_available", "cycle", cycle.id)
+    if calls.knows("overshoot_available", "cycle"):
+        available: Money = calls("overshoot_available", "cycle", cycle.id)
         return available
     return cycle.pack.share(cycle.pack.urgent_reserve, Money(cycle.pack.pool))
 

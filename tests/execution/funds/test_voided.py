@@ -145,3 +145,17 @@ def test_what_goes_beyond_the_budget_is_kept_as_well(year: Story) -> None:
     year.pass_days(1)
     ruled(year, b, True)
     assert held(year, "pool", "reserved", "urgent_reserve") == [0, 0, 2_000]
+
+
+def test_a_later_round_is_promised_no_overshoot_once_one_was_paid(year: Story) -> None:
+    (_, _, c), objection = overshot(year, with_district=False)
+    with act() as now:
+        row = top_ups.record(
+            year.actor("district"), year.cycle, Money.yuan(10_000), "财〔2026〕9号", "追加", now
+        )
+        top_ups.confirm(year.actor("finance"), year.cycle, row, now)
+    voids.uphold(year, objection)
+    year.pass_days(1)
+    voids.adopted(year, [[c]] * 20)
+    assert (year.round.budget, proposals.by_code(c).state) == (Money.yuan(10_000), "not_funded")
+    assert year.round.overshoot == 0
