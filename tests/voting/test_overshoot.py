@@ -12,6 +12,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import urgent_actions
+from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.web.acting import act
 from support.voting import Story
@@ -80,3 +82,17 @@ def test_the_allowance_is_never_more_than_the_reserve_holds() -> None:
     assert rules.overshoot(500, Money.yuan(90_000), Money.yuan(900)) == 100
     assert rules.overshoot(500, Money.yuan(90_000), Money(0)) == 0
     assert rules.overshoot(500, Money(0), Money.yuan(900)) == 0
+
+
+def urge(story: Story, yuan: int) -> None:
+    words = Text("围墙裂缝", "要倒了。", "加固。", "三栋楼下", "全体居民", "works", Money.yuan(yuan))
+    with act() as now:
+        urgent_actions.order(
+            story.actor("officer"), story.actor("worker1").id, story.cycle, words, now, matter=None
+        )
+
+
+def test_an_urgent_project_leaves_what_a_winner_needs(adopted: Story) -> None:
+    with pytest.raises(Refused, match="urgent_too_dear"):
+        urge(adopted, 2_001)
+    urge(adopted, 2_000)

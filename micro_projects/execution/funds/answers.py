@@ -14,6 +14,7 @@ from micro_projects.execution.funds.desk import desk
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.proposals.proposal import queries as proposals
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
@@ -53,13 +54,16 @@ def pool_available(cycle_id: int) -> Money:
 
 
 def urgent_available(cycle_id: int) -> Money:
-    """What an urgent project could take."""
-    return queries.balance(cycle_id, "urgent_reserve")
+    """What an urgent project could take: not what a round's winners were promised."""
+    return queries.balance(cycle_id, "urgent_reserve") - queries.promised(cycle_id)
 
 
 def overshoot_available(cycle_id: int) -> Money:
     """What the last project of a round could take beyond its budget; that is paid once in a cycle."""
-    return ZERO if queries.overshot(cycle_id) else queries.balance(cycle_id, "urgent_reserve")
+    if queries.overshot(cycle_id):
+        return ZERO
+    ordered = Money.sum(one.estimate for one in proposals.urgent_on_notice(cycle_id))
+    return max(ZERO, queries.balance(cycle_id, "urgent_reserve") - ordered)
 
 
 ANSWERS = {

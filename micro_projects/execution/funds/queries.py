@@ -22,6 +22,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once
 from micro_projects.voting.rounds.models import Round, RoundProject
+from micro_projects.voting.rounds.rules import COUNTED
 
 WAITING = ("on_ballot", "selected", "refused", "reconsidering")
 """Proposals that may still claim a part of the round's budget."""
@@ -251,9 +252,27 @@ def _rests() -> Select[int, int, datetime | None]:
 
 def under_review(cycle_id: int) -> Money:
     """What was resolved for proposals that are refused, and that the district may still approve."""
+    return _resolved(cycle_id, "refused", "reconsidering")
+
+
+def promised(cycle_id: int) -> Money:
+    """What a round may still need of the urgent reserve: its allowance, once counted what its winners lack."""
+    allowed = (
+        select(Round.budget, Round.overshoot)
+        .join(SubjectRow, SubjectRow.id == Round.id)
+        .where(SubjectRow.cycle_id == cycle_id, Round.resolve_by == "residents")
+        .where(Round.state.not_in((*COUNTED, "void")))
+    )
+    if row := db.session.execute(allowed).first():
+        return Money(row[0].fen * row[1] // 10_000)
+    waiting = _resolved(cycle_id, "selected", "refused", "reconsidering")
+    return max(ZERO, waiting - balance(cycle_id, "reserved"))
+
+
+def _resolved(cycle_id: int, *states: str) -> Money:
     query = select(Proposal.id, RoundProject.cost).join(RoundProject, RoundProject.proposal_id == Proposal.id)
     query = query.join(SubjectRow, SubjectRow.id == Proposal.id)
-    query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.state.in_(("refused", "reconsidering")))
+    query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.state.in_(states))
     newest = {row[0]: row[1] for row in db.session.execute(query.order_by(RoundProject.round_id))}
     return Money.sum(newest.values())
 
