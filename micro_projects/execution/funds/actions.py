@@ -22,7 +22,7 @@ from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
@@ -167,6 +167,10 @@ def reserve(
     by: Actor, subject: SubjectRow, budget: Money, now: datetime, *, by_council: bool = False
 ) -> None:
     """X1: freezing a round moves its whole budget from pool to reserved. `subject` is the round."""
+    assert subject.cycle_id is not None
+    # also where the pool is empty: a void round's budget may wait for the thaw
+    for freeze in freeze_queries.over(subject.cycle_id):
+        raise Refused(freeze_rules.FROZEN, document=freeze.document)
     words = say(RESERVED_FOR_COUNCIL if by_council else RESERVED, amount=budget)
     post(by, "reserve", subject, [("pool", "reserved", budget)], words, now)
 
@@ -184,8 +188,10 @@ def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
-    """P12: a voided round's budget goes back, but for what the district may still approve."""
+    """P12: a voided round's budget goes back, but for what the district may still approve; frozen, at the thaw."""
     assert subject.cycle_id is not None
+    if freeze_queries.over(subject.cycle_id):
+        return
     reserved = queries.balance(subject.cycle_id, "reserved")
     kept = min(reserved, queries.under_review(subject.cycle_id))
     amount = reserved - kept

@@ -159,3 +159,21 @@ def test_a_later_round_is_promised_no_overshoot_once_one_was_paid(year: Story) -
     voids.adopted(year, [[c]] * 20)
     assert (year.round.budget, proposals.by_code(c).state) == (Money.yuan(10_000), "not_funded")
     assert year.round.overshoot == 0
+
+
+def test_a_round_is_voided_while_its_money_is_frozen_and_the_next_waits_for_it(year: Story) -> None:
+    year.open_cycle()
+    year.advance({"长者饭堂": 60_000})
+    year.freeze()
+    objection = voids.object_to(year, voids.adopted(year, [year.codes] * 20))
+    first, second = stop(year), stop(year, "审决3号")
+    voids.uphold(year, objection)
+    lift(year, first)
+    year.pass_days(1)
+    assert (year.round.state, held(year, "pool", "reserved")) == ("void", [0, 1_800_000])
+    lift(year, second)
+    assert held(year, "pool", "reserved") == [1_800_000, 0]
+    year.pass_days(1)
+    assert (year.round.number, year.round.budget) == (2, Money.yuan(1_800_000))
+    lift(year, stop(year, "审决4号"))
+    assert held(year, "pool", "reserved") == [0, 1_800_000]

@@ -8,7 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.disclosing import disclose
-from micro_projects.execution.funds import letters, offices, rules
+from micro_projects.execution.funds import actions, letters, offices, rules
 from micro_projects.execution.funds.freezes import queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
@@ -16,6 +16,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
+from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
@@ -103,6 +104,9 @@ def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     row.thawed_by = by.id
     journal.move(row, freeze_rules.MACHINE, "thaw", by=by, at=now, owner=row.owner_id)
     _disclose(cycle, row, second, now)
+    held = rounds.of_cycle(cycle.id) if row.owner_id == cycle.id else ()
+    if held and held[-1].state == "void":
+        actions.release_voided(by, held[-1].subject, now)
 
 
 def keep(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
