@@ -26,7 +26,7 @@ NO_PAPER = Refusal(
 VOID = Refusal(
     "paper_of_void_round",
     N_("这一轮已经作废，这一轮的选票都不算数。"),
-    N_("请把这一轮的纸质选票封存；重新投票时另印新的。"),
+    N_("请把这一轮的纸质选票封存；如果重新投票，另印新的。"),
 )
 TOO_LATE_TO_PRINT = Refusal(
     "too_late_to_print", N_("投票已经截止，不能再印选票。"), N_("还有没发完的选票，请在登记页面登记退回。")

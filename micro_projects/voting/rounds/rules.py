@@ -94,7 +94,7 @@ ROUND_CLOSED = Refusal(
 ROUND_VOID = Refusal(
     "round_void",
     N_("这一轮已经作废，这一轮的选票都不算数。"),
-    N_("重新投票开始时会另行通知；投过的，到时也请再投一次。"),
+    N_("如果重新投票，开始时会另行通知；投过的，到时也请再投一次。"),
 )
 NOT_VOTER = Refusal(
     "not_voter",

@@ -177,3 +177,17 @@ def test_a_round_is_voided_while_its_money_is_frozen_and_the_next_waits_for_it(y
     assert (year.round.number, year.round.budget) == (2, Money.yuan(1_800_000))
     lift(year, stop(year, "审决4号"))
     assert held(year, "pool", "reserved") == [0, 1_800_000]
+
+
+def test_no_page_promises_a_new_vote_where_none_follows(year: Story) -> None:
+    year.open_cycle()
+    year.advance({"长者饭堂": 60_000})
+    year.freeze()
+    [code], visits = year.codes, Objecting(year)
+    notice = voids.adopted(year, [[code]] * 20)
+    year.to(notice.gate_unconfirmed_at)
+    voids.approve(year, code)
+    visits.decides(visits.takes_up(visits.letter(notice, "procedure")), "procedure")
+    said = visits.sees("resident01", f"/rounds/{year.round.code}/vote")
+    assert "这一轮已经作废" in said
+    assert "如果重新投票，开始时会另行通知" in said
