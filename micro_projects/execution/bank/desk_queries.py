@@ -11,7 +11,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank.accounts.queries import counts
+from micro_projects.execution.bank.accounts.queries import counts, working
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -59,11 +59,7 @@ def to_check(by: Actor) -> Sequence[ToCheck]:
 
 @built_once
 def _to_check(actor: Actor) -> Executable:
-    works = (
-        select(Contract.contractor_id)
-        .join(SubjectRow, SubjectRow.id == Contract.project_id)
-        .where(in_places(actor))
-    )
+    works = select(working(in_places(actor)).c.contractor_id)
     account = (PayeeAccount.tail, PayeeAccount.entered_at)
     firms = (
         select(Contractor.name, Contractor.credit_code, cast(null(), Integer), *account)

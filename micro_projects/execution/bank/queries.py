@@ -13,7 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank.accounts.queries import usable
+from micro_projects.execution.bank.accounts.queries import usable, working
 from micro_projects.execution.bank.models import (
     BankMatch,
     BankStatement,
@@ -27,7 +27,7 @@ from micro_projects.execution.bank.rules import payment_code, refund_code
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project
+from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -82,11 +82,11 @@ class Served(NamedTuple):
 
 def served(credit_code: str, by: Actor) -> Served:
     """The firm, when it works in a place whose finance `by` keeps; refused (404) otherwise."""
+    works = working(in_places(by))
     query = (
-        select(Contractor, SubjectRow.place_id, SubjectRow.path)
-        .join(Contract, Contract.contractor_id == Contractor.id)
-        .join(SubjectRow, SubjectRow.id == Contract.project_id)
-        .where(Contractor.credit_code == credit_code, in_places(by))
+        select(Contractor, works.c.place_id, works.c.path)
+        .join(works, works.c.contractor_id == Contractor.id)
+        .where(Contractor.credit_code == credit_code)
         .limit(1)
     )
     return Served(*found(db.session.execute(query).first(), NO_SUCH))

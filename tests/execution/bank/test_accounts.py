@@ -3,17 +3,23 @@
 from __future__ import annotations
 
 import pytest
+from sqlalchemy import select, update
 
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
+from makers.project_pages import ProjectPages
 from makers.projects import credit
 from makers.visits import Visits
+from makers.warranty import firm, under_mending
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.execution.project.models import Contract
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
@@ -159,3 +165,19 @@ def test_letters_of_the_bank_go_to_whoever_speaks_for_the_firm_now(bank: Bank) -
     for words in ("（尾号9999）已经核实", "银行已经付出"):
         assert words in visits.sees("contractor4", "/letters")
         assert words not in visits.sees("contractor1", "/letters")
+
+
+@pytest.mark.each_database
+def test_the_account_of_a_firm_that_only_mends_here_is_checked(bank: Bank) -> None:
+    pages, people = ProjectPages(bank), Visits(bank.app, bank.clock)
+    under_mending(pages)
+    with act():
+        theirs = select(Contract.project_id).where(Contract.contractor_id == firm(bank, 2).id)
+        district = db.session.get_one(Place, bank.founded.district)
+        elsewhere = update(SubjectRow).values(place_id=district.id, path=district.path)
+        db.session.execute(elsewhere.where(SubjectRow.id.in_(theirs)))
+    bank.entered(2)
+    check = f"/contractors/{credit(2)}/account"
+    assert check in people.opens("finance", "/desk").html
+    people.presses("finance", check, "/account", heard=NUMBERS[2], called="0755-83001234")
+    assert list(queries.live_accounts(contractor=firm(bank, 2).id)) == ["confirmed"]

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from sqlalchemy import ColumnElement, and_, exists, select
+from sqlalchemy import ColumnElement, Subquery, and_, exists, select, union_all
 
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import PersonKey
 from micro_projects.execution.bank.models import PayeeAccount
+from micro_projects.execution.project.models import Contract, Mending
 from micro_projects.extensions import db
 
 
@@ -35,3 +37,14 @@ def refused(*, contractor: int | None = None, pledge: int | None = None) -> Paye
     whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
     last = db.session.scalar(select(PayeeAccount).where(whose).order_by(PayeeAccount.id.desc()).limit(1))
     return last if last is not None and last.state == "refused" else None
+
+
+def working(there: ColumnElement[bool]) -> Subquery:
+    """Firms that work, under a contract or mending, for projects whose subjects are `there`, and where."""
+    each = (
+        select(model.contractor_id, SubjectRow.place_id, SubjectRow.path)
+        .join(SubjectRow, SubjectRow.id == model.project_id)
+        .where(there)
+        for model in (Contract, Mending)
+    )
+    return union_all(*each).subquery()
