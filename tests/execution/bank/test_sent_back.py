@@ -81,3 +81,8 @@ def test_a_return_costs_no_second_reading_of_all_that_is_open(bank: Bank) -> Non
     finally:
         event.remove(db.engine, "before_cursor_execute", note)
     assert len([one for one in asked if "pledge_move" in one and "posting.amount IN" not in one]) == 2
+
+
+def test_the_firm_is_told_the_sum_that_the_bank_sent_back(bank: Bank) -> None:
+    bank.paid_advance().verified(1).paid("milestone", 3_000, 1).taken_back(2)
+    assert "第2号付款¥2,910.00被银行退回" in ProjectPages(bank).letters("contractor1")
