@@ -268,3 +268,16 @@ def _count(story: Story, number: int) -> None:
 def _undo(story: Story, login: str) -> str:
     with act() as now:
         return paper_entry_actions.undo(story.actor(login), story.round, now)
+
+
+def test_a_ballot_that_was_read_out_of_the_box_is_not_noted_as_spoiled(
+    voting: Story, client, sign_in
+) -> None:
+    serial = papers.handed_in(voting, ["resident01"])[0]
+    papers.to_entering(voting)
+    papers.enter(voting, "worker2", serial, "1")
+    sign_in("worker1")
+    typed = {"stub": paper_numbers.stub(2), "serial": serial}
+    answer = client.post(f"/rounds/{voting.round.code}/paper/stacks/spoiled", data=typed)
+    assert (answer.status_code, "已经从票箱里录入过" in answer.text) == (409, True)
+    assert paper_queries.account(voting.round.id).spoiled == 0

@@ -13,6 +13,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require
+from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper import letters as paper_letters
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import rules as paper_rules
@@ -128,6 +129,8 @@ def _require_out(stub: PaperStub) -> None:
 
 def _cancel(round_: Round, serial: str) -> None:
     digits = paper_numbers.read_serial(serial)
+    entered = paper_entry_queries.entries(round_.id, digits)
+    require(not entered, paper_rules.ENTERED_ALREADY, serial=paper_numbers.serial(digits))
     cancelled = db.session.execute(
         update(PaperSerial)
         .where(

@@ -85,6 +85,11 @@ ENDED_ALREADY = Refusal(
     N_("%(number)s 号选票早已登记为“%(ended)s”，不能再登记。"),
     N_("请核对存根号码有没有看错；没有看错的，把这张选票收好，不要投进票箱，告诉社区负责人。"),
 )
+ENTERED_ALREADY = Refusal(
+    "serial_entered",
+    N_("票号 %(serial)s 已经从票箱里录入过，不能登记为写坏。"),
+    N_("请核对票号和存根号；确实是写坏的票混进了票箱，请告诉社区负责人，写进差异说明。"),
+)
 NOT_A_HOLDER = Refusal(
     "not_a_holder", N_("选票只能发给本社区的工作人员。"), N_("请从列表里选一位经手人。"), 422
 )
