@@ -350,3 +350,13 @@ def test_a_share_left_unconfirmed_goes_to_the_next_in_office(kept: Story, sees) 
     kept.to(max(kept.round.opens_at, kept.clock.now()))
     assert kept.round.state == "open"
     assert db.session.get_one(KeyShare, (kept.round.id, "affairs")).person_id == kept.actor("resident30").id
+
+
+def test_the_third_keeper_hears_that_the_ballots_are_open(kept: Story, shares: dict[str, Share]) -> None:
+    kept.cast_many([[kept.codes[0]]] * 16)
+    kept.close()
+    for seat in ("auditor", "affairs"):
+        give_back(kept, seat, spelled(shares[seat]))
+    kept.pass_days(1)
+    with refused("opened_already"):
+        give_back(kept, "moderator", spelled(shares["moderator"]))

@@ -144,6 +144,7 @@ def give_back(by: Actor, round_: Round, typed: str, now: datetime) -> None:
     mine = [s for s in shares if by.id == s.person_id or by.holds(frozenset({s.seat}), round_.path)]
     require(mine, rules.NOT_A_KEEPER)
     require(round_.state != "void" and round_.resolve_by == "residents", rules.NEVER_OPENED)
+    require(round_.opened_at is None, rules.OPENED)
     require(round_.state in keeper_queries.AFTER and round_.sealed_root is not None, rules.RETURN_LATER)
     require(all(share.returned_by != by.id for share in shares), rules.RETURNED)
     share = keeper_words.read(typed)

@@ -65,6 +65,9 @@ RETURN_LATER = Refusal(
 NEVER_OPENED = Refusal(
     "never_opened", N_("这一轮的选票不再开启，钥匙份额不用交回。"), N_("纸上的词不再有用，可以销毁。")
 )
+OPENED = Refusal(
+    "opened_already", N_("选票已经打开，您的份额不用再交回。"), N_("纸上的词不再有用，可以销毁。")
+)
 NOT_YOURS = Refusal(
     "another_share",
     N_("这是一份完整的钥匙词，但不是这一轮里您保管的那一份。"),
