@@ -154,3 +154,15 @@ def test_pages_count_households(client: Client, voting: Story, sign_in: Callable
         text("SELECT sentence FROM log_entry WHERE kind LIKE 'round.%' OR kind = 'notice.D3'")
     )
     assert all("%(roll)d人" not in one for one in said)
+
+
+def test_the_ballot_of_a_letter_is_called_the_households(client: Client, voting: Story) -> None:
+    """The letter bears the name of who came to the counter, not of who stands first on the roll."""
+    to = code_queries.recipient(voting.round.id, code_of(voting, "resident02"))
+    code = base32.drawn(LETTER_LENGTH)
+    with act() as now:
+        code_actions.issue(voting.actor("worker1"), voting.round, {to.entry_id: code}, now, again=True)
+    assert client.post("/vote", data={"code": code}).status_code == 303
+    page = client.get("/vote/ballot").text
+    assert "投票信上的居民" not in page
+    assert "一家的选票" in page

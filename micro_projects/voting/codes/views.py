@@ -78,7 +78,7 @@ def _shown() -> Shown:
     proof = found(code_ticket.current("letter_code", PATH, now()), code_rules.TICKET_OVER)
     letter = db.session.get_one(VotingCode, proof.id)
     round_ = queries.by_id(letter.round_id)
-    whose = _whose(code_queries.public_name_of(letter.entry_id))
+    whose = _whose(round_, code_queries.public_name_of(letter.entry_id))
     return Shown(proof, round_, _way(queries.mine(round_.id, letter.entry_id), whose))
 
 
@@ -92,8 +92,10 @@ def _way(mine: Mine, voter: str = "") -> Way:
     )
 
 
-def _whose(name: str) -> str:
+def _whose(round_: Round, name: str) -> str:
     """Whose letter it is; said more plainly to somebody who is signed in as another."""
+    if round_.unit == "household":
+        return str(_("这是%(name)s一家的选票。一户一票，家里谁来投都行；请只投自己家的信。", name=name))
     me = me_or_none()
     if me is None:
         return str(_("投票人：%(name)s（投票信上的居民）", name=name))
