@@ -7,12 +7,15 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from micro_projects.execution.funds.rules import FLOWS
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Case, Entry, Place
 from micro_projects.verification.verifying.checks.each import each
 from micro_projects.verification.verifying.report import Line, fault
 
 MONTH, YEAR = "money.month", "money.year"
+POSTING = tuple(sorted({f"money.{act}" for act, _, _ in FLOWS}))
+"""Kinds that move money: each has postings of the act it is named after, and no others."""
 _OF_CYCLE = re.compile(r"(.+)-R?[0-9]+$", re.ASCII)
 
 
@@ -44,6 +47,20 @@ class Ledger:
     """What came in from an earlier cycle: where it is said, that cycle's code, fen."""
     last: int = 0
     """The number of the last posting disclosed so far."""
+
+
+class Unseen:
+    """Acts that moved a subject's money and whose facts are not here: their kinds are public."""
+
+    def __init__(self, case: Case) -> None:
+        self._first: dict[str, dict[str, Place]] = {}
+        for entry in case.untold(*POSTING):
+            acts = self._first.setdefault(entry.subject, {})
+            acts.setdefault(entry.kind.removeprefix("money."), case.place(entry))
+
+    def before(self, subject: str, place: Place) -> set[str]:
+        """Those that stand earlier in the log."""
+        return {act for act, at in self._first.get(subject, {}).items() if at < place}
 
 
 def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[Line]:

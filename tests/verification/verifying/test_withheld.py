@@ -98,14 +98,39 @@ def test_what_is_withheld_after_a_final_account_does_not_excuse_it(ask: Ask) -> 
     assert ("ledger", "final_postings") in found(ask(without(bench, "money.release_retention"))[1])
 
 
-def test_a_withheld_month_does_not_excuse_the_years_statement(ask: Ask) -> None:
+@pytest.mark.parametrize("kind", ["money.month", "money.frozen"])
+def test_what_moves_no_money_does_not_excuse_the_years_statement(ask: Ask, kind: str) -> None:
     bench, at = story(), "2027-01-01T08:00:00+08:00"
-    month = bench.add("money.month", {"cycle": CYCLE, "balances": {}, "postings": []}, f"cycle:{CYCLE}", at)
+    index = bench.add(kind, {"cycle": CYCLE, "balances": {}, "postings": []}, f"cycle:{CYCLE}", at)
     bench.add("money.year", {"cycle": CYCLE, "balances": {"pool": 1}}, f"cycle:{CYCLE}", at)
-    assert ("ledger", "year_other") in found(ask(withheld(bench, month).files())[1])
+    assert ("ledger", "year_other") in found(ask(withheld(bench, index).files())[1])
 
 
 @pytest.mark.parametrize("number", ["002", "999"])
 def test_a_projects_bundle_does_not_pass_for_anothers(ask: Ask, number: str) -> None:
     files = {name: body for name, body in story(of=PROJECT).files().items() if not name.startswith("data/")}
     assert found(ask(with_manifest(files, f"{CYCLE}-{number}"))[1]) == {("files", "manifest_of")}
+
+
+@pytest.mark.parametrize("kind", ["money.commit", "money.frozen", "money.penalty", "money.contribute"])
+def test_what_adds_nothing_to_a_contract_does_not_excuse_paying_too_much(ask: Ask, kind: str) -> None:
+    edits = {("money.pay", 1): put(9_000_000, "postings", 0, "fen")}
+    bench = story(edits, {("money.commit", 0): put(kind, "kind")})
+    assert ("payment", "overpaid") in found(ask(without(bench, kind))[1])
+
+
+@pytest.mark.parametrize(
+    ("kind", "excused"), [("money.commit", False), ("money.frozen", False), ("money.contribute", True)]
+)
+def test_only_what_gave_a_project_more_excuses_a_contract_beyond_the_resolution(
+    ask: Ask, kind: str, excused: bool
+) -> None:
+    edits = {("money.contract", 0): put(8_000_000, "postings", 0, "fen")}
+    bench = story(edits, {("money.commit", 0): put(kind, "kind")})
+    assert (("payment", "over_resolved") in found(ask(without(bench, kind))[1])) is not excused
+
+
+def test_a_final_account_may_add_only_postings_of_the_kind_that_is_withheld(ask: Ask) -> None:
+    more = {"act": "contract", "fen": 1, "from": "committed", "number": 99, "to": "pool"}
+    bench = story({("notice.E4", 0): lambda facts: facts["postings"].append(more)})
+    assert ("ledger", "final_postings") in found(ask(without(bench, "money.supplement"))[1])

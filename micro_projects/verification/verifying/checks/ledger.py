@@ -12,7 +12,14 @@ from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry, Place
 from micro_projects.verification.verifying.checks.each import each
-from micro_projects.verification.verifying.postings import MONTH, YEAR, Ledger, Posting, ledgers, posting_of
+from micro_projects.verification.verifying.postings import (
+    POSTING,
+    Ledger,
+    Posting,
+    Unseen,
+    ledgers,
+    posting_of,
+)
 from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
 
 
@@ -30,10 +37,10 @@ def ledger(case: Case) -> Iterator[Line]:
             one = book.postings[number]
             of_project[one.subject].append((one, case.place(book.where[number])))
 
-    untold = {entry.subject: case.place(entry) for entry in reversed(case.untold("money."))}
+    unseen = Unseen(case)
 
     def final(entry: Entry) -> Iterator[Line]:
-        return _final(entry, case.place(entry), of_project, untold)
+        return _final(entry, case.place(entry), of_project, unseen)
 
     yield from each(case, final, "notice.E4")
 
@@ -70,8 +77,7 @@ def _untold_since(case: Case, book: Ledger, last: int, year: Entry) -> bool:
     since = case.place(book.where[last]) if last in book.where else (0, -1)
     return any(
         since < case.place(one) < case.place(year) and f"{one.code}-".startswith(f"{book.cycle}-")
-        for one in case.untold("money.")
-        if one.kind not in (MONTH, YEAR)
+        for one in case.untold(*POSTING)
     )
 
 
@@ -159,7 +165,7 @@ def _carried(found: dict[str, Ledger]) -> Iterator[Line]:
 
 
 def _final(
-    entry: Entry, place: Place, of_project: dict[str, list[tuple[Posting, Place]]], untold: dict[str, Place]
+    entry: Entry, place: Place, of_project: dict[str, list[tuple[Posting, Place]]], unseen: Unseen
 ) -> Iterator[Line]:
     """A project's final account (E4) repeats its postings, and its sums are theirs."""
     facts = entry.facts
@@ -171,7 +177,8 @@ def _final(
     said = [posting_of(line, project) for line in shape.listed(facts, "postings")]
     # what came after the statement (the retention's return) is not in it
     expected = [one for one, at in of_project.get(project, ()) if at < place]
-    if untold.get(project, place) < place and set(expected) <= set(said):
+    acts, known = unseen.before(project, place), set(expected)
+    if acts and [one for one in said if one in known or one.act not in acts] == expected:
         yield cannot(entry.where, "rests_withheld")
     elif expected and said != expected:
         yield fault(entry.where, "final_postings")

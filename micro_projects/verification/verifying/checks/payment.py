@@ -16,15 +16,17 @@ from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry
 from micro_projects.verification.verifying.checks.each import each
 from micro_projects.verification.verifying.checks.returned import Sources, returned
-from micro_projects.verification.verifying.postings import Posting, posting_of
-from micro_projects.verification.verifying.report import Checked, Fault, Line, cannot, fault
+from micro_projects.verification.verifying.postings import Posting, Unseen, posting_of
+from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
 
 HANDS = ("requested", "verified", "released")
 TOKEN = re.compile("[0-9a-f]{16}")
 BACK = ("proposed", "confirmed", "released")
 PAYS = ("money.pay", "money.release_retention")
-SUMS = ("overpaid", "over_resolved")
-"""Faults that follow from all of a project's postings before."""
+MORE_TO_PAY = {"contract", "supplement", "reverse"}
+"""Acts after which more may be paid."""
+MORE_TO_BIND = {"supplement", "contribute", "reduce", "replace", "penalty"}
+"""Acts after which a contract may bind more."""
 
 
 @dataclass(slots=True)
@@ -49,8 +51,7 @@ def payment(case: Case) -> Iterator[Line]:
     """Follow each project's money in the log's order."""
     money = _Money()
     untold = {entry.subject for entry in case.untold("money.")}
-    # from where on a project may have had more than is known: a payment gives it nothing
-    more = {one.subject: case.place(one) for one in reversed(case.untold("money.")) if one.kind not in PAYS}
+    unseen = Unseen(case)
 
     def look(entry: Entry) -> Iterator[Line]:
         assert entry.facts is not None
@@ -58,23 +59,20 @@ def payment(case: Case) -> Iterator[Line]:
             for line in shape.listed(entry.facts, "projects"):
                 money.resolved[shape.text(line, "code")] = shape.number(line, "cost")
         elif entry.subject.startswith("project:") and "postings" in entry.facts:
-            unsure = entry.subject in more and more[entry.subject] < case.place(entry)
-            for line in _project(entry, money):
-                unknown = unsure and isinstance(line, Fault) and line.code in SUMS
-                yield cannot(entry.where, "rests_withheld") if unknown else line
+            yield from _project(entry, money, unseen.before(entry.subject, case.place(entry)))
             if entry.subject not in untold:  # shares follow from everything before
                 yield from returned(entry, money.sources[entry.code])
 
     yield from each(case, look, "round.frozen", "money.")
 
 
-def _project(entry: Entry, money: _Money) -> Iterator[Line]:
+def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[Line]:
     code = entry.code
     assert entry.facts is not None
     for line in shape.listed(entry.facts, "postings"):
         _post(posting_of(line, entry.subject), code, money)
     if entry.kind == "money.contract":
-        yield from _contract(entry, code, money)
+        yield from _contract(entry, code, money, unseen)
     if entry.kind == "money.reverse":
         yield from _reversed(entry, code, money)
     if entry.kind in PAYS:
@@ -85,7 +83,8 @@ def _project(entry: Entry, money: _Money) -> Iterator[Line]:
             yield cannot(entry.where, "no_contract", project=code[:64])
         elif money.paid[code] > money.contracted[code]:
             most, paid = money.contracted[code], money.paid[code]
-            yield fault(entry.where, "overpaid", project=code[:64], paid=paid, most=most)
+            over = fault(entry.where, "overpaid", project=code[:64], paid=paid, most=most)
+            yield cannot(entry.where, "rests_withheld") if unseen & MORE_TO_PAY else over
         yield Checked(1)
 
 
@@ -129,7 +128,7 @@ def _post(one: Posting, code: str, money: _Money) -> None:
             money.contracted[code] -= one.fen
 
 
-def _contract(entry: Entry, code: str, money: _Money) -> Iterator[Line]:
+def _contract(entry: Entry, code: str, money: _Money, unseen: set[str]) -> Iterator[Line]:
     assert entry.facts is not None
     resolved = money.resolved.get(code, money.committed.get(code))
     if resolved is None:
@@ -139,7 +138,8 @@ def _contract(entry: Entry, code: str, money: _Money) -> Iterator[Line]:
         yield fault(entry.where, "over_resolved", project=code[:64], fen=money.committed[code], most=resolved)
     most = resolved + money.supplements[code]
     if money.contracted[code] > most:
-        yield fault(entry.where, "over_resolved", project=code[:64], fen=money.contracted[code], most=most)
+        over = fault(entry.where, "over_resolved", project=code[:64], fen=money.contracted[code], most=most)
+        yield cannot(entry.where, "rests_withheld") if unseen & MORE_TO_BIND else over
     yield Checked(1)
 
 
