@@ -150,3 +150,18 @@ def test_a_list_of_logs_that_is_none_does_not_end_the_witness(memory: Memory) ->
     nothing = httpx.MockTransport(lambda _request: httpx.Response(200, text="null"))
     with pytest.raises(NotSigned, match="no_log"), httpx.Client(transport=nothing) as way:
         look(memory, BASE, lambda: 1, client=way)
+
+
+def test_a_key_that_never_signed_beside_the_given_one_is_not_trusted(memory: Memory, book) -> None:
+    def log(request: httpx.Request) -> httpx.Response:
+        keys = f"{old.line}\n{other.line}\n"
+        return httpx.Response(200, text=keys if request.url.path.endswith("/key") else book.head())
+
+    (old,), other = book.signers, note.Signer(book.signers[0].name, bytes(32))
+    with httpx.Client(transport=httpx.MockTransport(log)) as way:
+        for _ in range(2):
+            book.signers = [other]
+            with pytest.raises(NotSigned, match="unsigned"):
+                look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=way)
+            book.signers = [old]
+            assert look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=way).size == 5
