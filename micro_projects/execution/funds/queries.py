@@ -258,15 +258,18 @@ def under_review(cycle_id: int) -> Money:
 def promised(cycle_id: int) -> Money:
     """What a round may still need of the urgent reserve: its allowance, once counted what its winners lack."""
     allowed = (
-        select(Round.budget, Round.overshoot)
+        select(Round.budget, Round.overshoot, Round.state)
         .join(SubjectRow, SubjectRow.id == Round.id)
-        .where(SubjectRow.cycle_id == cycle_id, Round.resolve_by == "residents")
-        .where(Round.state.not_in((*COUNTED, "void")))
+        .where(SubjectRow.cycle_id == cycle_id, Round.resolve_by == "residents", Round.state != "void")
     )
-    if row := db.session.execute(allowed).first():
-        return Money(row[0].fen * row[1] // 10_000)
+    row = db.session.execute(allowed).first()
+    if row is None:
+        return ZERO
+    allowance = Money(row[0].fen * row[1] // 10_000)
+    if row[2] not in COUNTED:
+        return allowance
     waiting = _resolved(cycle_id, "selected", "refused", "reconsidering")
-    return max(ZERO, waiting - balance(cycle_id, "reserved"))
+    return min(allowance, max(ZERO, waiting - balance(cycle_id, "reserved")))
 
 
 def _resolved(cycle_id: int, *states: str) -> Money:

@@ -7,7 +7,7 @@ import pytest
 from makers.objecting import Objecting
 from makers.visits import Visits
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.funds import checks, queries
+from micro_projects.execution.funds import actions, answers, checks, queries
 from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.top_ups import actions as top_ups
@@ -16,6 +16,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.results import actions as results
 from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
 from support import voids
 from support.voting import Story
 
@@ -86,6 +87,15 @@ def test_the_log_says_what_stays(year: Story) -> None:
     voided(year)
     said = "预算中的¥20,000.00退回资金池；¥40,000.00留给还可能经复议立项的提案"
     assert said in Visits(year.app, year.clock).sees("", "/log/QH/entries")
+
+
+def test_the_urgent_reserve_is_free_where_an_earlier_release_gave_the_whole_budget_back(year: Story) -> None:
+    voided(year)
+    with act() as now:
+        rest = [("reserved", "pool", Money.yuan(40_000))]
+        words = say(actions.VOIDED, amount=Money.yuan(40_000))
+        actions.post(year.actor("officer"), "release", year.round.subject, rest, words, now)
+    assert answers.urgent_available(year.cycle.id) == Money.yuan(5_000)
 
 
 def test_the_year_closes_when_no_round_follows_and_the_refusal_stands(year: Story) -> None:
