@@ -11,7 +11,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank.accounts.queries import counts, working
+from micro_projects.execution.bank.accounts.queries import counts, last_entered, working
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -166,7 +166,11 @@ class Work(NamedTuple):
 
 def accounts(place_id: int) -> Sequence[Work]:
     """Every account a place paid from, the one in use first; each with its own open work: one statement."""
-    return [Work(*row) for row in db.session.execute(*_accounts(place_id))]
+    every = [Work(*row) for row in db.session.execute(*_accounts(place_id))]
+    last = last_entered(one.account for one in every)
+    reached = sorted((one.until, last[one.account.id].id) for one in every if one.until)
+    until = {account: day for day, account in reached}
+    return [one._replace(until=until.get(last[one.account.id].id)) for one in every]
 
 
 @built_once

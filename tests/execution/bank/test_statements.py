@@ -11,6 +11,7 @@ from sqlalchemy import select
 
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
 from micro_projects.community.letters.models import Letter
+from micro_projects.execution.bank.differences import queries as difference_queries
 from micro_projects.execution.bank.models import BankLine, PayingAccount
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.statements import actions as statement_actions
@@ -253,3 +254,31 @@ def test_an_account_entered_again_with_its_number_has_each_line_once(bank: Bank,
     people.post("/c/FT-LH/bank/statements/new", file=(io.BytesIO(file), "statement.csv"))
     assert "2笔流水等着核对" in people.get("/c/FT-LH/bank")
     people.post("/c/FT-LH/bank/statements/2/2", what="FT-LH-F1", reason="看过回单")
+
+
+def test_an_account_entered_again_is_whole_with_the_statement_of_the_day_it_was_last_closed(
+    bank: Bank, client: Client
+) -> None:
+    people, here = People(client), "/c/FT-LH/bank"
+
+    def entered(number: str) -> None:
+        bank.clock.forward(timedelta(days=1))
+        people.as_("finance").post(f"{here}/account", holder="莲花社区居委会", bank="工商银行", number=number)
+
+    def brought(opening: Money) -> None:
+        file = csv_of([Entry(bank.today(), Money(-500), text="手续费")], opening)
+        people.post(f"{here}/statements/new", file=(io.BytesIO(file), "a.csv"), account=str(again))
+
+    def lacks() -> tuple[bool, bool]:
+        known = difference_queries.coverage(bank.place.path)
+        return known.gap_after is not None, "还要导入到停用那天的对账单" in people.get(here)
+
+    entered(OWN)
+    entered(OWN)
+    again = bank.account.id
+    brought(OPENING)
+    assert lacks() == (False, False)
+    entered("44000000000000000009")
+    assert lacks() == (True, True)
+    brought(OPENING - Money(500))
+    assert lacks() == (False, False)

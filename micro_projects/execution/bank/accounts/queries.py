@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
 from sqlalchemy import ColumnElement, Subquery, and_, exists, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import PersonKey
-from micro_projects.execution.bank.models import PayeeAccount
+from micro_projects.execution.bank.accounts import seals
+from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.project.models import Contract, Mending
 from micro_projects.extensions import db
 
@@ -37,6 +39,14 @@ def refused(*, contractor: int | None = None, pledge: int | None = None) -> Paye
     whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
     last = db.session.scalar(select(PayeeAccount).where(whose).order_by(PayeeAccount.id.desc()).limit(1))
     return last if last is not None and last.state == "refused" else None
+
+
+def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
+    """By a paying account's id, the last that its place entered with its number: at the bank they are one."""
+    in_order = sorted(accounts, key=lambda one: one.id)
+    keys = {one: (one.place_id, seals.details(one.wrapped, seals.OWN, one.sealed).number) for one in in_order}
+    last = {key: one for one, key in keys.items()}
+    return {one.id: last[key] for one, key in keys.items()}
 
 
 def working(there: ColumnElement[bool]) -> Subquery:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
@@ -13,6 +13,7 @@ from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
+from micro_projects.execution.bank.accounts.queries import last_entered
 from micro_projects.execution.bank.differences.rules import Comparison, Foreign, compare
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
 from micro_projects.execution.bank.rules import SENT_BACK
@@ -67,20 +68,22 @@ def coverage(path: str) -> Coverage | None:
     """
     covered = (BankStatement.since, BankStatement.until, BankStatement.opening, BankStatement.closing)
     query = (
-        select(PayingAccount.id, PayingAccount.closed_at, *covered)
-        .join(PayingAccount, PayingAccount.id == BankStatement.account_id)
+        select(PayingAccount, *covered)
+        .outerjoin(BankStatement, BankStatement.account_id == PayingAccount.id)
         .where(PayingAccount.path.in_(people.above(path)))
     )
-    of: dict[tuple[int, datetime | None], list[Covered]] = {}
-    rows: Iterable[Any] = db.session.execute(query)
-    for account, closed, *rest in rows:
-        of.setdefault((account, closed), []).append(Covered(*rest))
+    of: dict[PayingAccount, list[Covered]] = {}
+    rows: Sequence[Any] = db.session.execute(query).all()
+    entered = last_entered({row[0] for row in rows})
+    for account, *rest in rows:
+        if rest[0] is not None:
+            of.setdefault(entered[account.id], []).append(Covered(*rest))
     if not of:
         return None
     gaps = [gap for those in of.values() if (gap := gap_after(those))]
-    for (_, closed), those in of.items():
+    for account, those in of.items():
         last = max(one.until for one in those)
-        if closed is not None and last < closed.astimezone(ZONE).date():
+        if account.closed_at is not None and last < account.closed_at.astimezone(ZONE).date():
             gaps.append(last)
     every = [one for those in of.values() for one in those]
     since, until = min(one.since for one in every), max(one.until for one in every)
