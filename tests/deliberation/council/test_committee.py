@@ -250,7 +250,10 @@ def test_its_sessions_without_quorum_do_not_lower_the_councils(
         council.convene("楼道", third=True)
     led_to = set(db.session.scalars(select(Letter.url).where(Letter.msgid == letters.THIRD)))
     assert led_to == {"/c/FT-LH/sessions/new?committee=1"}
-    assert council.convene("楼道", third=True, committee=True).third
+    at = f"{council.now.astimezone(ZONE) + timedelta(days=5):%Y-%m-%dT%H:%M}"
+    typed = {"starts_at": at, "venue": "二楼", "topics": "楼道", "third": "y"}
+    page = Person(council.app, "officer").press(led_to.pop(), "下一步：看将公开的通知", **typed)
+    assert "由街道召集的第三次会议" in page.text
 
 
 @pytest.mark.parametrize("rest", ["lost", "put_off"])
@@ -351,6 +354,7 @@ def test_its_pages_offer_only_what_was_left_to_it(
     council.convene(committee=True)
     waiting.due = True
     at, chair = f"/sessions/{council.code}", Person(council.app, "moderator")
+    assert ("其他议题" in chair.open("/c/FT-LH/sessions/new?committee=1").text) == free
     page = chair.open(f"{at}/supplement").text
     assert "提案一" not in page
     assert ("补充并通知成员" in page) == free

@@ -23,6 +23,7 @@ from micro_projects.deliberation.council.convening import supplement as convenin
 from micro_projects.deliberation.council.convening.actions import DueMotion
 from micro_projects.deliberation.council.sessions import queries, wording
 from micro_projects.deliberation.council.sessions.forms import Convene, Supplement
+from micro_projects.deliberation.council.sessions.rules import FREE
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, now
@@ -73,6 +74,7 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
         extra=extra,
         due=[_line(d, n) for n, d in enumerate(due, 1)],
         meets=meets,
+        takes_topics=FREE in board.purposes if meets and board else True,
         may=[_(committee_rules.MAY[one]) for one in board.purposes] if meets and board else [],
         required=required,
         left=left,
