@@ -17,7 +17,11 @@ SEEN_ANOTHER = Refusal(
     409,
 )
 NO_ACCOUNT = Refusal("no_account", N_("没有这个账号。"), N_("请先为此人建立账号，再登记为成员。"), 422)
-ALREADY_MEMBER = Refusal("already_member", N_("此人已是在任成员。"), N_("任期届满或提前结束后才能再次登记。"))
+ALREADY_MEMBER = Refusal(
+    "already_member",
+    N_("此人在这段任期里已经有席位。"),
+    N_("一个人同时只能有一个席位；补选当选的，请不予确认，重新补选。"),
+)
 TOO_LATE_TO_CALL = Refusal(
     "too_late_to_call",
     N_("会议至少要提前%(days)d个整天通知。"),

@@ -121,3 +121,18 @@ def test_no_candidate_judges_their_own_by_election(council: Council) -> None:
     assert "不确认，重新补选" not in loser.open(here).text
     assert "不确认，重新补选" in Person(council.app, "affairs").open(here).text
     assert "结果已确认" in loser.press(here, "确认补选结果").text
+
+
+def test_where_the_only_supervisor_won_the_page_says_that_another_is_appointed(council: Council) -> None:
+    place, here, admin = council.founded.place(), "/c/FT-LH/council/seats/30", council.as_("admin")
+    done(seat_actions.add_seat, admin, place, 30, "group", "商户", None, today(council))
+    council.tick()
+    row = announce(council, 30, "affairs")
+    council.clock.forward(timedelta(days=3))
+    done(election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 40}, "")
+    for login in ("affairs", "worker1"):
+        assert "请管理员再登记一位" in Person(council.app, login).open(here).text
+    done(
+        people_actions.give_role, admin, place, council.as_("resident06").id, "affairs", today(council), None
+    )
+    assert "结果已确认" in Person(council.app, "resident06").press(here, "确认补选结果").text

@@ -93,14 +93,10 @@ NOT_SIX_DICE = Refusal(
     N_("请依次填写六个数字，不要加空格，例如 352614。"),
     422,
 )
-SAME_CERTIFIER = Refusal(
-    "same_certifier", N_("录入结果的人不能自己确认。"), N_("请由居务监督委员会的另一个人确认。"), 403
-)
+_ANOTHER = N_("请由居务监督委员会的另一个人办理；没有别人的，请管理员再登记一位。")
+SAME_CERTIFIER = Refusal("same_certifier", N_("录入结果的人不能自己确认。"), _ANOTHER, 403)
 OWN_ELECTION = Refusal(
-    "own_election",
-    N_("候选人不能确认自己当选，也不能否定自己参加的补选。"),
-    N_("请由居务监督委员会的另一个人确认。"),
-    403,
+    "own_election", N_("候选人不能确认自己当选，也不能否定自己参加的补选。"), _ANOTHER, 403
 )
 RESIGNED_IN_PAST = Refusal(
     "resigned_in_past", N_("辞去席位不能从过去的日子算起。"), N_("请填写今天或以后的日期。"), 422
