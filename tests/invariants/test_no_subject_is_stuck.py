@@ -62,7 +62,7 @@ ACTS: dict[str, dict[str, str]] = {
         "check_in": "session.begin",
         "open": "session.open",
         "close": "session.close",
-        "cancel": "session.cancel",
+        "cancel": "session.cancel motion.decide_in_office",
         "adjourn": "session.adjourn session.adjourn_forgotten",
         "draft": "session.close session.adjourn session.adjourn_forgotten",
         "sign": "minutes.sign",

@@ -20,6 +20,7 @@ from micro_projects.deliberation.council.committee import rules as committee_rul
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.convening import moving
 from micro_projects.deliberation.council.motions import actions as motion_actions
+from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.seats import checks as seat_checks
 from micro_projects.deliberation.council.sessions import actions as session_actions
 from micro_projects.disclosure.log import queries as notices
@@ -361,3 +362,37 @@ def test_its_pages_offer_only_what_was_left_to_it(
     council.open(7)
     for page in (chair.open(f"{at}/chair"), Person(council.app, "council01").open(f"{at}/seat")):
         assert ("列入议程末尾" in page.text) == free
+
+
+def test_its_sessions_are_cancelled_also_when_the_sub_district_decides_on_the_next(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("free",))
+    later = council.convene("楼道", days=9, committee=True).code
+    draft(council, range(8, 15))
+    council.convene()
+    council.open(21)
+    for n in range(1, 18):
+        council.recuse(n)
+    council.open_item()
+    assert council.call() == "to_office"
+    done(
+        vote_effects.decide_in_office, council.as_("officer"), council.session, council.motion(), True, "同意"
+    )
+    council.code = later
+    assert council.session.state == "cancelled"
+
+
+def test_no_check_in_begins_for_a_committee_that_was_replaced(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("free",))
+    beside = council.convene("楼道", committee=True).code
+    draft(council, range(8, 15))
+    council.convene()
+    carry(council)
+    council.code = beside
+    page = Person(council.app, "moderator").press(f"/sessions/{council.code}/chair", "开始签到", 409)
+    assert "过一天自行休会" in page.text
+    council.pass_days(1)
+    assert council.session.state == "adjourned"

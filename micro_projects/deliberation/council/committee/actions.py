@@ -29,7 +29,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.access import may, permit
+from micro_projects.web.access import permit
 from micro_projects.web.sentence import AgendaDue, fill, say
 from micro_projects.web.show import ZONE
 
@@ -131,11 +131,10 @@ def set_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
 
 
 def _call_off(old: StandingCommittee, by: Actor, now: datetime) -> None:
-    """Nobody comes to a session of a committee that is no more; one that has begun can decide nothing."""
-    if may(by, "session.cancel", old.place_id, old.path):
-        for session, _ in committee_queries.sessions(old.place_id):
-            if session.committee_id == old.id and session.state == "convened" and now < session.starts_at:
-                convening_actions.cancel(by, session, REPLACED, now)
+    """Nobody comes to a session of a committee that is no more; one that has begun calls no vote."""
+    for session, _ in committee_queries.sessions(old.place_id):
+        if session.committee_id == old.id and session.state == "convened" and now < session.starts_at:
+            convening_actions.call_off(by, session, REPLACED, now)
 
 
 def _disclose(set_: Committee, now: datetime) -> None:

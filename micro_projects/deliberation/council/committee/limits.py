@@ -51,4 +51,4 @@ def require_runs(session: CouncilSession, on: date) -> None:
     if session.committee_id is not None:
         row = db.session.get_one(StandingCommittee, session.committee_id)
         require(row.state == "in_force", committee_rules.REPLACED)
-        require(committee_rules.runs(row.until_on, on), committee_rules.NO_COMMITTEE)
+        require(committee_rules.runs(row.until_on, on), committee_rules.TIME_OVER)

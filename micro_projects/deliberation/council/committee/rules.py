@@ -47,7 +47,12 @@ NO_COMMITTEE = Refusal(
 REPLACED = Refusal(
     "committee_replaced",
     N_("这一届常务委员会已由新一届取代，不能再开会或表决。"),
-    N_("请结束这次会议，由新一届常务委员会或者议事会另行开会。"),
+    N_("还能取消的会议请取消，已经开会的请闭会，其余的过一天自行休会；事项请列入另一次会议。"),
+)
+TIME_OVER = Refusal(
+    "no_committee",
+    N_("开会那天，常务委员会的期限已过，不能开会或表决。"),
+    N_("还能改期的，请改到期限以内；已经开会的请闭会，事项列入议事会全体会议。"),
 )
 BEYOND_LIMITS = Refusal(
     "beyond_limits",

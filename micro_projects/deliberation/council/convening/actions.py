@@ -285,12 +285,17 @@ def concerned(session: CouncilSession) -> list[int]:
     return list(dict.fromkeys([*people, *sorted(interested.in_any(proposals))]))
 
 
-@in_session
 def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
     """Call a session off before its time, with a reason; disclosed, and everybody concerned is told."""
     permit(by, "session.cancel", session.place_id, session.path)
     require(reason, refusals.EMPTY_REASON)
     require(now < session.starts_at, refusals.ALREADY_STARTED)
+    call_off(by, session, reason, now)
+
+
+@in_session
+def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
+    """The same as a consequence. Called by acts that permit."""
     session.cancelled_reason = reason
     journal.move(session, rules.SESSION, "cancel", by=by, at=now)
     told = {"session": session.code, "reason": reason}

@@ -92,6 +92,7 @@ def begin(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Begin the check-in, at the earliest two hours before the session."""
     permit(by, "session.begin", session.place_id, session.path)
     require(rules.may_check_in(now, session.starts_at), refusals.TOO_EARLY, starts=session.starts_at)
+    committee_limits.require_runs(session, queries.day_of(session))
     journal.move(session, rules.SESSION, "check_in", by=by, at=now)
 
 

@@ -14,7 +14,7 @@ SESSION = Machine(
     "session",
     (
         step("convened", "check_in", "checking_in", "moderator", "sessions"),
-        step("convened", "cancel", "cancelled", "moderator", "sessions"),
+        step("convened", "cancel", "cancelled", "moderator officer district", "sessions"),
         step("convened", "adjourn", "adjourned", f"moderator {CLOCK}", "sessions"),
         step("checking_in", "open", "open", "moderator", "sessions"),
         step("checking_in", "adjourn", "adjourned", f"moderator {CLOCK}", "sessions"),
