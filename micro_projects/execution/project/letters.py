@@ -39,6 +39,9 @@ ACCOUNT_DISPUTED = N_("项目“%(title)s”的承接单位对决算草案有不
 ACCOUNT_INSISTED = N_(
     "项目“%(title)s”的承接单位不接受对决算的答复。您没有经手过这个项目，请您在%(at)s前裁定。"
 )
+ACCOUNT_NOBODY = N_(
+    "项目“%(title)s”的决算分歧要在%(at)s前办理，街道和区里的专员都要回避：请管理员再登记一位专员。"
+)
 ACCOUNT_ANSWERED = N_("您的单位对项目“%(title)s”决算的意见有了答复，请看决算页。")
 PENALTY_WAIVED = N_("项目“%(title)s”的逾期违约金由%(was)s减为%(stands)s，理由见决算页。")
 TO_SAY_ITS_SIDE = N_("有人提请终止项目“%(title)s”，您的单位可以在%(at)s前说明情况，议事会表决时会看到。")

@@ -20,6 +20,7 @@ from micro_projects.execution.project.letters import (
     ACCOUNT_ANSWERED,
     ACCOUNT_DISPUTED,
     ACCOUNT_INSISTED,
+    ACCOUNT_NOBODY,
     PENALTY_WAIVED,
 )
 from micro_projects.execution.project.models import PenaltyWaiver, Project, SettlementDraft, SettlementPoint
@@ -227,12 +228,14 @@ def free_of(project: Project, draft: SettlementDraft, person_ids: Iterable[int])
 
 
 def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """It is an office's turn: the officers who may take it are told; where none may, the district."""
-    letter = ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED
+    """It is an office's turn: the officers who may take it are told, else the district, else who can appoint one."""
+    held = people.holders(project.path, now, ("officer", "district", "admin"))
+    told, letter = {h.person_id for h in held}, ACCOUNT_NOBODY
     for role in ("officer", "district"):
-        if free := free_of(project, draft, (h.person_id for h in people.holders(project.path, now, (role,)))):
-            inbox.send(free, say(letter, title=project.title, at=draft.due_at), _url(project), now)
-            return
+        if free := free_of(project, draft, (h.person_id for h in held if h.role == role)):
+            told, letter = free, ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED
+            break
+    inbox.send(told, say(letter, title=project.title, at=draft.due_at), _url(project), now)
 
 
 def _tell_firm(project: Project, draft: SettlementDraft, now: datetime) -> None:

@@ -152,7 +152,7 @@ TOO_LATE = Refusal(
 TOOK_PART = Refusal(
     "account_took_part",
     N_("您办理过这个项目，不能裁定它的决算分歧。"),
-    N_("请由没有经手过这个项目的街道专员或区专员裁定。"),
+    N_("请由没有经手过这个项目的街道专员或区专员裁定；没有这样的人，请管理员再登记一位。"),
     403,
 )
 NO_MEETING_DAY = Refusal(

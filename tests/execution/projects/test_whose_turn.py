@@ -10,12 +10,14 @@ from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
 from makers.visits import Visits
 from makers.warranty import firm
+from micro_projects.community.people import actions as people_actions
 from micro_projects.execution import desk_queries
 from micro_projects.execution.acceptance import impression_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.models import BidderTie
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
 
 pytestmark = pytest.mark.founded
 
@@ -76,10 +78,24 @@ def test_who_is_tied_to_the_firm_neither_answers_nor_decides(works: Works, pages
     assert asked(pages, "district") == (False, True, True)
 
 
+def test_where_nobody_may_decide_another_officer_is_asked_for(works: Works, pages: ProjectPages) -> None:
+    disputed(works, pages)
+    tied(works, "officer2")
+    insisted(pages, "district")
+    for login in ("officer", "district", "admin"):
+        assert "请管理员再登记一位" in pages.letters(login)
+    assert "请管理员再登记一位" in pages.read("officer", "/account")
+    with act() as now:
+        new = (works.as_("resident10").id, "officer", now.astimezone(ZONE).date(), None)
+        people_actions.give_role(works.as_("admin"), works.founded.place(), *new, now)
+    pages.press("resident10", "/account/decide", how="decision", text="没有少算")
+    assert "decide_account" not in pages.waits()
+
+
 def test_nor_refuses_a_variation_or_rejects_an_item(works: Works, pages: ProjectPages) -> None:
     tied(works.to_execution(), "officer2")
     pages.vary(-500)
-    pages.press("officer2", "/variation/refuse", 403, reason="不该核减")
+    assert "请管理员再登记一位" in pages.press("officer2", "/variation/refuse", 403, reason="不该核减")
     pages.press("officer", "/variation/refuse", reason="不该核减")
     works.pass_days(1)
     works.verified(1, 2).asked_to_accept()
