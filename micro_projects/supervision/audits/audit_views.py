@@ -26,7 +26,7 @@ from micro_projects.supervision.audits.models import Audit
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.rules import SEVERITIES
 from micro_projects.web import paging
-from micro_projects.web.access import allow
+from micro_projects.web.access import allow, may
 from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
@@ -132,6 +132,9 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
         audit=one,
         place=queries.place_of(one),
         audits_it=audits_it,
+        stands_aside=one.state in queries.RUNNING
+        and not audits_it
+        and may(who, "audit.sample", one.place_id, one.path),
         heard=heard,
         forms={name: form if isinstance(form, KINDS[name]) else _blank(name, one) for name in open_forms},
         looks=_looks(one, form, audits_it),

@@ -32,7 +32,7 @@ NO_FINDING = Refusal("no_finding", N_("这条发现事项不属于这项审计�
 NOT_INDEPENDENT = Refusal(
     "not_independent",
     N_("您在这个地方还担任经手的角色，不能审计它。"),
-    N_("请由没有经手的审计员办理。"),
+    N_("请由没有经手的审计员办理；没有别人的，请管理员再登记一位。"),
     403,
 )
 BACKWARDS = Refusal(

@@ -62,6 +62,7 @@ def test_an_auditor_who_handles_the_place_is_heard_and_reads_no_papers(works: Wa
     for tail in ("/papers", "/papers/new"):
         visits.sees("officer", at + tail, 404)
     assert "/papers" not in visits.opens("officer", at).html
+    assert ["请管理员再登记一位" in visits.sees(who, at) for who in ("officer", "auditor")] == [True, False]
     assert "怀疑拆分" in visits.sees("auditor", "/audit/files")
     assert "怀疑拆分" not in visits.sees("officer", "/audit/files")
     assert "合同抽查" not in visits.sees("officer", "/desk")
