@@ -100,7 +100,7 @@ WORDS = {
     "seat.overdue": N_("补选逾期"),
     "seat.remind": N_("提醒任期将满"),
     "seat.vacant": N_("席位空缺"),
-    "session.adjourn": N_("人数不足休会"),
+    "session.adjourn": N_("会议休会"),
     "session.cancel": N_("取消会议"),
     "session.challenge": N_("申请成员回避"),
     "session.check_in": N_("会议签到"),
