@@ -62,6 +62,11 @@ def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_i
         "MICRO_PROJECTS_MAIL_FROM='District <a@example.cn>'",
         r"MICRO_PROJECTS_STORAGE_SECRET=a\&b",
         r'MICRO_PROJECTS_SMS_TOKEN="a$b\$c"',
+        '# WECOM_URL="a remark',
+        'MICRO_PROJECTS_OIDC_SCOPE="openid \\\nprofile\nphone"',
+        "MICRO_PROJECTS_OIDC_CLAIM='a\nb'",
+        r"MICRO_PROJECTS_WECOM_SECRET=a\\",
+        "MICRO_PROJECTS_STORAGE_KEY=a\\\nb",
     ]
     settings = tmp_path / "environment"
     settings.write_text((DEPLOY / "etc" / "micro-projects" / "environment").read_text() + "\n".join(more))
@@ -84,6 +89,10 @@ def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_i
         ("MAIL_FROM", "District <a@example.cn>"),
         ("STORAGE_SECRET", "a&b"),
         ("SMS_TOKEN", "a$b$c"),
+        ("OIDC_SCOPE", "openid profile phone"),
+        ("OIDC_CLAIM", "a b"),
+        ("WECOM_SECRET", "a\\"),
+        ("STORAGE_KEY", "ab"),
         ("umask", "0077"),
     }
     assert told(MICRO_PROJECTS_DATABASE_URL="sqlite:///new")["DATABASE_URL"] == "sqlite:///new"
