@@ -49,8 +49,9 @@ def _choosing(
     asked: Asked | None = None,
     token: str = "",
 ) -> str:
-    provisional = [year.year for year in places.calendar_years() if year.provisional]
-    year, *_ = [*queries.holidays_missing(now()), *provisional, now().astimezone(ZONE).year]
+    this_year = now().astimezone(ZONE).year
+    provisional = [one.year for one in places.calendar_years() if one.provisional and one.year >= this_year]
+    year, *_ = [*queries.holidays_missing(now()), *provisional, this_year]
     return render_template(
         "founding/holidays.html",
         form=notice or Holidays(None, year=year),

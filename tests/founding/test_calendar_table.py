@@ -120,3 +120,9 @@ def test_a_notice_changes_the_days_of_the_december_before_and_no_others(inside: 
     december = {date(2025, 12, 27): True, date(2025, 12, 28): True, date(2025, 12, 31): False}
     assert special() == before | december
     assert not places.calendar().is_provisional(date(2025, 12, 31))
+
+
+def test_the_form_offers_no_year_that_is_over(inside: Flask, admin: Client) -> None:
+    bring(admin, "日期,上班,名称,来源\n2024-12-31,放假,元旦,放假办法\n")
+    assert places.calendar().is_provisional(date(2024, 12, 31))
+    assert 'value="2027"' in admin.get("/people/holidays").text
