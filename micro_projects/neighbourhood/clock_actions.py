@@ -60,7 +60,7 @@ def ask_again(by: Actor, matter: Matter, now: datetime) -> None:
     matter.asked, matter.due_at = 2, now + rules.REPLY
     db.session.flush()
     journal.write(by, "matter.ask_again", matter.ref, now)
-    letters.to(queries.reporters(matter), letters.ASK_AGAIN, matter, now)
+    letters.to(queries.asked(matter), letters.ASK_AGAIN, matter, now)
 
 
 def rest(by: Actor, matter: Matter, now: datetime) -> None:

@@ -39,7 +39,7 @@ def answer(
     matter.answered_at = matter.answered_at or now
     matter.asked, matter.due_at = 1, now + rules.ASK_AGAIN
     db.session.flush()
-    letters.to(queries.reporters(matter), letters.ANSWERED, matter, now)
+    letters.to(queries.asked(matter), letters.ANSWERED, matter, now)
     disclosing.answered(matter, now)
 
 

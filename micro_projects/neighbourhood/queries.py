@@ -102,6 +102,11 @@ def reported_by(person_id: int) -> Select[int]:
     return select(func.coalesce(own.joined_id, own.id)).where(own.reporter_id == person_id)
 
 
+def asked(matter: Matter) -> set[int]:
+    """Who is asked whether it is solved: its reporters, but nobody who answered it."""
+    return reporters(matter) - answerers(turns(matter.id))
+
+
 def answerers(turns_: Sequence[MatterTurn]) -> set[int | None]:
     """Who answered in a course: none of them enters a reporter's reply."""
     return {turn.by_id for turn in turns_ if turn.act == "answer"}

@@ -134,6 +134,16 @@ def test_who_answered_is_not_asked_when_their_own_report_is_joined_to_it(
     assert "反映人说解决了" in visits.presses("resident05", at, "/reply", solved="yes").text
 
 
+def test_who_answered_gets_no_letter_that_asks_whether_it_is_solved(
+    here: Neighbourhood, visits: Visits
+) -> None:
+    matter, own = here.answer(here.trouble("太吵"), "worker1"), here.trouble("太吵", "worker1")
+    visits.presses("worker2", f"/matters/{own.code}", "/join", other=matter.code)
+    visits.days(ASK_AGAIN.days + 1)
+    assert "现在还好吗" in visits.sees("resident05", "/letters")
+    assert "现在还好吗" not in visits.sees("worker1", "/letters")
+
+
 def test_a_position_outside_the_community_is_taken_off_the_form(visits: Visits) -> None:
     page = visits.presses("resident05", "/c/FT-LH/matters/new", "/new", 422, text="灯坏了", lon="1", lat="1")
     assert "不在本社区" in page.text
