@@ -35,6 +35,9 @@ log = logging.getLogger(__name__)
 MOST_ROUNDS = 1000
 PACE = 5.0
 """Seconds between two signs of life of a tick that takes long."""
+RELIED_ON = ("cycle.postpone", "notice.unposted", "objection.lapse", "notice.gate")
+"""While one of these cannot say what is due, nothing is done: a gate would open early, a draft lapse, or a ballot be
+frozen without what still waits."""
 LEAPT = (
     "the machine's clock leapt by %s seconds. Nothing is done, by people or by the clock, until it is right again, "
     "or somebody who compared it says that it is right now: micro-projects clock --right"
@@ -138,7 +141,7 @@ class _Going:
     def pause(self, job: Job) -> None:
         """Where it is time to, all that is due of other kinds."""
         if self.show_life() and not self.without and leapt(self.app) is None:
-            self.done += _tick(_Going(self.app, self.alive, self.pace, job.name))
+            self.done += _tick(_Going(self.app, self.alive, self.pace, job.name, unasked=self.unasked))
             self.seen = time.monotonic()
 
 
@@ -182,8 +185,9 @@ def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
     for job in awake():
         try:
             every += [(due, job) for due in job.due(at)]
-            going.unasked.pop(job.name, None)
         except Exception as error:
+            if job.name in RELIED_ON:
+                raise
             db.session.rollback()
             going.unasked[job.name] = error
     return sorted(every, key=lambda pair: pair[0].due_at)

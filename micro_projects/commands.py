@@ -127,6 +127,7 @@ def serve() -> None:
 @click.option("--until", metavar="TIME", help="Pretend it is TIME (ISO with zone); demo clocks only.")
 def tick(until: str | None) -> None:
     """Do all due work now, once."""
+    from micro_projects.clockwork import Unasked
     from micro_projects.clockwork import tick as run
     from micro_projects.kernel.clock import ManualClock
 
@@ -135,7 +136,11 @@ def tick(until: str | None) -> None:
             if app.extensions["settings"].production:
                 raise click.UsageError("--until is for demo clocks, not for production")
             app.extensions["clock"] = ManualClock(_instant(until))
-        click.echo(f"{run(app)} done")
+        try:
+            click.echo(f"{run(app)} done")
+        except Unasked as kind:
+            why = " ".join(f"{type(kind.__cause__).__name__} {kind.__cause__}".split())
+            raise NotDone(f"{kind} could not say what is due; all other work is done: {why}") from kind
 
 
 @cli.command()

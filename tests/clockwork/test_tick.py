@@ -6,12 +6,16 @@ import threading
 from datetime import timedelta
 
 import pytest
+from click.testing import CliRunner
+from sqlalchemy.exc import NoResultFound
 
 from makers.cycles import opened
-from micro_projects.clockwork import Unasked, done_work, tick
+from micro_projects.clockwork import RELIED_ON, Unasked, done_work, jobs, tick
+from micro_projects.commands import cli
 from micro_projects.community.journal.queries import history
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
+from micro_projects.web.acting import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
@@ -81,11 +85,38 @@ def test_a_long_tick_shows_life_between_two_things(inside, founded, clock):
     assert len(signs) >= done > 1
 
 
-def test_a_kind_of_work_that_cannot_be_asked_holds_up_no_other(inside, founded, clock, home):
+@pytest.fixture
+def unlistable(inside, home):
+    """Among the stored files, which are listed once a day, is a link that leads nowhere."""
+    (home / "files" / "aa").mkdir(parents=True, exist_ok=True)
+    (home / "files" / "aa" / ("a" * 24)).symlink_to(home / "gone")
+
+
+def test_a_kind_of_work_that_cannot_be_asked_holds_up_no_other(inside, founded, clock, unlistable):
     opened(founded, clock.now())
     clock.forward(timedelta(days=40))
-    (home / "withheld.jsonl").write_text("{}\n")
-    with pytest.raises(Unasked, match=r"redaction\.again"):  # so that /readyz does not say ready
+    with pytest.raises(Unasked, match=r"files\.sweep"):  # so that /readyz does not say ready
         tick(inside)
     db.session.rollback()
     assert len(done_work("notice.gate")) == 1
+
+
+def test_the_command_names_it_in_one_line(founded, environment, unlistable):
+    said = CliRunner().invoke(cli, ["tick"], env=environment)
+    assert said.exit_code == 1
+    (line,) = said.output.splitlines()
+    assert "files.sweep" in line
+    assert "No such file or directory" in line
+
+
+@pytest.mark.unhung
+def test_no_gate_opens_while_it_cannot_be_said_which_notices_must_run_again(inside, founded, clock):
+    cycle = opened(founded, clock.now())
+    with act():
+        notices.newest(cycle.id, "C1")[0].calendar_version = "99"
+    clock.forward(timedelta(days=40))
+    with pytest.raises(NoResultFound):
+        tick(inside)
+    db.session.rollback()
+    assert not done_work("notice.gate")
+    assert {job.name for job in jobs()} >= {*RELIED_ON}
