@@ -282,3 +282,15 @@ def test_the_author_hears_at_once_that_a_visit_is_called_off(story: Story) -> No
         actions.cancel(story.as_("worker1"), visit, proposal, "暴雨", now)
     query = sa.select(Letter.person_id, Letter.weight).where(Letter.msgid == letters.VISIT_CANCELLED)
     assert db.session.execute(query).all() == [(proposal.author_id, DEADLINE)]
+
+
+def test_nobody_s_number_becomes_public_by_a_visit(story: Story) -> None:
+    proposal, worker, number = story.deliberating(), story.as_("worker1"), "王师傅 13800138000"
+    refused(
+        "public_contact",
+        lambda now: actions.plan(worker, proposal, Plan(now + SOON, "三号楼门口", "小李", number), now),
+    )
+    visit = planned(story, proposal, "worker1")
+    story.clock.forward(SOON)
+    found = actions.Found("看过了。", (), [number])
+    refused("public_contact", lambda now: actions.report(worker, visit, proposal, found, now))

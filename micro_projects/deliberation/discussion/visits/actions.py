@@ -27,6 +27,7 @@ from micro_projects.deliberation.discussion.visits.models import (
 from micro_projects.disclosure.facts.own_parts import person, said
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
+from micro_projects.kernel import contacts
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.text import line
@@ -66,6 +67,7 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     require(now < what.starts_at, own_rules.IN_THE_PAST)
+    contacts.require_none(what.look_at)
     visit = SiteVisit(
         token=secrets.token_urlsafe(9),
         proposal_id=proposal.id,
@@ -135,6 +137,8 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: da
     coming = queries.coming(visit.id)
     others = [name for name in map(line, what.others) if name]
     require(len(others) <= own_rules.MOST_NAMED, own_rules.TOO_MANY_NAMED, most=own_rules.MOST_NAMED)
+    for name in others:
+        contacts.require_none(name)
     came = [(one, coming[one]) for one in coming if one in what.came]
     require(came or others, own_rules.NOBODY_CAME)
     present = [VisitPresent(visit_id=visit.id, person_id=one, name="") for one, _ in came]
