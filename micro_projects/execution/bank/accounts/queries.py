@@ -52,7 +52,7 @@ def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
 def working(there: ColumnElement[bool]) -> Subquery:
     """Firms that work, under a contract or mending, for projects whose subjects are `there`, and where."""
     each = (
-        select(model.contractor_id, SubjectRow.place_id, SubjectRow.path)
+        select(model.contractor_id, model.project_id, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == model.project_id)
         .where(there)
         for model in (Contract, Mending)

@@ -11,12 +11,13 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries, rules
 from micro_projects.execution.bank.accounts import seals
+from micro_projects.execution.bank.accounts.queries import working
 from micro_projects.execution.bank.accounts.seals import Words
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule, PayeeAccount
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.project.models import Contractor, Project
+from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 
@@ -80,8 +81,7 @@ def naming(names: Sequence[str]) -> ColumnElement[bool]:
 
 def _firms(path: str) -> frozenset[bytes]:
     """The keyed names and accounts of the firms that worked in a place."""
-    here = select(Project.id).join(SubjectRow, SubjectRow.id == Project.id)
-    worked = ledger_queries.firms_of(here.where(SubjectRow.path.startswith(path, autoescape=True)))
+    worked = working(SubjectRow.path.startswith(path, autoescape=True))
     query = (
         select(Contractor.name, PayeeAccount.number_index)
         .join(worked, worked.c.contractor_id == Contractor.id)

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, Select, Subquery, and_, select, union_all
+from sqlalchemy import Executable, Select, and_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -15,6 +15,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.accounts import seals
+from micro_projects.execution.bank.accounts.queries import working
 from micro_projects.execution.bank.models import (
     OrderedPayment,
     PayeeAccount,
@@ -24,7 +25,7 @@ from micro_projects.execution.bank.queries import PAID_OUT, SHOWN
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.project.models import Contract, Contractor, Mending, PaymentRequest, Project
+from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.statements import built_once
@@ -186,7 +187,7 @@ def names(project_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
 
 @built_once
 def _names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
-    worked = firms_of(project_ids)
+    worked = working(SubjectRow.id.in_(project_ids))
     return (
         select(worked.c.project_id, Contractor.name, PayeeAccount.number_index)
         .select_from(worked)
@@ -196,15 +197,6 @@ def _names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
             and_(PayeeAccount.contractor_id == Contractor.id, PayeeAccount.checked_at.is_not(None)),
         )
     )
-
-
-def firms_of(project_ids: Sequence[int] | Select[int]) -> Subquery:
-    """Projects and the firms that worked for them, under a contract or mending."""
-    each = (
-        select(model.project_id, model.contractor_id).where(model.project_id.in_(project_ids))
-        for model in (Contract, Mending)
-    )
-    return union_all(*each).subquery()
 
 
 def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
