@@ -176,6 +176,7 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
     permit(by, "notice.release", notice.place_id, notice.path)
     require_over(notice, subject, now)
     require(not extension_queries.unsettled(notice, now), extension_rules.NOT_ALONE)
+    require(not extension_queries.runs_again(notice, now), extension_rules.NOT_HUNG)
     if notice.letter_box_at is None and not queries.was_disclosed(notice, "notice.unconfirmed"):
         _disclose(
             notice, "notice.unconfirmed", UNCONFIRMED_URGENT if notice.kind in AT_ONCE else UNCONFIRMED, now

@@ -75,6 +75,17 @@ def never_posted(now: datetime) -> Sequence[Notice]:
     return [row[0] for row in db.session.execute(select_never_posted(now)) if _whole(row[0], row[1])]
 
 
+def runs_again(notice: Notice, now: datetime) -> bool:
+    """Whether it is one of them."""
+    row = db.session.execute(*_never_posted(notice.id, now)).first()
+    return row is not None and _whole(row[0], row[1])
+
+
+@built_once
+def _never_posted(notice_id: int, now: datetime) -> Select[Notice, datetime]:
+    return select_never_posted(now).where(Notice.id == notice_id)
+
+
 def select_never_posted(now: Moment) -> Select[Notice, datetime]:
     """Notices over that hang nowhere, not made longer for it; since when."""
     fell = down_queries.last_fell()

@@ -231,6 +231,17 @@ def test_never_hung_it_runs_once_more_and_then_the_wait_ends(unhung, heard):
 
 
 @pytest.mark.unhung
+@pytest.mark.each_database
+def test_no_gate_opens_before_a_notice_that_never_hung_has_run_again(unhung):
+    unhung.at(ENDS)
+    unhung.clock.forward(timedelta(days=20))
+    notice = again(unhung)
+    with pytest.raises(Refused) as caught, act() as now:
+        actions.release(CLOCK_ACTOR, notice, unhung.things[0], now)
+    assert caught.value.refusal.code == "not_hung"
+
+
+@pytest.mark.unhung
 def test_hung_in_the_second_run_it_is_still_whole(unhung):
     unhung.at(ENDS)
     unhung.tick()
