@@ -131,6 +131,7 @@ def sign_in(client: FlaskClient, login: str) -> None:
 def clock_and_roll(app: Flask) -> Iterator[tuple[str, str]]:
     """A tick with nothing due, and somebody found half typed among the people of a community."""
     yield "a tick with nothing due", asked_and_taken(lambda: tick(app))
+    yield "the first tick of an hour", asked_and_taken(lambda: (app.extensions.pop("nothing_due"), tick(app)))
     with app.app_context():
         place = places.community(COMMUNITY).id
         yield f"“{TYPED}” found on the roll", asked_and_taken(lambda: search.search(place, TYPED))

@@ -18,7 +18,7 @@ from functools import cache, partial
 from threading import Event
 from typing import Any
 
-from flask import Flask
+from flask import Flask, current_app
 from sqlalchemy import Exists, TextClause, exists, select, text
 from sqlalchemy.exc import IntegrityError
 
@@ -184,13 +184,25 @@ def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
     every = []
     for job in awake():
         try:
-            every += [(due, job) for due in job.due(at)]
+            every += [(due, job) for due in due_of(job, at)]
         except Exception as error:
             if job.name in RELIED_ON:
                 raise
             db.session.rollback()
             going.unasked[job.name] = error
     return sorted(every, key=lambda pair: pair[0].due_at)
+
+
+def due_of(job: Job, at: datetime) -> list[Due]:
+    """What is due of one kind; nothing, without asking, while all is as it was when there was nothing."""
+    if job.turns_on is None:
+        return list(job.due(at))
+    quiet = current_app.extensions.setdefault("nothing_due", {})
+    state = at.replace(minute=0, second=0, microsecond=0), job.turns_on(at)
+    found = [] if quiet.get(job.name) == state else list(job.due(at))
+    if not found:
+        quiet[job.name] = state
+    return found
 
 
 def awake() -> list[Job]:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from datetime import date, datetime
 
 from micro_projects.community.journal.waiting import NOW, TODAY, any_of
+from micro_projects.disclosure.log.queries import disclosed
 from micro_projects.execution import clock_queries
 from micro_projects.execution.ending import retention_actions, retention_queries, termination_actions
 from micro_projects.execution.milestones import actions as milestone_actions
@@ -133,5 +134,7 @@ JOBS = (
         among=any_of(clock_queries.select_unasked_mendings(NOW)),
     ),
     Job("project.clear_up", left_running, clear_up, among=any_of(clock_queries.select_left_running())),
-    Job("project.progress", progress, disclose_progress, among=Project.state.in_(REPORTED)),
+    Job(
+        "project.progress", progress, disclose_progress, among=Project.state.in_(REPORTED), turns_on=disclosed
+    ),
 )

@@ -33,6 +33,10 @@ class Job:
     `among` is a condition that holds for a row whenever anything is due, or a function that says it once every package
     is connected; its times are those of `community.journal.waiting`. The clock asks for all kinds of work at once
     whether there is such a row, and goes into those only where there is.
+
+    `turns_on` is for a `due` that goes through years and whose instants are whole hours: it reads, at little cost,
+    what is different whenever an act may have made something due. Once nothing was due, the clock asks again when
+    that is different, or in the next hour.
     """
 
     name: str
@@ -43,6 +47,7 @@ class Job:
     piece: Callable[[Due, datetime], bool] | None = None
     first: Callable[[Due, Any], Any] | None = None
     piece_first: Callable[[Due], Any] | None = None
+    turns_on: Callable[[datetime], object] | None = None
 
 
 meanwhile: ContextVar[Callable[[], None] | None] = ContextVar("meanwhile", default=None)

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import inspect
 import re
+from datetime import timedelta
 
 from flask import Flask
 from sqlalchemy import event
 
 from micro_projects import clockwork
 from micro_projects.extensions import db
+from micro_projects.kernel.due import Due, Job
 
 LARGE = {"person", "person_key", "person_secret", "roll_entry", "roll_clue", "letter", "journal", "log_entry"}
 LARGE |= {"notice", "lot", "minutes", "posting", "subject"}
@@ -40,3 +43,26 @@ def test_nothing_is_read_whole_for_each_row_of_something_else(inside: Flask) -> 
     each = [step for _number, parent, _, step in steps if parent in again]
     assert len(each) > 20
     assert [step for step in each if ALL_OF_A_SORT.search(step)] == []
+
+
+def test_the_subjects_of_notices_without_a_period_are_passed_by(inside: Flask) -> None:
+    unreleased = {step.partition(" USING ")[2] for *_ids, step in plan() if "released_at=?" in step}
+    assert unreleased == {"INDEX ix_notice_subject_waiting (released_at=? AND gated=?)"}
+
+
+def test_where_nothing_was_due_it_is_asked_again_after_a_change_or_in_the_next_hour(inside, clock) -> None:
+    due_of, hour = inspect.unwrap(clockwork.due_of), clock.now().replace(minute=0, second=0)
+    asked, waiting, newest = [], [], [1]
+    job = Job("years", lambda at: asked.append(at) or waiting, print, turns_on=lambda _at: newest[0])
+
+    def minutes_asked(*minutes: int) -> list[int]:
+        asked.clear()
+        assert all(due_of(job, hour + timedelta(minutes=one)) == waiting for one in minutes)
+        return [(at - hour) // timedelta(minutes=1) for at in asked]
+
+    assert minutes_asked(0, 30, 59, 60, 61) == [0, 60]
+    newest[0] += 1
+    waiting.append(Due("refused for now", hour))
+    assert minutes_asked(62, 63) == [62, 63]
+    waiting.clear()
+    assert minutes_asked(64, 65) == [64]

@@ -11,12 +11,15 @@ from urllib.parse import urlsplit
 import pytest
 from click.testing import CliRunner
 from flask import Flask
+from sqlalchemy import select
 from werkzeug.exceptions import HTTPException
 
 from micro_projects import doctor
 from micro_projects.commands import attach
 from micro_projects.demo import snapshot
 from micro_projects.demo.visitor import Page
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.extensions import db
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -59,6 +62,8 @@ def migrated(environment: dict[str, str], left: datetime, monkeypatch: pytest.Mo
 def test_it_is_whole_after_init_and_its_pages_open(migrated: None, app: Flask, client: Client) -> None:
     with app.app_context():
         assert [str(finding) for finding in doctor.examine(app)] == []
+        gates = select(Notice.ends_at.is_not(None), NoticeSubject.gated).join(NoticeSubject)
+        assert set(map(tuple, db.session.execute(gates))) == {(True, True), (False, False)}
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
     opened = Counter(endpoint for endpoint, _ in walk(app, client))
     assert len(opened) > 60, opened

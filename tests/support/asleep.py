@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import itertools
+from datetime import datetime
+from functools import wraps
 
 EVERY = 100
 """Each hundredth time: over a run that is some hundred times, in the middle of every kind of story."""
@@ -11,7 +13,8 @@ EVERY = 100
 def watch() -> None:
     """From now on this process finds a kind of work that is due though the clock would have passed it by."""
     from micro_projects import clockwork
-    from micro_projects.kernel.due import Job
+    from micro_projects.extensions import db
+    from micro_projects.kernel.due import Due, Job
     from micro_projects.web.acting import now
 
     asked, awake = itertools.count(), clockwork.awake
@@ -30,4 +33,14 @@ def watch() -> None:
             assert not missed, f"due, but not among what it says: {sorted(missed)}"
         return found
 
-    clockwork.awake = watched
+    due_of = clockwork.due_of
+
+    @wraps(due_of)
+    def compared(job: Job, at: datetime) -> list[Due]:
+        found = due_of(job, at)
+        if job.turns_on and not found and (missed := list(job.due(at))):
+            db.session.rollback()  # another thread may have done it since this one began to read
+            assert due_of(job, at) or not list(job.due(at)), f"due, but not by what it turns on: {missed}"
+        return found
+
+    clockwork.awake, clockwork.due_of = watched, compared

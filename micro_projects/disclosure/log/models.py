@@ -4,7 +4,15 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
+from sqlalchemy import (
+    CheckConstraint,
+    ColumnElement,
+    ForeignKey,
+    ForeignKeyConstraint,
+    Index,
+    UniqueConstraint,
+    true,
+)
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.disclosure.boards import models as down_models
@@ -143,11 +151,21 @@ class NoticeSubject(Base):
     """What a notice holds back: each of its subjects, until the clock lets it go."""
 
     __tablename__ = "notice_subject"
-    __table_args__ = (Index("ix_notice_subject_subject_id", "subject_id"),)
+    __table_args__ = (
+        Index("ix_notice_subject_subject_id", "subject_id"),
+        Index("ix_notice_subject_waiting", "released_at", "gated"),
+    )
 
     notice_id: Mapped[int] = mapped_column(ForeignKey("notice.id"), primary_key=True)
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"), primary_key=True)
-    released_at: Mapped[datetime | None] = mapped_column(index=True)
+    released_at: Mapped[datetime | None]
+    gated: Mapped[bool] = mapped_column(server_default=true())
+    """False where the notice has no period: nothing is ever let go, and the clock need not look."""
+
+    @classmethod
+    def waits(cls) -> ColumnElement[bool]:
+        """That it is not let go yet."""
+        return cls.released_at.is_(None) & (cls.gated == true())
 
 
 class PostingReport(Base):

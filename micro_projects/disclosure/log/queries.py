@@ -130,7 +130,7 @@ def select_releasable(now: Moment) -> Select[int, int, datetime]:
     return (
         select(NoticeSubject.notice_id, NoticeSubject.subject_id, gate)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
-        .where(NoticeSubject.released_at.is_(None), gate <= now, ~held, ~_replaced())
+        .where(NoticeSubject.waits(), gate <= now, ~held, ~_replaced())
         .order_by(gate, NoticeSubject.notice_id, NoticeSubject.subject_id)
     )
 
@@ -234,6 +234,17 @@ def running(path: str, now: datetime, limit: int = 20) -> Sequence[Notice]:
     """Notices below a path that are open to objections, soonest end first."""
     query = select(Notice).where(Notice.path.startswith(path, autoescape=True), Notice.ends_at > now)
     return db.session.scalars(query.order_by(Notice.ends_at).limit(limit)).all()
+
+
+def disclosed(now: datetime) -> tuple[int, ...]:
+    """The log and index of the last entry until `now`: work `turns_on` it that only a disclosed step makes due."""
+    return tuple(db.session.execute(*_disclosed(now)).first() or ())
+
+
+@built_once
+def _disclosed(now: datetime) -> Select[int, int]:
+    query = select(LogEntry.log_id, LogEntry.index).where(LogEntry.issued_at <= now)
+    return query.order_by(LogEntry.log_id.desc(), LogEntry.index.desc()).limit(1)
 
 
 def entry(log_code: str, index: int) -> LogEntry | None:

@@ -78,7 +78,9 @@ def post_notice(
     notice = _notice(owner, kind, number, code, entry, calendar.version, period)
     db.session.add(notice)
     db.session.flush()
-    bulk.put(NoticeSubject, "notice_id subject_id", [(notice.id, one.id) for one in subjects])
+    bulk.put(
+        NoticeSubject, "notice_id subject_id gated", [(notice.id, one.id, bool(period)) for one in subjects]
+    )
     journal.write(by, "notice.post", ref, now, notice=code, index=entry.index)
     letters.posted(notice, _people(subjects), now)
     calls.emit("notice_posted", "notice", notice, subjects, now)

@@ -59,7 +59,7 @@ def select_unconfirmed(now: Moment) -> Select[Notice]:
         Notice.letter_box_at.is_(None),
         Notice.gate_confirmed_at <= now + BEFORE_NOON,
         Notice.gate_unconfirmed_at > now,
-        exists().where(NoticeSubject.notice_id == Notice.id, NoticeSubject.released_at.is_(None)),
+        Notice.id.in_(select(NoticeSubject.notice_id).where(NoticeSubject.waits())),
     )
     return query.order_by(Notice.id)
 

@@ -121,4 +121,4 @@ def reported(notice_id: int) -> bool:
 
 
 def _waiting() -> ColumnElement[bool]:
-    return Notice.id.in_(select(NoticeSubject.notice_id).where(NoticeSubject.released_at.is_(None)))
+    return Notice.id.in_(select(NoticeSubject.notice_id).where(NoticeSubject.waits()))

@@ -45,4 +45,12 @@ def reconcile(due: Due, now: datetime) -> None:
     reconcile_actions.reconcile(CLOCK_ACTOR, cycles.by_id(int(cycle_id)), datetime.fromisoformat(end), now)
 
 
-JOBS = (Job("bank.reconcile", months, reconcile, among=PayingAccount.opened_at.is_not(None)),)
+JOBS = (
+    Job(
+        "bank.reconcile",
+        months,
+        reconcile,
+        among=PayingAccount.opened_at.is_not(None),
+        turns_on=lambda now: (ledger.newest_posting(now), difference_queries.newest_entered()),
+    ),
+)

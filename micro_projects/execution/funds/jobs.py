@@ -56,5 +56,5 @@ JOBS = (
         release_rest,
         among=(LedgerAccount.kind == "reserved") & (LedgerAccount.balance > ZERO),
     ),
-    Job("funds.month", months, disclose_month),
+    Job("funds.month", months, disclose_month, turns_on=queries.newest_posting),
 )

@@ -181,6 +181,16 @@ def disclosed_months() -> frozenset[str]:
     return frozenset(db.session.scalars(select(DueWork.key).where(DueWork.job == "funds.month")))
 
 
+def newest_posting(now: datetime) -> int | None:
+    """The id of the last posting that `months` sees."""
+    return db.session.scalar(*_newest_posting(now))
+
+
+@built_once
+def _newest_posting(now: datetime) -> Select[int]:
+    return select(Posting.id).where(Posting.at < now).order_by(Posting.id.desc()).limit(1)
+
+
 def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
     """Each cycle with postings before this month's statement: when its first and last posting were."""
     return [(row[0], row[1], row[2]) for row in db.session.execute(*_months(now))]

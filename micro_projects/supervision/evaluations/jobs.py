@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 
 from micro_projects.community.journal.waiting import NOW
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.queries import disclosed
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
@@ -88,14 +89,21 @@ def _made(due: Due) -> tuple[Project, Evaluation]:
 
 
 JOBS = (
-    Job("evaluation.draw", draws, prepare_draw, ahead=_frozen, among=Project.in_use_on.is_not(None)),
+    Job(
+        "evaluation.draw",
+        draws,
+        prepare_draw,
+        ahead=_frozen,
+        among=Project.in_use_on.is_not(None),
+        turns_on=disclosed,
+    ),
     Job(
         "evaluation.await_number",
         without_number,
         await_number,
         among=Lot.drawn_at.is_(None) & (Lot.number_due_at <= NOW),
     ),
-    Job("evaluation.begin", openings, begin, among=EvaluationDraw.asks_at.is_not(None)),
+    Job("evaluation.begin", openings, begin, among=EvaluationDraw.asks_at <= NOW, turns_on=disclosed),
     Job("evaluation.remind", reminders, remind, among=Evaluation.closed_at.is_(None)),
     Job("evaluation.close", closings, close, among=Evaluation.closed_at.is_(None)),
 )

@@ -136,11 +136,12 @@ def unnoted(on: date) -> list[Empty]:
 
 def select_unnoted(on: Day) -> Select[int, date]:
     """The statement for it."""
-    term = (
-        select(CouncilMember.seat_id, func.max(RoleHolding.until_on).label("until_on"))
-        .join(RoleHolding, RoleHolding.id == CouncilMember.holding_id)
-        .group_by(CouncilMember.seat_id)
-        .subquery()
+    ended = (
+        select(func.max(RoleHolding.until_on))
+        .join(CouncilMember, RoleHolding.id == CouncilMember.holding_id)
+        .where(CouncilMember.seat_id == CouncilSeat.id)
+        .correlate(CouncilSeat)
+        .scalar_subquery()
     )
     sits_or_comes = or_(
         RoleHolding.until_on.is_(None),
@@ -155,8 +156,7 @@ def select_unnoted(on: Day) -> Select[int, date]:
     )
     noted = select(Vacancy.id).where(Vacancy.seat_id == CouncilSeat.id, Vacancy.filled_at.is_(None)).exists()
     return (
-        select(CouncilSeat.id, func.coalesce(term.c.until_on, CouncilSeat.from_on))
-        .outerjoin(term, term.c.seat_id == CouncilSeat.id)
+        select(CouncilSeat.id, func.coalesce(ended, CouncilSeat.from_on))
         .where(
             CouncilSeat.from_on <= on,
             or_(CouncilSeat.until_on.is_(None), CouncilSeat.until_on > on),

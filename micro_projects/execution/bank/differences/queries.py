@@ -95,6 +95,16 @@ def disclosed_months() -> frozenset[str]:
     return frozenset(db.session.scalars(select(DueWork.key).where(DueWork.job == "bank.reconcile")))
 
 
+def newest_entered() -> tuple[int | None, ...]:
+    """The ids of the last account and of the last match: with either, `compared_cycles` may be others."""
+    return tuple(db.session.execute(_NEWEST_ENTERED).one())
+
+
+_NEWEST_ENTERED = select(
+    *(select(func.max(key)).scalar_subquery() for key in (PayingAccount.id, BankMatch.id))
+)
+
+
 def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
     """Cycles whose place has a paying account: since when, and when a line was last matched to their ledger."""
     rows = db.session.execute(*_compared_cycles())
