@@ -49,10 +49,15 @@ UNREAD = N_("没有读这些列，不认识它们的列名：%(heading)s。")
 PASSED = N_("没有读第 %(rows)s 行：是合计、签名、说明或者重复的列名。")
 SHARED = N_("“%(heading)s”有合并的单元格，按每一行都相同来读。")
 
+_WHOSE = "(?:[人员处栏]|单位|部门|机关|日期|时间|意见|说明|事项|须知|盖章|签[字名章])"  # zh only
+_ENDS = r"(?![^\W\d_])"
+"""A word that goes on names something else: a printer begins like "printed by"."""
 _FOOT = re.compile(
     r"(?:本[页月年日]|全[年月]|当[年月日])?(?:合\s*计|总\s*计|小\s*计|累\s*计|共\s*计|共\s*\d+|total\b)"  # zh only
-    r"|(?:制表|填表|填报|经办|审核|复核|负责|审批|统计|录入|打印|盖章|签[字名章])"  # zh only
-    r"|(?:填表)?(?:说明|注|备注|以上|以下空白)\s*[:：]?|以上|[（(]?以下空白|[（(]?(?:公|盖)章",  # zh only
+    r"|(?:制表|填表|填报|经办|审核|复核)人(?!员)|备注|以上|[（(]?以下空白|注\s*\d"  # zh only
+    rf"|(?:统计|录入|打印)(?:{_WHOSE}+{_ENDS}|\s*[:：])"  # zh only
+    r"|(?:制表|填表|填报|经办|审核|复核|负责|审批|[（(]?[公盖]章|签[字名章]|说明|注[意释]?)"  # zh only
+    rf"{_WHOSE}*{_ENDS}",
     re.IGNORECASE,
 )
 _ERRORS = frozenset("#N/A #REF! #VALUE! #DIV/0! #NAME? #NUM! #NULL!".split())

@@ -1,0 +1,39 @@
+"""A cell that says more than one thing, or a row that only begins like a signature, is not read as something else."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from micro_projects.deliberation.discussion.opinions.price_rows import read_prices
+from micro_projects.kernel.money import Money
+from micro_projects.tables import kinds
+from micro_projects.tables.reading import is_foot
+from micro_projects.tables.workbook import pasted
+
+
+def why(kind, cell: str) -> str:
+    with pytest.raises(kinds.Wrong) as wrong:
+        kind.read(cell, kinds.Written(""))
+    return wrong.value.why
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["打印机", "打印", "打印（彩色）", "签字笔", "注浆", "说明牌", "负责人工资", "统计调查", "公章刻制"],
+)
+def test_a_row_that_begins_like_a_signature_is_a_row(name):
+    found = read_prices(pasted(f"扶手，米，12，380\n{name}，台，2，3400\n制表人：王一\n"))
+    assert [row.cells["item"] for row in found.rows] == ["扶手", name]
+    spoilt = read_prices(pasted(f"名称,单位,数量,单价\n扶手,米,12,380\n{name},台,两,3400\n"))
+    assert [fault.line for fault in spoilt.faults] == [3]
+
+
+@pytest.mark.parametrize(
+    "words",
+    """合计金额 本页小计 共3人 制表 制表人王一 填表单位（盖章） 审核：李禾 负责人签字： 打印日期：2026-03-02 统计员
+    注：可空 注1 注意事项 说明 填表说明：可空 备注 以上属实 （以下空白） （公章） 盖章处""".split(),
+)
+def test_totals_signatures_and_remarks_are_known(words):
+    assert is_foot(words)
