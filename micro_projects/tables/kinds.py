@@ -34,6 +34,7 @@ WRONG_ID = N_("“%(column)s”校验不对，请核对是否抄错。")
 TWO_PHONES = N_("“%(column)s”里写了两个号码“%(typed)s”，只能留一个。")
 NOT_PHONE = N_("“%(column)s”写的是“%(typed)s”，不是电话号码。")
 NOT_DAY = N_("“%(column)s”写的是“%(typed)s”，读不出年、月、日。请写成 2026-03-02 这样。")
+SEVERAL_DAYS = N_("“%(column)s”写的是“%(typed)s”，不止一天。一格只写一天，几天就写几行。")
 DAY_COUNT = N_("“%(column)s”成了数字“%(typed)s”：表格软件用天数记日期。请把这一列设为日期格式，再保存一次。")
 WHICH_DAY = N_("“%(column)s”写的是“%(typed)s”，分不清哪个是月、哪个是日。请把年写在前面：2026-03-02。")
 NOT_AMOUNT = N_("“%(column)s”写的是“%(typed)s”，不是金额。请写成 1200.50 或 1,200.50 这样，最多两位小数。")
@@ -56,6 +57,10 @@ _OTHER_PHONE = re.compile(r"\+?[0-9][0-9\-]{4,18}")
 _DATE = re.compile(
     r"(\d{4})\s*[-/.年]\s*(\d{1,2})\s*[-/.月]\s*(\d{1,2})\s*[日号]?(?:[ T].*)?|(\d{4})(\d{2})(\d{2})"  # zh only
 )
+_FURTHER_DAY = re.compile(
+    r"\D*[-–—至到~〜、]\s*\d|.*\D(?:(?:19|20)\d\d[-/.]\d|\d+[月日号])"  # zh only
+)
+"""Behind a day, where a time or a weekday may stand."""
 _YEAR_LAST = re.compile(r"\d{1,2}\s*[-/.]\s*\d{1,2}\s*[-/.]\s*(?:\d{4}|\d{2})")
 _COUNTED = re.compile(r"[34]\d{4}(?:\.0+)?")
 """A day as a spreadsheet keeps it: so many since 1900, from 1982 to 2036."""
@@ -149,6 +154,8 @@ def _day(value: Value, _: Written) -> date:
     typed = normalize("NFKC", str(value)).strip().lstrip(_APOSTROPHES)
     match = _DATE.fullmatch(compact(value) if isinstance(value, int | float) else typed)
     if match:
+        if match[3] and _FURTHER_DAY.match(typed, match.end(3)):
+            raise Wrong(SEVERAL_DAYS, typed)
         try:
             return date(*(int(part) for part in match.groups() if part))
         except ValueError:

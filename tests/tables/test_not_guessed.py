@@ -37,3 +37,25 @@ def test_a_row_that_begins_like_a_signature_is_a_row(name):
 )
 def test_totals_signatures_and_remarks_are_known(words):
     assert is_foot(words)
+
+
+@pytest.mark.parametrize(
+    "cell",
+    [
+        "2026-10-01 至 2026-10-08",
+        "2026年10月1日 至8日",
+        "2026/10/1 ~ 10/8",
+        "2026-10-01 - 10-08",
+        "2026-10-01 2026-10-02",
+        "2026年10月1日 （周四）—8日",
+    ],
+)
+def test_several_days_are_not_the_first_of_them(cell):
+    assert why(kinds.DAY, cell) == kinds.SEVERAL_DAYS
+
+
+@pytest.mark.parametrize(
+    "behind", [" 09:00", "T09:00:00.250-05:00", " 星期日", " （周四）", " 10.15.30", " 到期"]
+)
+def test_a_time_or_a_weekday_may_follow_a_day(behind):
+    assert kinds.DAY.read(f"2026-10-01{behind}", kinds.Written("")) == date(2026, 10, 1)
