@@ -54,6 +54,7 @@ _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 _MOBILE = re.compile(r"(?:\+?86|0086)?(1[0-9]{10})")
 _LANDLINE = re.compile(r"(?:\+?86)?(0(?:10|2[0-9])|0[3-9][0-9]{2})([0-9]{7,8})")
 _OTHER_PHONE = re.compile(r"\+?[0-9][0-9\-]{4,18}")
+_TWO_APART = re.compile(r"\d{7}\s+[\d\-()（）]*\d{7}")
 _DATE = re.compile(
     r"(\d{4})\s*[-/.年]\s*(\d{1,2})\s*[-/.月]\s*(\d{1,2})\s*[日号]?(?:[ T].*)?|(\d{4})(\d{2})(\d{2})"  # zh only
 )
@@ -139,6 +140,8 @@ def _phone(value: Value, written: Written) -> str:
     bare, _ = _as_text(value, written)
     if bare.casefold() in _NONE:
         return ""
+    if _TWO_APART.search(str(value)):
+        raise Wrong(TWO_PHONES, text.line(str(value)))
     number = telephone(bare.lstrip("=@"))
     if not number:
         several = [part for part in re.split(r"[/、,;|]|或", bare) if telephone(part)]  # zh only

@@ -59,3 +59,8 @@ def test_several_days_are_not_the_first_of_them(cell):
 )
 def test_a_time_or_a_weekday_may_follow_a_day(behind):
     assert kinds.DAY.read(f"2026-10-01{behind}", kinds.Written("")) == date(2026, 10, 1)
+
+
+@pytest.mark.parametrize("cell", ["13800000001 80000004", "80000004\n80000005", "13800000001 13800000002"])
+def test_two_telephones_parted_by_a_space_are_not_one(cell):
+    assert why(kinds.PHONE, cell) == kinds.TWO_PHONES
