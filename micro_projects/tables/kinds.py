@@ -176,14 +176,14 @@ def _day_or(words: frozenset[str], value: Value, written: Written) -> date | Non
 
 
 def money(value: Value, heading: str = "") -> Money | None:
-    """An amount, perhaps below zero; in ten thousands where the cell or its heading says so; None for a dash."""
+    """An amount, perhaps below zero; in the unit that the cell names, or else its heading; None for a dash."""
     typed = compact(value)
     if typed in ("-", "--"):
         return None
     bare = typed.lstrip(_APOSTROPHES)
-    below = bare.startswith("-") or (bare.startswith("(") and bare.endswith(")"))
+    below = bare.startswith(("-", "¥-")) or (bare.startswith("(") and bare.endswith(")"))
+    scale = _scale(bare.strip("()"), heading)
     bare = bare.strip("()").lstrip("+-").lstrip("¥").lstrip("+-").removesuffix("元")  # zh only
-    scale = _WAN if "万" in heading or bare.endswith("万") else 1  # zh only
     if isinstance(value, float):
         bare = f"{abs(value):.6f}".rstrip("0").rstrip(".")
     match = _SUM.fullmatch(bare.removesuffix("万"))  # zh only
@@ -194,6 +194,14 @@ def money(value: Value, heading: str = "") -> Money | None:
     if rest:
         raise Wrong(NOT_AMOUNT, typed)
     return Money(-fen if below else fen)
+
+
+def _scale(typed: str, heading: str) -> int:
+    """A cell's own unit goes before its heading's; what an amount is paid for (元/万块) is none."""  # zh only
+    if typed.endswith(("万", "元")):  # zh only
+        return _WAN if "万" in typed else 1  # zh only
+    unit = re.sub("(?<=元)[/／].*", "", heading)  # zh only
+    return _WAN if "万" in unit else 1000 if "千元" in unit else 1  # zh only
 
 
 def _amount(value: Value, written: Written) -> Money | None:

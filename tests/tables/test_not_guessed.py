@@ -61,6 +61,23 @@ def test_a_time_or_a_weekday_may_follow_a_day(behind):
     assert kinds.DAY.read(f"2026-10-01{behind}", kinds.Written("")) == date(2026, 10, 1)
 
 
+@pytest.mark.parametrize(
+    ("cell", "heading", "yuan"),
+    [
+        ("¥-1,200.00", "", -1200),
+        ("-¥1,200.00", "", -1200),
+        ("5000元", "单价（万元）", 5000),
+        ("0.5万元", "单价（万元）", 5000),
+        ("0.5万", "单价（元）", 5000),
+        ("5", "单价（千元）", 5000),
+        ("5000", "单价（元/万块）", 5000),
+        ("0.5", "单价（万）", 5000),
+    ],
+)
+def test_an_amount_keeps_its_sign_and_its_own_unit(cell, heading, yuan):
+    assert kinds.money(cell, heading) == Money.yuan(yuan)
+
+
 @pytest.mark.parametrize("cell", ["13800000001 80000004", "80000004\n80000005", "13800000001 13800000002"])
 def test_two_telephones_parted_by_a_space_are_not_one(cell):
     assert why(kinds.PHONE, cell) == kinds.TWO_PHONES
