@@ -120,11 +120,17 @@ def language() -> str:
         return "zh"
     said: str | None = _g().get("language")
     if said is None:
-        usual = current_app.extensions["settings"].locale
         chosen = request.cookies.get(COOKIE, "")
-        said = chosen if chosen in LOCALES else request.accept_languages.best_match(LOCALES, usual)
+        said = chosen if chosen in LOCALES else _asked_for()
         g.language = said
     return said
+
+
+def _asked_for() -> str:
+    """The first that we speak, of whichever country: werkzeug would put a later ``en`` before ``zh-CN``."""
+    asked = (re.split("[-_]", tag.lower())[0] for tag, quality in request.accept_languages if quality)
+    usual: str = current_app.extensions["settings"].locale
+    return next((one for one in asked if one in LOCALES), usual)
 
 
 @contextmanager
