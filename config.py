@@ -1,14 +1,17 @@
 """Every setting, typed, read once from the environment and checked at start.
 
-Each is named MICRO_PROJECTS_<NAME>. A wrong value stops the start with one line that names it.
+Each is named MICRO_PROJECTS_<NAME>. A wrong value stops the start with one line that names it; a wrong name is told.
 """
 
 from __future__ import annotations
 
+import logging
 import os
+import re
 import secrets
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, fields, replace
+from difflib import get_close_matches
 from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
@@ -139,6 +142,8 @@ class Settings:
 def from_environment(env: Mapping[str, str] | None = None) -> Settings:
     """Read and check every setting; `WrongSetting` names the first that is wrong."""
     read = _Reader(os.environ if env is None else env)
+    for said in misspelt(read.env):
+        logging.getLogger(__name__).warning(said)
     production = read.flag("PRODUCTION")
     home = Path(read.text("HOME", "var")).resolve()
     settings = Settings(
@@ -180,6 +185,16 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
     )
     _check(settings)
     return settings if settings.secret_key else _with_kept_secret(settings)
+
+
+def misspelt(env: Mapping[str, str]) -> Iterator[str]:
+    """A line for each name that looks like a setting's and is none. Never its value: that may be a secret."""
+    known = [field.name.upper() for field in fields(Settings)]
+    for name in sorted(env.keys() - {PREFIX + one for one in known}):
+        if ours := re.match("MICRO[-_]?PROJECTS?_(.*)", name.upper()):
+            near = get_close_matches(ours[1], known, n=1)
+            hint = f"did you mean {PREFIX}{near[0]}?" if near else "all are listed in docs/interfaces.md"
+            yield f"{name} is no setting and has no effect; {hint}"
 
 
 def _in_home(home: Path) -> str:

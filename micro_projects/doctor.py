@@ -6,6 +6,7 @@ read only; nothing is mended here, mending is a public act.
 
 from __future__ import annotations
 
+import os
 import shutil
 from collections.abc import Iterator
 from datetime import UTC, datetime
@@ -16,6 +17,7 @@ from flask import Flask
 from micro_projects import migrating, packages, schema, sqlite
 from micro_projects.extensions import db
 from micro_projects.kernel.finding import Finding
+from micro_projects.settings import misspelt
 from micro_projects.web.acting import leapt
 from micro_projects.web.refusals import is_unavailable
 
@@ -45,6 +47,7 @@ def examine(app: Flask) -> list[Finding]:
 
 def _place(app: Flask) -> Iterator[Finding]:
     settings = app.extensions["settings"]
+    yield from (Finding("settings", said) for said in misspelt(os.environ))
     for fault in schema.faults(db.engine):
         yield Finding("database", fault)
     if settings.production and db.engine.dialect.name == "postgresql":

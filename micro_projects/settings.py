@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 from micro_projects.layout import is_installed
 
 if TYPE_CHECKING or not is_installed():
-    from config import Settings, WrongSetting, from_environment
+    from config import Settings, WrongSetting, from_environment, misspelt
 else:
-    from micro_projects._installed.config import Settings, WrongSetting, from_environment
+    from micro_projects._installed.config import Settings, WrongSetting, from_environment, misspelt
 
-__all__ = ["Settings", "WrongSetting", "from_environment"]
+__all__ = ["Settings", "WrongSetting", "from_environment", "misspelt"]
