@@ -16,6 +16,7 @@ from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
+from micro_projects.kernel import kept_file
 from micro_projects.kernel.clock import Clock, KeptClock, clock_from
 from micro_projects.kernel.domain import exchanged
 
@@ -352,14 +353,11 @@ def _clock_ok(setting: str) -> bool:
 
 
 def _with_kept_secret(s: Settings) -> Settings:
-    import dataclasses
-
     kept = s.home / "secret_key"
-    if not kept.exists():
+    if not kept.exists() or not kept.stat().st_size:
         s.home.mkdir(parents=True, exist_ok=True)
-        kept.write_text(secrets.token_hex(32), encoding="utf-8")
-        kept.chmod(0o600)
-    return dataclasses.replace(s, secret_key=kept.read_text(encoding="utf-8").strip())
+        kept_file.keep(kept, secrets.token_hex(32).encode())
+    return replace(s, secret_key=kept.read_text(encoding="utf-8").strip())
 
 
 class _Reader:

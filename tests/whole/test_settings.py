@@ -32,3 +32,11 @@ def test_a_misspelt_name_is_told_with_the_nearest_and_stops_nothing(tmp_path, ca
 def test_doctor_names_a_misspelt_setting(environment):
     done = CliRunner().invoke(cli, ["doctor"], env=environment | {"MICRO_PROJECTS_SINGER": "0"})
     assert "settings: MICRO_PROJECTS_SINGER is no setting" in done.stdout
+
+
+def test_a_secret_that_was_left_empty_is_made_again(tmp_path):
+    (tmp_path / "secret_key").touch()
+    home = {"MICRO_PROJECTS_HOME": str(tmp_path)}
+    secret = from_environment(home).secret_key
+    assert (len(secret), from_environment(home).secret_key) == (64, secret)
+    assert (tmp_path / "secret_key").stat().st_mode & 0o077 == 0
