@@ -7,6 +7,7 @@ import sqlite3
 from datetime import date, datetime
 from typing import Any
 
+from cryptography.exceptions import InvalidTag
 from flask import Flask, Response, current_app, g, jsonify, redirect, render_template, request
 from flask_babel import gettext as _
 from flask_wtf.csrf import CSRFError
@@ -73,6 +74,12 @@ NO_STORE = Refusal(
     503,
 )
 """For whoever types commands."""
+OTHER_KEY = Refusal(
+    "other_key",
+    N_("服务器上的密钥打不开这份加密的资料，这一步没有办成。"),
+    N_("请告诉管理员：把本区原来的 people-1.key 放回去，再重新启动。急事请打社区电话。"),
+    503,
+)
 PROBLEM = "application/problem+json"
 """How a program is answered; one of ours asks for it by name."""
 _NO_DISK = frozenset({errno.EACCES, errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO})
@@ -156,6 +163,11 @@ def init(app: Flask) -> None:
             return error
         return answer(_BY_STATUS.get(error.code or 500, BAD_REQUEST if (error.code or 500) < 500 else BROKEN))
 
+    @app.errorhandler(InvalidTag)
+    def other_key(error: InvalidTag) -> Any:
+        app.logger.exception("keys/people-1.key does not open this; see micro-projects doctor")
+        return answer(_what_became(error, OTHER_KEY))
+
     @app.errorhandler(Exception)
     def broken(error: Exception) -> Any:
         from sqlalchemy.exc import DBAPIError
@@ -189,7 +201,9 @@ def is_unavailable(error: Exception) -> bool:
 
 
 def cause(error: Exception) -> Refused | None:
-    """A database or disk that is not there, for whoever operates it: with what it says itself, in one line."""
+    """A database, disk or key that is not there, for whoever operates it: with what it says itself, in one line."""
+    if isinstance(error, InvalidTag):
+        return Refused(OTHER_KEY)
     if not is_unavailable(error):
         return None
     told = str(getattr(error, "orig", None) or error)

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
+import click
 import pytest
 from click.testing import CliRunner, Result
 from flask import Flask
@@ -17,9 +18,10 @@ from config import Settings
 from makers.proposals import Story
 from micro_projects import doctor, keeping, migrating
 from micro_projects.app import create_app
-from micro_projects.commands import cli
+from micro_projects.commands import cli, in_house
 from micro_projects.community.files import storage
 from micro_projects.community.people import actions as people
+from micro_projects.community.people.sealed_queries import vault
 from micro_projects.community.people.sign_in import sessions
 from micro_projects.community.people.vault import Vault
 from micro_projects.community.places import queries as places
@@ -32,6 +34,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support import ballot
 from support.databases import Databases
+from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
 
@@ -177,6 +180,21 @@ def test_restore_and_doctor_say_that_the_key_of_personal_data_was_not_brought(
     assert "people-1.key" in run(there, "doctor").output
     (tmp_path / "new" / "keys" / "people-1.key").write_bytes((settings.keys / "people-1.key").read_bytes())
     assert "people-1.key" not in run(there, "doctor").output
+
+
+def test_a_page_and_a_command_say_that_the_key_of_personal_data_is_another(
+    inside, client, environment, settings, caplog
+):
+    client.post("/sign-in", data={"login": "resident01", "password": PASSWORD})
+    inside.extensions["vault"] = Vault(bytes(32))
+    page = client.get("/account/data")
+    assert (page.status_code, "密钥" in page.text) == (503, True)
+    assert "people-1.key" in caplog.text
+    wrapped = Vault.at(settings.keys).new_key()
+    (settings.keys / "people-1.key").unlink()
+    seals = click.command()(in_house(lambda: vault().seal(wrapped, "phone", "13900000001")))
+    done = CliRunner().invoke(seals, env=environment)
+    assert (done.exit_code, "people-1.key" in done.output) == (1, True)
 
 
 def test_a_key_that_found_no_room_is_not_left_empty(tmp_path):
