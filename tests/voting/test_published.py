@@ -8,6 +8,7 @@ from fractions import Fraction
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner, Result
 from flask.testing import FlaskClient
 from pabulib.checker import Checker
 
@@ -15,6 +16,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import commands
 from micro_projects.voting.counting import Rule, Ties, count
+from micro_projects.voting.counting.comparing_command import simulate_command
 from micro_projects.voting.counting.file_count import count_file
 from micro_projects.voting.counting.pabulib import reading as pabulib
 from micro_projects.voting.counting.round_json import Record, write_json
@@ -179,6 +181,24 @@ def test_the_command(story: Story) -> None:
         commands.round_group, ["import", str(path), "--community", "FT-LH", "--by", "resident01"]
     )
     assert wrong.exit_code == 1
+
+
+def imported(story: Story, tmp_path: Path, text: str) -> Result:
+    (tmp_path / "round.pb").write_text(text)
+    asked = ["import", str(tmp_path / "round.pb"), "--community", "FT-LH"]
+    return story.app.test_cli_runner().invoke(commands.round_group, asked)
+
+
+def test_an_odd_file_is_brought_in_or_refused_in_words(story: Story, tmp_path: Path) -> None:
+    apart = "Cafe\u0301"  # as a Mac may save it
+    odd = f"description;{apart}\ndate_begin;0000\nmax_length;{10**20}\nrule;"
+    text = SMALL.replace("rule;", odd).replace("长廊", apart).replace("approval", "ordinal") + "5;a,b,c,a\n"
+    done = imported(story, tmp_path, text)
+    assert done.exit_code == 0, done.exception
+    assert queries.round_or_404("FT-LH-I1").title == "Caf\xe9"
+    for beyond in ("c;1e20;", f"c;30;路灯\n{apart};30;"):
+        done = imported(story, tmp_path, SMALL.replace("c;30;", beyond))
+        assert (done.exit_code, "存不下" in done.stderr) == (2, True)
 
 
 def test_nothing_half_done_from_a_bad_file(story: Story, tmp_path: Path) -> None:

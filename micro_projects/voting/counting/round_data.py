@@ -67,7 +67,7 @@ class RoundData:
                 raise ValueError(f"a ballot names an unknown project or is cast {times} times: {ballot}")
             if self.form == "points" and len(ballot.points) != len(ballot.projects):
                 raise ValueError(f"a ballot needs as many points as projects: {ballot}")
-            if self.form == "ranked" and len(ballot.projects) > (self.borda_top or len(ids)):
+            if self.form == "ranked" and self.borda_top and len(ballot.projects) > self.borda_top:
                 raise ValueError(f"a ballot ranks more than it may: {ballot}")
 
     @property

@@ -10,11 +10,13 @@ from datetime import UTC, date, datetime
 from fractions import Fraction
 from pathlib import Path
 from typing import Any
+from unicodedata import is_normalized
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
@@ -35,10 +37,12 @@ from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.record_content import Content
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
+from micro_projects.web.numbers import whole
 from micro_projects.web.show import ZONE
 
 IMPORTED = N_("导入已公布的投票%(title)s：选票%(ballots)d张，项目%(projects)d个，按规则%(rule)s重新计票。")
-_DAY = re.compile(r"(?:(\d\d)\.(\d\d)\.)?(\d{4})")
+_DAY = re.compile(r"(?:(\d\d)\.(\d\d)\.)?(19[7-9]\d|2[01]\d\d)")
+_MOST_CENTS = 10**14
 
 
 def import_round(path: str | Path, community: str, by: Actor, now: datetime) -> Round:
@@ -71,6 +75,10 @@ class Ahead:
 def ahead(counted: FileCount, report: Report = lambda done, of: None) -> Ahead:
     """What can be found out before the act; `report` hears how many projects are explained, and of how many."""
     rows, rule = _in_order(counted), counted.count.rule
+    for row in rows:
+        require(
+            is_normalized("NFC", row.project.id), rules.NOT_OUR_TERMS, what=f"project_id {row.project.id}"
+        )
     form = frozen_terms.COUNTED_AS[_form(counted)]
     data = RoundData(
         tuple(
@@ -150,7 +158,7 @@ def _round(place: Place, counted: FileCount, now: datetime) -> Round:
         state_since=now,
         number=number,
         imported=True,
-        title=meta.get("description") or subject.code,
+        title=text.line(meta.get("description", "")) or subject.code,
         currency=meta.get("currency") or "CNY",
         form=_form(counted),
         most=_most(meta, len(counted.file.published)),
@@ -253,6 +261,7 @@ def _money(amount: Number) -> Money:
     """Hundredths of the file's currency."""
     cents = Fraction(amount) * 100
     require(cents.denominator == 1, rules.FRACTION_OF_FEN, value=str(amount))
+    require(cents < _MOST_CENTS, rules.NOT_OUR_TERMS, what=str(amount))
     return Money(cents.numerator)
 
 
@@ -261,12 +270,11 @@ def _text(value: Number | None) -> str | None:
 
 
 def _most(meta: dict[str, str], projects: int) -> int:
-    written = meta.get("max_length", "")
-    return int(written) if written.isdigit() else projects
+    return whole(meta.get("max_length", "")) or projects
 
 
 def _dates(meta: dict[str, str]) -> tuple[datetime, datetime]:
-    """From META: the first minute of the first day, 24:00 of the last."""
+    """From META: the first minute of the first day, 24:00 of the last; 1970 where it names none."""
     first = _day(meta.get("date_begin", ""), last=False)
     last = max(first, _day(meta.get("date_end", "") or meta.get("date_begin", ""), last=True))
     return midnight(first, ZONE).astimezone(UTC), midnight(last, ZONE, 1).astimezone(UTC)
