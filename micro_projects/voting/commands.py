@@ -38,6 +38,8 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
     """Bring a published round (.pb, or a round's .json) in as counted, with its ballots."""
     try:
         by, counted = _actor(login), import_actions.read(path)
+        for odd in counted.notes:
+            click.echo(odd.say(), err=True)
         label, many = "Counted; finding out why each project was funded or not", len(counted.file.published)
         with click.progressbar(length=many, label=label, file=sys.stderr) as bar:
             # before the act: nobody waits for it

@@ -201,6 +201,19 @@ def test_an_odd_file_is_brought_in_or_refused_in_words(story: Story, tmp_path: P
         assert (done.exit_code, "存不下" in done.stderr) == (2, True)
 
 
+def test_an_imported_round_says_nothing_that_its_file_does_not(
+    story: Story, client: FlaskClient, tmp_path: Path
+) -> None:
+    assert "改按 greedy 计票" in imported(story, tmp_path, SMALL.replace("greedy", "by-hand")).stderr
+    compared = CliRunner().invoke(simulate_command, [str(tmp_path / "round.pb")])
+    assert "改按 greedy 计票" in compared.stderr
+    imported(story, tmp_path, SMALL.replace("rule;greedy", "rule;equalshares\ndate_begin;03.03.2025"))
+    undated, by_cost = (client.get(f"/rounds/FT-LH-I{n}").text for n in (1, 2))
+    assert "1970年" not in undated + client.get("/c/FT-LH/2026/rounds").text
+    assert "2025年3月3日" in by_cost
+    assert ("按文件里的次序" in undated, "按文件里的次序" in by_cost) == (True, False)
+
+
 def test_nothing_half_done_from_a_bad_file(story: Story, tmp_path: Path) -> None:
     bad = tmp_path / "bad.pb"
     bad.write_text(

@@ -14,6 +14,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.counting.comparing import Outcome, compare, variants
 from micro_projects.voting.counting.figures import grouped, json_number
 from micro_projects.voting.counting.file_count import budget_of, named, read_file
+from micro_projects.voting.counting.pabulib.problems import Note
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.counting.tally import REFUSED, TRANSLATE, UNREADABLE, file_bytes
 from micro_projects.voting.counting.words.comparing import beside, headline, rule_name
@@ -25,11 +26,19 @@ HEADS = ("#", "winners", "spent", "left", "served", "realised")
 
 
 def outcomes_of(
-    source: bytes, least: Sequence[str] = (), budget: str | None = None
+    source: bytes,
+    least: Sequence[str] = (),
+    budget: str | None = None,
+    odd: Callable[[Note], object] = lambda note: None,
 ) -> tuple[list[Outcome], dict[str, str]]:
-    """A file's round by every rule, its own first, and the projects' names. Refused as `tally` would."""
+    """A file's round by every rule, its own first, and the projects' names. Refused as `tally` would.
+
+    `odd` hears what was odd about the file.
+    """
     file = read_file(source)
-    rule, ties, _notes = named(file)
+    rule, ties, notes = named(file)
+    for note in notes:
+        odd(note)
     data = file.data(budget_of(budget))
     asked: list[Number] = [budget_of(text) or 0 for text in least] or [-(-data.cast // SHARE)]
     return compare(data, variants(rule, asked), ties), {p.id: p.name for p in data.projects}
@@ -47,7 +56,9 @@ def simulate_command(
     """Compare what each counting rule would fund from a file's ballots (比较计票规则)."""
     translate: Callable[[str], str] = ctx.meta.get(TRANSLATE, str)
     try:
-        outcomes, names = outcomes_of(file_bytes(path), least, budget)
+        outcomes, names = outcomes_of(
+            file_bytes(path), least, budget, lambda note: click.echo(note.say(translate), err=True)
+        )
     except Refused as no:
         why = f"{translate(no.refusal.why) % no.facts} {translate(no.refusal.next) % no.facts}"
         click.echo(f"{path}: {why}", err=True)
