@@ -7,6 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
+from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.recusals.finding import close_to
 from micro_projects.extensions import db
@@ -74,9 +75,9 @@ def _propose(mediation: Mediation, now: datetime) -> None:
         part.said = None
     parties = [_person(mediation, part) for part in there if part.part in rules.PARTIES]
     place = db.session.get_one(Place, mediation.place_id)
-    apart = {_person(mediation, part) for part in there} | close_to(
-        place.id, parties, now.astimezone(ZONE).date()
-    )
+    apart = {_person(mediation, part) for part in there}
+    for home in {place.id, *(place_id for place_id, _name in people.rolls_of(parties).values())}:
+        apart |= close_to(home, parties, now.astimezone(ZONE).date())
     person = rules.chosen(queries.candidates(place, now), apart)
     letters.tell(parties, now)
     if person is None:

@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
+from makers import counter
 from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions as people_actions
@@ -315,3 +316,17 @@ def test_talks_go_on_with_somebody_else_when_a_term_ends(visits: Visits, founded
     term_ends(founded, second)
     visits.days(1)
     assert "可以向街道司法所申请调解" in visits.sees("resident01", at)
+
+
+def test_nobody_is_proposed_who_lives_with_a_party_of_another_community(visits: Visits) -> None:
+    counter.give(visits, "neighbour02", "mediator")
+    party, housemate = counter.person_of("neighbour01"), counter.person_of("neighbour02")
+    with act():
+        people.entry_of(housemate).household = people.entry_of(party).household
+    at, code = asked(visits)
+    visits.sends("neighbour01", "/private", code=code, willing="yes")
+    for _ in range(2):
+        visits.presses("resident01", at, "/mediator", answer="no")
+    page = visits.sees("resident01", at)
+    assert people.names([housemate])[housemate] not in page
+    assert "没有合适的调解员" in page
