@@ -98,6 +98,7 @@ def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
     note(mediation, "accept" if agreed else "reject", by.id, now)
     if not agreed:
         _set_aside(case)
+        mediation.due_at = now + rules.TO_CHOOSE
         journal.write(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
         _propose(mediation, now)
         return

@@ -330,3 +330,13 @@ def test_nobody_is_proposed_who_lives_with_a_party_of_another_community(visits: 
     page = visits.sees("resident01", at)
     assert people.names([housemate])[housemate] not in page
     assert "没有合适的调解员" in page
+
+
+def test_the_next_mediator_is_thought_about_as_long_as_the_first(visits: Visits) -> None:
+    at = joined(visits)
+    visits.days(13)
+    visits.presses("resident05", at, "/mediator", answer="no")
+    visits.days(13)
+    for who in ("resident01", "resident05"):
+        visits.presses(who, at, "/mediator", answer="yes")
+    assert "正在调解" in visits.sees("resident01", at)
