@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from sqlalchemy import Select, literal, select
+from sqlalchemy import Select, case, literal, select
 
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.actor import Actor
@@ -45,11 +45,15 @@ def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...
         )
     paths = actor.paths(*COUNSEL)
     if paths:
+        until = case((~LegalQuestion.late, LegalQuestion.due_at))
         found.append(
-            select(literal("answer"), LegalQuestion.token, literal(""), LegalQuestion.due_at)
+            select(literal("answer"), LegalQuestion.token, literal(""), until)
             .join(Place, Place.id == LegalQuestion.place_id)
             .where(
-                LegalQuestion.answered_at.is_(None), LegalQuestion.who != own, in_or_below(Place.path, paths)
+                LegalQuestion.answered_at.is_(None),
+                LegalQuestion.key.is_not(None),
+                LegalQuestion.who != own,
+                in_or_below(Place.path, paths),
             )
         )
     return found

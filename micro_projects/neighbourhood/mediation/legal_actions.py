@@ -56,15 +56,14 @@ def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime
 
 
 def keep_time(by: Actor, row: LegalQuestion, now: datetime) -> None:
-    """Not answered in time: the committee is told that somebody waits. Answered long ago: forgotten. The clock."""
+    """Not answered in time: the committee is told that somebody waits. Years later: forgotten. The clock."""
     permit(by, "legal.keep_time", row.place_id, "")
     require(row.due_at is not None and row.due_at <= now, rules.NOT_DUE)
-    row.due_at = None
-    if row.answered_at is not None:
-        row.key = None
+    if row.answered_at is not None or row.late:
+        row.key, row.due_at = None, None
         journal.write(UNNAMED, "legal.forget", None, now, place=row.place_id)
         return
-    row.late = True
+    row.late, row.due_at = True, now + rules.FORGOTTEN
     place = db.session.get_one(Place, row.place_id)
     journal.write(UNNAMED, "legal.overdue", None, now, place=row.place_id)
     committee = [one.person_id for one in people.holders(place.path, now, ("committee",))]

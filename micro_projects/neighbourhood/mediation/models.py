@@ -81,7 +81,7 @@ class LegalQuestion(Base):
     answer: Mapped[bytes | None]
     asked_at: Mapped[datetime]
     due_at: Mapped[datetime | None] = mapped_column(index=True)
-    """Until when it is to be answered; of one that was: when it is forgotten."""
+    """Until when it is to be answered; of one that was, or is late: when it is forgotten."""
     late: Mapped[bool]
     answered_at: Mapped[datetime | None]
 

@@ -340,3 +340,15 @@ def test_the_next_mediator_is_thought_about_as_long_as_the_first(visits: Visits)
     for who in ("resident01", "resident05"):
         visits.presses(who, at, "/mediator", answer="yes")
     assert "正在调解" in visits.sees("resident01", at)
+
+
+@pytest.mark.each_database
+def test_a_question_that_nobody_answers_is_forgotten_too(visits: Visits) -> None:
+    at = visits.sends("resident05", "/c/FT-LH/legal/new", text="房东不退押金怎么办")
+    visits.days(10)
+    assert "2031" not in visits.sees("worker3", "/desk")  # no deadline of the counsel's
+    visits.days(5 * 365 - 1)
+    assert "房东不退押金" in visits.sees("resident05", at)
+    visits.days(1)
+    visits.sees("resident05", at, 404)
+    assert "答复居民的法律问题" not in visits.sees("worker3", "/desk")
