@@ -17,6 +17,7 @@ from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.actions import open_unsolved
 from micro_projects.neighbourhood.desk import desk
 from micro_projects.neighbourhood.exchange import answers as exchange
+from micro_projects.neighbourhood.mediation.queries import has_any
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.troubles.phone import phone_tasks
 from micro_projects.neighbourhood.troubles.proposing_actions import proposal_moved
@@ -69,6 +70,7 @@ LISTENS = (
     ("project_links", "project", project_links),
     ("project_unsolved", "project", open_unsolved),
     ("gate_opened", "proposal", gate_opened),
+    ("acted_unnamed", "person", has_any),
     ("phone_tasks", "person", phone_tasks),
     ("proposal_moved", "proposal", proposal_moved),
 )

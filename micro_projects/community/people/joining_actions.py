@@ -19,6 +19,7 @@ from micro_projects.community.people.own_data.rules import CONTACTS
 from micro_projects.community.people.roll import clues
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, found, require
 
 MOVED = ("national_id", *CONTACTS)
@@ -74,7 +75,8 @@ def has_acted(person_id: int) -> bool:
         ~JournalEntry.act.startswith("people."),
         ~JournalEntry.act.startswith("letters."),
     )
-    return db.session.scalar(query.limit(1)) is not None
+    named = db.session.scalar(query.limit(1)) is not None
+    return named or any(calls.emit("acted_unnamed", "person", person_id))
 
 
 def join(by: Actor, kept: Person, double: Person, now: datetime) -> None:

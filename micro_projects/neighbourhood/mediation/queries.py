@@ -135,6 +135,12 @@ def mine(person_id: int) -> list[tuple[Mediation, MediationPart]]:
     return _readable([(row[0], row[1]) for row in db.session.execute(query)])
 
 
+def has_any(person_id: int) -> bool:
+    """Whether somebody has a mediation or a legal question that is not forgotten: the journal does not tell."""
+    own = (LegalQuestion.who == sealing.who(person_id)) & LegalQuestion.key.is_not(None)
+    return bool(mine(person_id) or db.session.scalar(select(LegalQuestion.id).where(own).limit(1)))
+
+
 def candidates(place: Place, now: datetime) -> dict[int, int]:
     """Mediators in office for a community, with how many cases each has now: two statements."""
     there = {one.person_id for one in people.holders(place.path, now, rules.OFFICES)}
