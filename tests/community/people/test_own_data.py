@@ -12,7 +12,7 @@ from makers import counter
 from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.community.people import actions, queries
-from micro_projects.community.people.models import Person, PersonKey
+from micro_projects.community.people.models import Account, Person, PersonKey, RollEntry
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -115,3 +115,15 @@ def test_the_page_says_that_nothing_goes_while_the_account_is_open(visits: Visit
     Visits(visits.app, visits.clock).sends("resident05", "/account/data/close")
     visits.days(1)
     assert not queries.secret(person, "name")
+
+
+def test_where_somebody_lived_and_their_account_go_with_the_name(visits: Visits) -> None:
+    person, stays = counter.person_of("resident05"), counter.person_of("resident06")
+    counter.remove(visits, person)
+    visits.sends("resident05", "/account/data/close")
+    visits.days(3 * 365)
+    entry = db.session.query(RollEntry).filter_by(person_id=person).one()
+    assert (entry.household, entry.age_band, entry.sex) == ("", None, None)
+    assert queries.entry_of(stays).household
+    assert not queries.login_taken("resident05")  # it may have been a name or a telephone
+    assert queries.account(db.session.get_one(Account, person).login) is None  # nobody opens it again

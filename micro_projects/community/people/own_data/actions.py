@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from datetime import datetime
 
 from sqlalchemy import delete, select
@@ -41,12 +42,17 @@ def close_account(by: Actor, now: datetime) -> None:
 
 
 def forget_person(by: Actor, person_id: int, now: datetime) -> None:
-    """The key to everything secret about somebody: the name that others read stays, shortened as it was."""
+    """The key to everything secret about somebody, their household and account: the name that others read stays."""
     permit(by, "people.forget_person", 0, "")
     key = db.session.get_one(PersonKey, person_id)
     key.wrapped, key.destroyed_at = None, now
     db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id))
-    clues.forget(db.session.scalars(select(RollEntry.id).where(RollEntry.person_id == person_id)).all())
+    entries = db.session.scalars(select(RollEntry).where(RollEntry.person_id == person_id)).all()
+    clues.forget([entry.id for entry in entries])
+    for entry in entries:
+        entry.household, entry.age_band, entry.sex = "", None, None
+    if (account := db.session.get(Account, person_id)) is not None:
+        account.login, account.closed_at = secrets.token_hex(12), account.closed_at or now
     journal.write(by, "people.forget_person", None, now, person=person_id)
 
 
