@@ -12,6 +12,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.identity import Newcomer, recognised
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice, NoticeSubject
@@ -373,9 +374,7 @@ def owner_row(notice: Notice) -> SubjectRow:
 
 def with_phone_and_name(phone: str, name: str) -> int | None:
     """Somebody already known by this phone number under this very name."""
-    person_id = people.person_with("phone", phone) if phone else None
-    known = person_id is not None and people.secret(person_id, "name") == name
-    return person_id if known else None
+    return recognised([Newcomer(name, phone=phone)])[0]
 
 
 def fresh(members: Sequence[int], barred: AbstractSet[int], used: AbstractSet[int], size: int) -> list[int]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from makers import counter
 from makers.objecting import Objecting, newest
 from makers.project_pages import ProjectPages
 from makers.projects import Works
@@ -78,3 +79,14 @@ def test_an_objector_known_by_nothing_else_is_forgotten_three_years_after_the_en
     visits.days(1)
     assert (people.key_of(gone), people.secret(kept, "name")) == (None, "赵六")
     assert "撤回" in visits.sees("", ended)
+
+
+def test_a_resident_is_known_by_name_and_a_telephone_that_the_family_shares(works: Works) -> None:
+    awarded(works)
+    visits, notice = Objecting(works), newest(works.project, "E1")
+    counter.add(visits, national_id="E12345678", name="王建国")
+    resident = counter.add(visits)
+    said = {"about": "procedure", "text": "不同意。", "name": counter.NAME, "phone": counter.PHONE}
+    at = visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", **said)
+    one = queries.find(at.rpartition("/")[2]).objection
+    assert (one.person_id, one.standing) == (resident, "roll")
