@@ -122,7 +122,6 @@ def expire(by: Actor, partner: Partner, now: datetime) -> None:
     permit(by, "partner.expire", partner.place_id, partner.path)
     require(partner.due_at is not None and partner.due_at <= now, rules.NOT_DUE)
     if partner.state == "in_force":
-        _hand_on(partner)
         _over(by, partner, "", now)
         return
     move(partner, PARTNER, "lapse", by=by, at=now)
@@ -131,16 +130,24 @@ def expire(by: Actor, partner: Partner, now: datetime) -> None:
 
 
 def _hand_on(partner: Partner) -> None:
-    """What it is doing goes on under the agreement that renews it."""
-    if (renewal := queries.renewal_of(partner)) is not None:
-        for need in queries.taken_by(partner.id):
-            need.partner_id = renewal.id
+    """What it is doing and what it offers go on under the agreement that renews it."""
+    renewal = queries.renewal_of(partner)
+    if renewal is None:
+        return
+    for need in queries.taken_by(partner.id):
+        need.partner_id = renewal.id
+    again = {one.text for one in queries.offers_of(renewal.id)}
+    for one in queries.offers_of(partner.id):
+        if one.text not in again:
+            one.partner_id = renewal.id
+    db.session.flush()
 
 
 def _over(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
     move(partner, PARTNER, "end", by=by, at=now)
     partner.ended_at, partner.due_at, partner.reason = now, None, reason
     db.session.flush()
+    _hand_on(partner)
     for need in queries.taken_by(partner.id):
         need_actions.put_back(by, need, "leave", "", now)
     letters.about_partner([partner.person_id, partner.drafted_by], letters.ENDED, partner, now)

@@ -84,7 +84,7 @@ def renewal_of(partner: Partner) -> Partner | None:
     query = _of_person(partner.person_id, partner.place_id).where(
         Partner.name == partner.name,
         Partner.state == "in_force",
-        Partner.from_on <= partner.until_on + timedelta(days=1),
+        Partner.from_on <= _over_on(partner) + timedelta(days=1),
         Partner.until_on > partner.until_on,
     )
     return db.session.scalar(query.order_by(Partner.from_on, Partner.id).limit(1))

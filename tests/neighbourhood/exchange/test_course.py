@@ -355,3 +355,20 @@ def test_a_renewed_partner_is_one_in_the_table_and_keeps_its_turn(visits: Visits
         )
         assert (table.count("福田理发店"), table.count(" 1 1 "), assembly) == (1, 1, before)
     assert renewed in visits.opens("", "/c/FT-LH/exchange").html
+
+
+@pytest.mark.parametrize("early", [False, True])
+def test_work_and_resources_go_on_however_the_renewed_agreement_ends(visits: Visits, early: bool) -> None:
+    firm, at = partner(visits, end=10), listed(visits)
+    for text in ("免费磨刀", "代取快递"):
+        visits.sends("contractor1", f"{firm}/offers", category="care", text=text)
+    renewed = partner(visits, start=0 if early else 10, end=375)
+    visits.sends("contractor1", f"{renewed}/offers", category="care", text="代取快递")
+    visits.presses("contractor1", at, "/take")
+    if early:
+        visits.sends("committee", f"{firm}/end", reason="换了新协议")
+    else:
+        visits.days(10)
+    lists = visits.sees("", "/c/FT-LH/exchange")
+    assert (lists.count("免费磨刀"), lists.count("代取快递")) == (1, 1)
+    visits.sends("contractor1", f"{at}/finish", text="理好了")
