@@ -60,14 +60,19 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
     if by.roll_entry(matter.place_id) is None and is_worker(by, matter.home):
         entry = found(proposal_queries.entry_of(matter.reporter_id, matter.place_id), rules.NOT_LISTED)
     made = proposal_actions.draft(by, cycle, words(matter), now, entry=entry)
+    made.copied_from_id = matter.id
+    _wait_for(made, matter, by, now)
+    return made
+
+
+def _wait_for(made: Proposal, matter: Matter, by: Actor, now: datetime) -> None:
     note(matter, "propose", by, now)
-    matter.proposal_id, made.copied_from_id = made.id, matter.id
+    matter.proposal_id = made.id
     move(matter, MACHINE, "propose", by=by, at=now, proposal=made.id)
     matter.due_at = None
     db.session.flush()
     letters.to(queries.reporters(matter) - {made.author_id}, letters.PROPOSED, matter, now)
     disclosing.proposed(matter, now)
-    return made
 
 
 def words(matter: Matter) -> Text:
@@ -100,8 +105,7 @@ def expire(by: Actor, matter: Matter, now: datetime) -> None:
 def proposal_moved(proposal: Proposal, act: str, now: datetime) -> None:
     """The proposal that a matter became is a project now, or will never be one, or goes on in the next cycle."""
     if act == "submit" and proposal.carried_from_id is not None:
-        for matter in queries.proposed(proposal.carried_from_id):
-            matter.proposal_id = proposal.id
+        _take_along(proposal, now)
     if proposal.state not in PROPOSAL.finals or (
         proposal.state in ("ratified", "not_ratified") and act != "stop"
     ):
@@ -113,6 +117,17 @@ def proposal_moved(proposal: Proposal, act: str, now: datetime) -> None:
             built(matter, proposal, now)
         else:
             _go_on(matter, "resume", matter.office, now)
+
+
+def _take_along(carried: Proposal, now: datetime) -> None:
+    """A matter that was opened again when the old cycle ended waits anew, unless it has been answered since."""
+    query = select(Matter).where(Matter.proposal_id == carried.carried_from_id).order_by(Matter.id)
+    for matter in db.session.scalars(query).all():
+        matter.proposal_id = carried.id
+        if matter.state == "dispatched":
+            move(matter, MACHINE, "price", by=CLOCK_ACTOR, at=now, office=matter.office)
+        if matter.state == "costly":
+            _wait_for(carried, matter, CLOCK_ACTOR, now)
 
 
 def built(matter: Matter, proposal: Proposal, now: datetime) -> None:

@@ -70,3 +70,26 @@ def test_the_matter_it_was_made_of_waits_for_it(here: Neighbourhood, visits: Vis
     matter = here.read(matter)
     assert (matter.state, matter.proposal_id) == ("proposed", by_code(NEW).id)
     assert f"/matters/{matter.code}" in later.opens("", f"/proposals/{NEW}").html
+
+
+@pytest.mark.parametrize(("answered", "state"), [(False, "proposed"), (True, "answered")])
+def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answered(
+    here: Neighbourhood, visits: Visits, answered: bool, state: str
+) -> None:
+    matter = here.begin().trouble()
+    visits.sends("officer", f"/matters/{matter.code}/price", **{"price-text": "两万多"})
+    here.matter_code = here.read(matter).code
+    old = here.deliberating()
+    with act() as now:
+        calls("motion_decided", "proposal.advance", old.id, "defer", here.as_("moderator"), now)
+    with act() as now:
+        actions.lapse(CLOCK_ACTOR, old, now)
+    assert here.read(matter).state == "dispatched"
+    _open_next(here)
+    if answered:
+        here.answer(here.read(matter), here.read(matter).office)
+    later = Visits(here.app, here.clock)
+    later.sends("resident01", f"/proposals/{old.code}/carry")
+    matter = here.read(matter)
+    assert (matter.state, matter.proposal_id) == (state, by_code(NEW).id)
+    assert f"/proposals/{NEW}" in later.opens("", f"/matters/{matter.code}").html
