@@ -268,3 +268,18 @@ def test_an_administrator_whose_term_has_ended_founds_nothing(last: str, count: 
     rows = staff()
     rows[1][6] = f"2023.1.1-{last}"
     assert len(of(people=rows).administrators(TODAY)) == count
+
+
+@pytest.mark.parametrize("founded_as", [("福田坊", "莲花"), ("福田坊街道办事处", "莲花社区居委会")])
+def test_a_place_that_is_there_is_known_by_its_usual_name(founded_as: tuple[str, str]) -> None:
+    street, community = ("青禾区", founded_as[0]), ("青禾区", *founded_as)
+    known = {("青禾区",): "QH", street: "FTF", community: "FTF-LH"}
+    rows = [("街道", "社区", "网格"), ("福田坊街道", "莲花社区", "第3网格")]
+    workers = [("姓名", "手机", "职务", "所在单位", "任期")] + [
+        ("王秀兰", f"1380013800{n}", "社工", name, "长期")
+        for n, name in enumerate(("莲花社区", founded_as[1]))
+    ]
+    again = plan(workbook({"辖区": rows, "工作人员": workers}), known)
+    assert not again.faults
+    assert [place.key for place in again.places] == [(*community, "第3网格")]
+    assert [office.place for office in again.offices] == [community] * 2

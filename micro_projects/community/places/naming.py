@@ -15,11 +15,23 @@ _ENDINGS = {
     "community": r"(社区居委会|社区|居委会|村)$",  # zh only
     "grid": r"$",
 }
+_USUAL = {"district": "区 县 市", "subdistrict": "街道 镇 乡", "community": "社区 村"}  # zh only
 
 
 def bare(level: str, name: str) -> str:
     """The name without the word for its level: 临江区 → 临江."""  # zh only
     return re.sub(_ENDINGS[level], "", name) or name
+
+
+def _without_office(name: str) -> str:
+    return re.sub(r"\s|办事处$|居委会$|居民委员会$", "", name)  # zh only
+
+
+def _also(level: str, name: str) -> set[str]:
+    """What else a place is called: without the word for its level or its office, or with one where it has none."""
+    plain = _without_office(name) or name
+    short = bare(level, plain)
+    return {short, plain, *(plain + word for word in _USUAL[level].split() if plain == short)}
 
 
 def found(typed: str, known: Mapping[Key, str], under: Key = ()) -> Sequence[Key]:
@@ -39,11 +51,12 @@ class Names:
             for name in {"".join(key[start:]) for start in range(len(key))}:
                 joined[name].append(key)
             if len(key) < 4:
-                short[bare(LEVELS[len(key) - 1], key[-1])].append(key)
+                for name in _also(LEVELS[len(key) - 1], key[-1]):
+                    short[name].append(key)
 
     def found(self, typed: str, under: Key = ()) -> Sequence[Key]:
         """Every place that `typed` may mean."""
-        said = re.sub(r"\s|办事处$|居委会$|居民委员会$", "", typed)  # zh only
+        said = _without_office(typed)
         for way, name in zip(self._ways, (said.upper(), said, said, said), strict=True):
             fits = [key for key in way.get(name, ()) if key[: len(under)] == under]
             if fits:
