@@ -80,7 +80,7 @@ def found_with_account(plan: Plan, login: str, password_hash: str, now: datetime
 
 def add_rest(rest: Plan, administrator: int) -> None:
     """What follows the first act of a large founding; broken off, the administrator brings the workbook once more."""
-    if rest.places or rest.offices or rest.members:
+    if rest.changes:
         by = there(people.actor(administrator, time_now()), rules.NO_ADMINISTRATOR)
         add_in_turns(rest, partial(add, by))
 
@@ -92,7 +92,7 @@ def add_in_turns(plan: Plan, write: Callable[[Plan, datetime], None]) -> None:
     """
     there(queries.district(), rules.NOT_FOUNDED)
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
-    require(plan.places or plan.offices or plan.members, rules.NOTHING_NEW)
+    require(plan.changes, rules.NOTHING_NEW)
     _require_free(plan)
     for part in plan.in_turns():
         with act() as now:
@@ -127,10 +127,14 @@ def add_for(by: Actor, plan: Plan, now: datetime) -> None:
     """What `add` does; the operator's command line does it too."""
     district = there(queries.district(), rules.NOT_FOUNDED)
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
-    require(plan.places or plan.offices or plan.members, rules.NOTHING_NEW)
+    require(plan.changes, rules.NOTHING_NEW)
     made = add_places(by, plan.places, places.by_names(), now)
+    for one in plan.contacts:
+        place = made[one.key]
+        place.address, place.phone = one.address or place.address, one.phone or place.phone
     known = _People(by, plan, now)
-    journal.write(by, "founding.add", None, now, place=district.id, places=len(plan.places))
+    mended = [one.code for one in plan.contacts]
+    journal.write(by, "founding.add", None, now, place=district.id, places=len(plan.places), contacts=mended)
     with many():
         _appoint(by, plan.offices, made, known, now)
         _seat(by, plan.members, made, known, now)

@@ -122,6 +122,13 @@ class Plan:
     """The lists that it was read from."""
     unread: Sequence[str] = ()
     """Headings that nobody knows."""
+    contacts: Sequence[NewPlace] = ()
+    """Communities that are there, with the address and telephone that the file gives them."""
+
+    @property
+    def changes(self) -> bool:
+        """Whether anything would be written."""
+        return bool(self.places or self.contacts or self.offices or self.members)
 
     def humans(self) -> Collection[Human]:
         """Everybody who holds something, each once."""
@@ -147,10 +154,11 @@ class Plan:
 
     def in_turns(self) -> Iterator[Plan]:
         """The same as a chain of short plans, so that others can act in between: places first, seats last."""
-        for part in ("places", "offices", "members"):
+        parts = ("places", "contacts", "offices", "members")
+        none: dict[str, Any] = dict.fromkeys(parts, ())
+        for part in parts:
             every = getattr(self, part)
             for start in range(0, len(every), TURN):
-                none: dict[str, Any] = {"places": (), "offices": (), "members": ()}
                 yield replace(self, **none | {part: every[start : start + TURN]})
 
     def administrators(self, today: date) -> list[Office]:

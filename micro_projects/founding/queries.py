@@ -112,7 +112,13 @@ def planned(
     told: Mapping[str, str] | None = None,
 ) -> tuple[Plan, int]:
     """What a workbook would found or add here, and how many of its offices and seats are held already."""
-    known = {key: place.code for key, place in places.by_names().items()}
+    there = places.by_names()
+    known = {key: place.code for key, place in there.items()}
     today = now.astimezone(ZONE).date()
     plan = reading.read(sheets.rows(book, told), known, today, district=district, term=term)
-    return without_what_is_there(plan)
+    other = [
+        one
+        for one in plan.contacts
+        if one.address not in ("", there[one.key].address) or one.phone not in ("", there[one.key].phone)
+    ]
+    return without_what_is_there(replace(plan, contacts=other))

@@ -74,6 +74,7 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
         sorted(faults, key=lambda one: (order.get(one.sheet, 0), one.line)),
         rows.lists,
         rows.unread,
+        tree.contacts,
     )
 
 

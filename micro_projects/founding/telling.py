@@ -55,6 +55,9 @@ def made(plan: Plan) -> list[tuple[str, str]]:
     said = [(_("区"), _named(plan.of_level("district")))]
     said += [(name, f"{len(places)}{_('：')}{_named(places)}") for name, places in rows[:2] if places]
     said += [(name, str(len(places))) for name, places in rows[2:] if places]
+    if plan.contacts:
+        told = (f"{one.name}{_('：')}{f'{one.address} {one.phone}'.strip()}" for one in plan.contacts)
+        said.append((_("地址、电话改为"), "、".join(told)))
     if plan.offices:
         said.append((_("任职"), f"{len(plan.offices)}{_('：')}{_offices(plan)}"))
     if plan.members:

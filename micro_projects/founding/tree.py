@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
@@ -44,6 +45,8 @@ class Tree:
         self.faults: list[Remark] = []
         self.odd: list[Remark] = []
         """Codes that could not be used."""
+        self.contacts: list[NewPlace] = []
+        """Communities that are there, with the address and telephone that the file gives them."""
         self._at: dict[Key, int] = {}
         self._taken = {code: key for key, code in reversed(self.codes.items())}
         self._homes: dict[str, dict[Key, int]] = {}
@@ -69,6 +72,7 @@ class Tree:
         """Every row of a list of places; a blank cell means the one above."""
         street, community = "", ""
         grids: dict[Key, list[Line]] = {}
+        there = {key: NewPlace(key, code, "") for key, code in self.codes.items() if len(key) == 3}
         for row in lines:
             cells = row.cells
             if cells.get("subdistrict") and cells["subdistrict"] != street:
@@ -84,7 +88,16 @@ class Tree:
             self.add(key, code, cells.get("address", ""), cells.get("phone", ""))
             if len(key) == 4:
                 grids.setdefault(key[:3], []).append(row)
+            elif key in there:
+                there[key] = replace(
+                    there[key], address=cells.get("address", ""), phone=cells.get("phone", "")
+                )
         self.new = [_reached(one, grids[one.key]) if one.key in grids else one for one in self.new]
+        every = Counter[Key](key[:3] for key in self.codes if len(key) == 4)
+        whole = {
+            key: rows for key, rows in grids.items() if len(rows) == every[key]
+        }  # some speak for no community
+        self.contacts = [_reached(one, whole.get(key, ())) for key, one in there.items()]
 
     def _meant(self, key: Key, below: Iterable[str]) -> Key:
         """The place these names lead to: one that is there is also known by its short name, or by its office's."""

@@ -11,6 +11,8 @@ from openpyxl import Workbook
 from makers import counter
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
+from micro_projects.community.places import queries as places
+from support.first_day import workbook
 
 pytestmark = pytest.mark.founded
 
@@ -56,3 +58,24 @@ def test_a_longer_term_is_named_and_not_counted_as_there(inside, clock, founded,
     assert "任期登记到2026-12-31为止，不照这份表格延长" in page
     assert "个任职和席位已经登记过" not in page
     assert "/people/add/confirm" in bring(visits, "2027.1.1-2029.12.31")
+
+
+@pytest.mark.parametrize(("row", "taken"), [("its own", True), ("every grid", True), ("a new grid", False)])
+def test_a_community_has_the_address_that_a_later_workbook_gives_it(inside, clock, founded, row, taken):
+    visits, phone = Visits(inside, clock), places.place("FT-LH").phone
+    every = [grid.name for grid in places.grids(founded.community)]
+    grids = {"its own": [""], "every grid": every, "a new grid": ["第99网格"]}[row]
+    rows = [("福田坊街道", "莲花社区", grid, "新洲路 99 号") for grid in grids]
+    file = workbook({"辖区": [("街道", "社区", "网格", "地址"), *rows]})
+
+    def looked_at() -> str:
+        return visits.sends("admin", "/people/add", 200, file=(BytesIO(file), "a.xlsx"))
+
+    page = looked_at()
+    assert ("莲花社区：新洲路 99 号" in page) == taken  # a new grid's own address is not its community's
+    visits.sends(
+        "admin", "/people/add/confirm", token=re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
+    )
+    home = visits.sees("", "/c/FT-LH")
+    assert ("新洲路 99 号" in home, phone in home) == (taken, True)
+    assert "没有需要添加的" in looked_at()
