@@ -1,0 +1,37 @@
+"""Objectors whom an earlier release entered are found by the clock that forgets strangers."""
+
+from __future__ import annotations
+
+import pytest
+import sqlalchemy as sa
+
+from micro_projects import migrating
+from support.old_rows import old_rows
+
+pytestmark = pytest.mark.each_database
+STRANGER, MARKED, RESIDENT, SIGNED_IN = 1, 2, 3, 4
+
+
+def marked(engine: sa.Engine) -> list[int]:
+    with engine.connect() as connection:
+        query = "SELECT person_id FROM person_secret WHERE kind = 'objector' ORDER BY person_id"
+        return list(connection.scalars(sa.text(query)))
+
+
+def test_who_was_entered_and_stands_on_no_roll_is_marked_once(databases, database_kind) -> None:
+    engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
+    migrating.upgrade(engine, "0037")
+    with old_rows(engine) as rows:
+        rows.put("place", id=1, level="community", path="QH/")
+        for person in (STRANGER, MARKED, RESIDENT, SIGNED_IN):
+            rows.put("person", id=person, token=str(person))
+        rows.put("person_secret", person_id=MARKED, kind="objector", ciphertext=b"sealed")
+        rows.put("roll_entry", id=1, person_id=RESIDENT)
+        for number, person in enumerate((STRANGER, STRANGER, MARKED, RESIDENT, SIGNED_IN), 1):
+            said = {"channel": "web" if person == SIGNED_IN else "letter", "standing": "affected"}
+            own = {"id": number, "number": number, "code": str(number), "person_id": person}
+            rows.put("objection", **own, **said, state="withdrawn", office="officer", level=0)
+    migrating.upgrade(engine)
+    assert marked(engine) == [STRANGER, MARKED]
+    migrating.downgrade(engine, "0037")
+    assert marked(engine) == [MARKED]
