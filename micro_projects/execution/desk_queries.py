@@ -47,6 +47,9 @@ from micro_projects.kernel.desk import MOST
 from micro_projects.statements import built_once, in_or_below, starts_with
 
 OFFICES = frozenset({"worker", "officer", "finance"})
+APART = """contract inspect verify vary_officer replace_finance verify_payment release_payment
+cosign reinspect accept answer_account decide_account""".split()
+"""What is refused to whoever has an interest (`parties.require_apart`)."""
 
 
 class Row(NamedTuple):
@@ -96,7 +99,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
             or_(Wait.what != "request_acceptance", ~unfinished),
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
             or_(Wait.what != "decide_account", ~_took_part(actor.id)),
-            or_(Wait.what.not_in(("answer_account", "decide_account")), ~_has_interest(actor.id)),
+            or_(Wait.what.not_in(APART), ~_has_interest(actor.id)),
         )
     )
     if "finance" not in actor.roles:

@@ -14,7 +14,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
-from micro_projects.execution.project import queries, refusals, rules, waiting
+from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
@@ -46,6 +46,7 @@ def award_stands(project: Project, now: datetime) -> None:
 def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], now: datetime) -> Contract:
     """Sign: at most what was awarded, milestones that make one whole, a plan within the contract."""
     permit(by, "project.contract", project.place_id, project.path)
+    parties.require_apart(by, project)
     notice_actions.require_gate(project.ref, "E1", now)
     award, pack = found(queries.award(project.id), refusals.NO_AWARD), pack_of(project)
     require_may_sign(award, now)

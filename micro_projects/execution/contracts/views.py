@@ -15,7 +15,7 @@ from micro_projects.execution.contracts import queries as contract_queries
 from micro_projects.execution.contracts import template as contract_template
 from micro_projects.execution.contracts.form import ContractForm
 from micro_projects.execution.contracts.queries import Basis
-from micro_projects.execution.project import actions, queries, refusals
+from micro_projects.execution.project import actions, parties, queries, refusals
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer
 from micro_projects.execution.project.forms import Confirm, Reason, Suspend
@@ -71,6 +71,7 @@ def contract_text(code: str) -> Any:
     """What was typed as a contract on paper, to be signed; nothing is kept."""
     project = queries.project(code)
     require(may(me(), "project.contract", project.place_id, project.path), NOT_ALLOWED)
+    parties.require_apart(me(), project)
     basis = found(contract_queries.basis(project), refusals.NO_AWARD)
     form = _form(project, basis)
     contract_actions.require_may_sign(basis.award, now())

@@ -127,3 +127,25 @@ def test_a_fault_that_a_resident_named_is_waited_for_after_the_account(
     [tail] = re.findall(r'/impressions/[^"]+/answer', pages.opens("worker1", "/acceptance").html)
     pages.press("worker1", tail, text="本周装灯")
     assert pages.waits() == []
+
+
+def test_who_is_tied_to_the_firm_does_not_sign_its_contract(works: Works, pages: ProjectPages) -> None:
+    tied(works.born().registered().procuring().quoted().awarded(), "officer2")
+    assert "有利害关系" in pages.press("officer2", "/contract", 403)
+    pages.press("officer", "/contract")
+    assert works.project.state == "contracted"
+
+
+@pytest.mark.each_database
+def test_nor_finds_on_the_desk_what_would_be_refused(works: Works) -> None:
+    def desk(login: str) -> set[str]:
+        return {row.what for row in desk_queries.waiting_for(works.as_(login))}
+
+    works.born().registered().procuring().quoted().awarded()
+    for login in ("officer2", "worker2"):
+        tied(works, login)
+    assert (desk("officer"), desk("officer2")) == ({"contract"}, set())
+    works.contracted().requested("advance", 4_000)
+    assert (desk("worker1"), desk("worker2")) == ({"start", "verify_payment"}, {"start"})
+    works.executing().verified(1, 2).asked_to_accept().looked_at()
+    assert (desk("officer"), desk("officer2")) == ({"accept"}, set())
