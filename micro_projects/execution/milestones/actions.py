@@ -174,7 +174,7 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
     """E2: a local month in words and figures, drafted from what is kept; silence is told as such."""
     permit(by, "project.disclose_progress", project.place_id, project.path)
     contract = queries.contract(project.id)
-    if contract is None or project.state not in rules.REPORTED:
+    if contract is None or project.state not in rules.REPORTED or queries.stood_accepted(project.id, end):
         return
     balances = ledger.balances(project.id)
     paid = balances.get("paid", ZERO) + balances.get("retention", ZERO)

@@ -309,6 +309,15 @@ def _acceptance(project_id: int) -> Select[Acceptance]:
     return query.order_by(Acceptance.number.desc()).limit(1)
 
 
+def stood_accepted(project_id: int, at: datetime) -> bool:
+    """Whether the work was accepted just before an instant, whatever an objection undid since."""
+    query = select(Acceptance.confirmed_at).where(
+        Acceptance.project_id == project_id, Acceptance.requested_at < at
+    )
+    confirmed = db.session.scalar(query.order_by(Acceptance.number.desc()).limit(1))
+    return confirmed is not None and confirmed < at
+
+
 def first_asked(project_id: int) -> datetime:
     """When acceptance was asked for the first time."""
     query = select(func.min(Acceptance.requested_at)).where(Acceptance.project_id == project_id)

@@ -7,17 +7,20 @@ import json
 from pathlib import Path
 
 import pytest
+import sqlalchemy as sa
 
 from makers.objecting import Objecting, newest
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from makers.warranty import firm
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution import checks
 from micro_projects.execution.firms import records
 from micro_projects.execution.funds import checks as ledger_checks
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.settlement import reply_actions
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import queries as flag_queries
@@ -107,3 +110,16 @@ def test_the_acceptance_counts_as_one_that_failed(works: Works) -> None:
     works.accepted()
     assert records.records([firm(works, 1).id])[firm(works, 1).id].failed == 1
     assert [one.failed for one in flag_queries.projects([places.place("FT-LH").path], {})] == [1]
+
+
+def test_no_progress_is_told_of_months_at_whose_end_the_work_stood_accepted(works: Works) -> None:
+    def months() -> int:
+        return db.session.scalar(sa.select(sa.func.count()).where(Notice.kind == "E2")) or 0
+
+    drafted(works).pass_days(62)
+    before = months()
+    sent_back(works)
+    works.pass_days(0.01)
+    assert months() == before
+    works.pass_days(31)
+    assert months() > before
