@@ -79,6 +79,8 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
             contract_actions.award_stands(project, now)
     elif kind == "E3" and project.state == "accepted":
         settlement_actions.begin_settling(by, project, now)
+    elif kind == "E3" and project.state == "settling" and not waiting.is_open(project, "settle"):
+        waiting.begin(project, "settle", "finance", now)  # it rested while the corrected notice hung
     elif kind == "E6":
         variation_actions.variation_stands(project, by, now)
     elif kind == "E7":

@@ -296,6 +296,7 @@ def _finance(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     ]
     if whole.project.state == "settling":
         blocked = (_("还有%(n)d笔请款没有办完。", n=len(seen.payments)),) if seen.payments else ()
+        blocked = blocked if seen.released("E3", now) else (_("验收公示还没有结束。"),)
         made.append(Offer(_("办理决算"), _at(seen, "settle"), blocked))
     ending = whole.termination
     if ending and ending.contract_id and ending.closed_at is None:

@@ -156,11 +156,12 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
     if not MACHINE.can(project.state, "accept_again") or not is_of_the_last(notice, project):
         return
     last = found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
+    waiting.meet(project, "settle", now)
     if outcome == "fact":
         _post(by, project, last, now, notice)
         return
     take(project, "return_to_rectify" if outcome == "substance" else "accept_again", by=by, at=now)
-    for what in ("settle", "reply_account", "answer_account", "decide_account"):
+    for what in ("reply_account", "answer_account", "decide_account"):
         waiting.meet(project, what, now)
     photos = (last.before_file_id, last.after_file_id)
     again = _begin(project, last.requested_by, last.text, photos, now, outcome)

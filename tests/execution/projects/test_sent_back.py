@@ -19,6 +19,7 @@ from micro_projects.execution import checks
 from micro_projects.execution.firms import records
 from micro_projects.execution.funds import checks as ledger_checks
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.project import queries
 from micro_projects.execution.settlement import reply_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -123,3 +124,15 @@ def test_no_progress_is_told_of_months_at_whose_end_the_work_stood_accepted(work
     assert months() == before
     works.pass_days(31)
     assert months() > before
+
+
+def test_finance_is_not_late_while_a_corrected_notice_hangs(works: Works, pages: ProjectPages) -> None:
+    drafted(works)
+    pages.press("contractor1", "/account/agree")
+    sent_back(works, "fact")
+    assert pages.waits() == []
+    assert "验收公示还没有结束" in pages.read("finance")
+    works.pass_days(14)
+    (wait,) = queries.waits(works.project.id)
+    assert (wait.what, wait.overdue_at) == ("settle", None)
+    pages.press("finance", "/settle", text="账目核对一致")
