@@ -105,7 +105,7 @@ def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
     permit(by, "library.copy", cycle.place_id, cycle.path)
     source = queries.source(past.project_id)
     problem = source.text.problem if source.text else ""
-    cost = min(past.cost, cycle.pack.cap(past.kind))
+    cost = min(past.spent, cycle.pack.cap(past.kind))
     words = Text(past.title, problem, past.wish, "", "", past.kind, cost)
     made = proposal_actions.draft(by, cycle, words, now)
     made.copied_from_id = past.project_id

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from datetime import date, datetime
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer, func, select
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.execution.project.models import AdvanceOwed, Settlement
 from micro_projects.extensions import Base, guard, never_deleted
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 
 
 class PastProject(Base):
@@ -51,6 +52,20 @@ class PastProject(Base):
     lesson: Mapped[str]
     """What others can learn from it; empty until a worker wrote it."""
     listed_at: Mapped[datetime]
+    owed_back: Mapped[Money | None] = column_property(
+        select(func.sum(AdvanceOwed.amount))
+        .join(Settlement, Settlement.project_id == AdvanceOwed.project_id)
+        .where(AdvanceOwed.project_id == project_id)
+        .where(AdvanceOwed.returned_at.is_(None) | (AdvanceOwed.returned_at > Settlement.at))
+        .correlate_except(AdvanceOwed, Settlement)
+        .scalar_subquery()
+    )
+    """What of `cost` replaced firms still had to pay back when the account was closed."""
+
+    @property
+    def spent(self) -> Money:
+        """What the work really cost: an advance that no work earned bought nothing."""
+        return self.cost - (self.owed_back or ZERO)
 
 
 class PastTerm(Base):

@@ -109,7 +109,7 @@ def alike(title: str, wish: str, kind: str, path: str) -> list[Past]:
 
 def _past(one: Listed) -> Past:
     row = one.past
-    return Past(one.code, row.title, row.unit, row.quantity, row.cost, row.path, row.in_use_on.year)
+    return Past(one.code, row.title, row.unit, row.quantity, row.spent, row.path, row.in_use_on.year)
 
 
 def _candidates(mine: dict[str, float], kind: str, place_id: int | None) -> dict[int, Listed]:

@@ -13,6 +13,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 
 if TYPE_CHECKING:
+    from makers.project_pages import ProjectPages
     from makers.projects import Works
 
 pytestmark = pytest.mark.founded
@@ -29,3 +30,20 @@ def test_the_library_counts_it_in_what_the_project_cost(works: Works) -> None:
     balances = ledger.balances(works.project.id)
     assert balances["paid"] + balances["retention"] == Money.yuan(14_000)
     assert "实际花了¥14,000.00" in Visits(works.app, works.clock).sees("", f"/library/{works.code}")
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("back_in_time", [True, False])
+def test_an_advance_that_bought_nothing_is_no_part_of_it(
+    works: Works, pages: ProjectPages, back_in_time: bool
+) -> None:
+    works.to_execution().paid("advance", 4_000).replaced()
+    if back_in_time:
+        pages.press("finance", "/reclaim")
+    pages.next_firm("contractor1", 11_000)
+    works.verified(1).accepted().paid("milestone", 11_000, 1).settled().pass_days(1)
+    visits = Visits(works.app, works.clock)
+    assert "实际花了¥11,000.00" in visits.sees("", f"/library/{works.code}")
+    if not back_in_time:
+        pages.press("finance", "/reclaim")
+    assert "¥11,000.00" in visits.sees("", "/library")
