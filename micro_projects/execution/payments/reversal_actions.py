@@ -35,6 +35,14 @@ REVERSED = {
     "bank": N_("项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回，钱还要付给承接单位。"),
     "mistake": N_("项目%(code)s“%(title)s”第%(number)d号付款%(amount)s付错了，对方已退回，已冲回。"),
 }
+REVERSED_NET = {
+    "bank": N_(
+        "项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，连同暂扣的质保金%(withheld)s已冲回，钱还要付给承接单位。"
+    ),
+    "mistake": N_(
+        "项目%(code)s“%(title)s”第%(number)d号付款%(amount)s付错了，对方已退回，连同暂扣的质保金%(withheld)s已冲回。"
+    ),
+}
 TO_POOL = N_("项目%(code)s“%(title)s”决算后冲回的%(amount)s不用再付，退回资金池。")
 
 
@@ -97,6 +105,9 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     waiting.meet(project, "confirm_reversal", now, request.id)
     known = {"code": project.code, "title": project.title, "amount": request.amount}
     words = say(REVERSED[made.cause], **known, number=request.number)
+    if request.withheld:
+        net = {**known, "amount": request.amount - request.withheld}
+        words = say(REVERSED_NET[made.cause], **net, number=request.number, withheld=request.withheld)
     funds.reverse(
         by,
         project.subject,
