@@ -181,3 +181,17 @@ def test_the_account_of_a_firm_that_only_mends_here_is_checked(bank: Bank) -> No
     assert check in people.opens("finance", "/desk").html
     people.presses("finance", check, "/account", heard=NUMBERS[2], called="0755-83001234")
     assert list(queries.live_accounts(contractor=firm(bank, 2).id)) == ["confirmed"]
+
+
+def test_an_account_in_the_former_name_is_not_said_to_be_in_use(bank: Bank) -> None:
+    bank.paid_advance()
+    visits, new, at = Visits(bank.app, bank.clock), "青禾建设有限公司", f"/contractors/{credit(1)}/account"
+    visits.sends("contractor1", "/contractor/account", holder=name(1), bank=BANK, number=NUMBERS[2])
+    assert "正在使用的账户" in visits.sees("finance", at)
+    with act() as now:
+        firm_actions.register_contractor(bank.as_("contractor1"), bank.firm(1, name=new), now)
+    visits.sends("contractor1", "/contractor/account", holder=new, bank=BANK, number=NUMBERS[1])
+    page = visits.sees("finance", at)
+    assert "正在使用的账户" not in page
+    assert "原来的账户（已经不能用）" in page
+    assert "照常使用" not in visits.sees("finance", f"{at}/refuse")

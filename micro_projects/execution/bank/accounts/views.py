@@ -16,6 +16,7 @@ from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import Account, CalledBack
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
 from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.models import Contractor
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me
@@ -23,6 +24,10 @@ from micro_projects.web.acting import me
 
 def _details(form: Account) -> Details:
     return Details(form.number.data or "", form.bank.data or "", form.bank_code.data or "")
+
+
+def _can_be_paid(firm: Contractor) -> bool:
+    return "confirmed" in account_queries.counting(firm.name, contractor=firm.id)
 
 
 @bp.route("/contractor/account", methods=["GET", "POST"])
@@ -74,6 +79,7 @@ def check_account(credit_code: str) -> Any:
         live=live,
         waiting=account,
         known=known,
+        outdated=not _can_be_paid(firm.firm),
     )
 
 
@@ -86,7 +92,9 @@ def refuse_account(credit_code: str) -> Any:
         firm,
         queries.live_accounts(contractor=firm.firm.id).get("entered"),
         url_for("bank.check_account", credit_code=credit_code),
-        lede=_("这个账户不会用来付款。以前核实过的账户照常使用。"),
+        lede=_("这个账户不会用来付款。以前核实过的账户照常使用。")
+        if _can_be_paid(firm.firm)
+        else _("这个账户不会用来付款。"),
         above=(firm.firm.name, url_for("projects.contractor", credit_code=credit_code)),
     )
 
