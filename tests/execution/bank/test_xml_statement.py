@@ -159,3 +159,10 @@ def test_a_statement_begins_no_later_than_its_first_line() -> None:
     late = b"<FrToDt><FrDtTm>2026-04-01T00:00:00</FrDtTm></FrToDt><Acct>"
     read = only(camt(entry()).replace(b"<Acct>", late))
     assert (read.since, read.until) == (date(2026, 3, 5), date(2026, 3, 31))
+
+
+@pytest.mark.parametrize("day", ["0001-01-01", "1900-01-01", "1970-01-01"])
+def test_a_placeholder_for_its_first_day_says_nothing(day: str) -> None:
+    none = f"<FrToDt><FrDtTm>{day}T00:00:00</FrDtTm></FrToDt><Acct>".encode()
+    read = only(camt(entry()).replace(b"<Acct>", none))
+    assert (read.since, read.until) == (date(2026, 3, 5), date(2026, 3, 31))

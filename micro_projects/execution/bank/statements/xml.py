@@ -91,7 +91,8 @@ def _statement(of: Element, lines: list[Line]) -> Statement:
         raise _Wrong(of, NO_BALANCE if opening is closing else NO_OPENING if opening is None else NO_CLOSING)
     days = [line.on for line in lines]
     ends = _day(closing, "Dt/Dt", "Dt/DtTm")
-    since = _day(of, "FrToDt/FrDtTm") if of.said("FrToDt/FrDtTm") else ends
+    unsaid = re.match(r"$|[01]\d{3}-", of.said("FrToDt/FrDtTm"))  # before 2000: a placeholder
+    since = ends if unsaid else _day(of, "FrToDt/FrDtTm")
     return Statement(
         tuple(sorted(lines, key=lambda line: line.on)),
         _amount(opening),
