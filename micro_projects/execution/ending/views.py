@@ -23,15 +23,18 @@ from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.machine import MACHINE
+from micro_projects.execution.project.models import Contractor, Project
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import forms as settlement_forms
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.page import account_of, standing
+from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.show import ZONE
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.route("/projects/<code>/settle", methods=["GET", "POST"])
@@ -167,20 +170,49 @@ def terminate(code: str) -> Any:
 @bp.route("/projects/<code>/reclaim", methods=["GET", "POST"])
 @allow("project.record_reclaim")
 def record_reclaim(code: str) -> Any:
-    """The advance came back."""
-    project, form = queries.project(code), Confirm()
-    replaced = payment_queries.advance_owed(project.id) is not None
-    record = advance_actions.record_advance if replaced else termination_actions.record_reclaim
+    """An advance came back: that one which the page named, or finance chose."""
+    project, form = queries.project(code), settlement_forms.Reclaimed()
+    owed = _advances_owed(project)
+    shows(str(list(owed)))
+    form.contract.choices = [SelectChoice(key, words) for key, words in owed.items()]
+    lede = _("款项到账后登记，立即退回出钱的各方并公开。")
+    if len(owed) < 2:
+        del form.contract
+    if len(owed) == 1:
+        lede = _("%(advance)s到账后登记，立即退回出钱的各方并公开。", advance=next(iter(owed.values())))
+
+    def do(at: datetime) -> None:
+        require_unchanged(str(list(_advances_owed(project))))
+        which = form.contract.data if len(owed) > 1 else next(iter(owed), 0)
+        if payment_queries.advance_owed(project.id, which):
+            advance_actions.record_advance(me(), project, at, which)
+        else:
+            termination_actions.record_reclaim(me(), project, at)
+
     return answer(
         project,
         "project.record_reclaim",
         form,
-        lambda at: record(me(), project, at),
+        do,
         title=_("登记收回的预付款"),
-        states=() if replaced else ("terminated",),
-        lede=_("款项到账后登记，立即退回出钱的各方并公开。"),
+        states=() if owed else ("terminated",),
+        lede=lede,
         label=_("已到账"),
     )
+
+
+def _advances_owed(project: Project) -> dict[int, str]:
+    """By contract, in words: of firms that were replaced, and of the one whose project was terminated."""
+    ending, owed = queries.termination(project.id), {}
+    last = ending.reclaim if ending and ending.reclaimed_at is None else None
+    for one in queries.contracts(project.id):
+        replaced = payment_queries.advance_owed(project.id, one.id)
+        if amount := replaced.amount if replaced else None if one.ended_at else last:
+            firm = db.session.get_one(Contractor, one.contractor_id).name
+            owed[one.id] = _(
+                "%(firm)s的%(amount)s（合同%(number)s）", firm=firm, amount=amount, number=one.number
+            )
+    return owed
 
 
 @bp.get("/projects/<code>/warranty")

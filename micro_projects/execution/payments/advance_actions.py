@@ -50,10 +50,10 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
     inbox.send([queries.firm_person(contract.contractor_id)], words, url(project), now)
 
 
-def record_advance(by: Actor, project: Project, now: datetime) -> None:
+def record_advance(by: Actor, project: Project, now: datetime, contract_id: int | None = None) -> None:
     """Finance records that it came back; it goes to where the project's money came from."""
     permit(by, "project.record_reclaim", project.place_id, project.path)
-    owed = found(payment_queries.advance_owed(project.id), refusals.NOTHING_TO_RECLAIM)
+    owed = found(payment_queries.advance_owed(project.id, contract_id), refusals.NOTHING_TO_RECLAIM)
     owed.returned_at, owed.recorded_by = now, by.id
     db.session.flush()
     journal.write(by, "project.record_advance", project.ref, now, contract=owed.contract_id)

@@ -125,9 +125,11 @@ def payables(contract_id: int) -> Sequence[tuple[Milestone, Money]]:
     ]
 
 
-def advance_owed(project_id: int) -> AdvanceOwed | None:
-    """The unearned advance that a replaced firm still has; the oldest, when two were replaced."""
+def advance_owed(project_id: int, contract_id: int | None = None) -> AdvanceOwed | None:
+    """The unearned advance that a replaced firm still has: under that contract, else the oldest."""
     query = select(AdvanceOwed).where(AdvanceOwed.project_id == project_id, AdvanceOwed.returned_at.is_(None))
+    if contract_id is not None:
+        query = query.where(AdvanceOwed.contract_id == contract_id)
     return db.session.scalar(query.order_by(AdvanceOwed.contract_id).limit(1))
 
 

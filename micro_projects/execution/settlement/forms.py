@@ -133,6 +133,12 @@ class Side(Form):
     )
 
 
+class Reclaimed(Form):
+    """Which advance came back; asked only where several are owed."""
+
+    contract = RadioField(_l("到账的是哪一笔"), [chosen()], coerce=int)
+
+
 class Mend(Form):
     """A defect for another firm."""
 

@@ -8,6 +8,7 @@ import pytest
 
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from makers.visits import Visits
 from micro_projects.community.journal.actions import move
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import actions as payment_actions
@@ -152,3 +153,24 @@ def test_retention_that_an_earlier_release_let_be_overpaid_can_be_reversed(
         db.session.flush()
         move(first, PAYMENT, "reverse", by=finance, at=now)
     pages.press("finance", "/payments/4/reverse", cause="mistake", reason="多付了")
+
+
+def test_finance_says_whose_advance_came_back(works: Works, pages: ProjectPages) -> None:
+    """The replaced firm owes ¥4,000 and is silent; the next owes ¥2,000 at the termination, and pays."""
+    works.to_execution().paid("advance", 4_000).replaced()
+    with act() as now:
+        rest = ("余下的工作", now + timedelta(days=1), now)
+        procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
+    works.quoted(contractor1=12_000).awarded().contracted(amount=12_000, advance=2_000)
+    works.paid("advance", 2_000, invoice="A2").terminating()
+    pages.press("officer", "/terminate")
+    visits, (first, last) = Visits(works.app, works.clock), queries.contracts(works.project.id)
+    tab = visits.opens("finance", f"/projects/{works.code}/reclaim")
+    pages.press("finance", "/reclaim", 422)
+    pages.press("finance", "/reclaim", contract=last.id)
+    assert ledger.total(works.project.id, "reclaim") == Money.yuan(2_000)
+    page = visits.presses("finance", tab, "/reclaim", 409, contract=last.id)
+    assert "¥4,000.00" in page.text
+    assert [(one.what, one.ref_id) for one in queries.waits(works.project.id)] == [("reclaim", first.id)]
+    pages.press("finance", "/reclaim")
+    assert ledger.total(works.project.id, "reclaim") == Money.yuan(6_000)
