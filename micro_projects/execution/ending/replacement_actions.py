@@ -17,7 +17,13 @@ from micro_projects.execution.procurement.award_actions import cancel_award
 from micro_projects.execution.project import parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, take
-from micro_projects.execution.project.letters import FIRM_KEPT, TO_ASK_REST, TO_SAY_ITS_SIDE_FIRST, url
+from micro_projects.execution.project.letters import (
+    CONTRACT_ENDED,
+    FIRM_KEPT,
+    TO_ASK_REST,
+    TO_SAY_ITS_SIDE_FIRST,
+    url,
+)
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project, Termination
 from micro_projects.execution.settlement import rules as settlement_rules
@@ -94,6 +100,8 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
             move(milestone, MILESTONE, "drop", by=by, at=now)
     contract.ended_at, contract.ended_reason = now, made.reason
     waiting.meet_all(project, now)
+    firm = queries.firm_person(contract.contractor_id)
+    inbox.send([firm], say(CONTRACT_ENDED, title=project.title), url(project), now)
     advance_actions.ask_back(project, contract, now)
     let_ask(project, contract, owed(contract), now, TO_ASK_REST)
     award = queries.award(project.id)

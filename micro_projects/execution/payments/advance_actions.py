@@ -10,7 +10,7 @@ from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.letters import TO_PAY_BACK, url
+from micro_projects.execution.project.letters import TO_PAY_BACK_REPLACED, url
 from micro_projects.execution.project.models import AdvanceOwed, Contract, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -46,7 +46,7 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
         )
     )
     waiting.begin(project, "reclaim", "contractor", now, due=due, ref_id=contract.id)
-    words = say(TO_PAY_BACK, title=project.title, amount=owed, at=due)
+    words = say(TO_PAY_BACK_REPLACED, title=project.title, amount=owed, at=due)
     inbox.send([queries.firm_person(contract.contractor_id)], words, url(project), now)
 
 

@@ -48,6 +48,8 @@ TO_SAY_ITS_SIDE = N_("有人提请终止项目“%(title)s”，您的单位可�
 TO_SAY_ITS_SIDE_FIRST = N_(
     "有人提请更换项目“%(title)s”的承接单位，您的单位可以在%(at)s前说明情况，财务决定前会看到。"
 )
+CONTRACT_ENDED = N_("项目“%(title)s”换了承接单位，您单位的合同到此为止，没有做完的工作请不要再做。")
+TO_PAY_BACK_REPLACED = N_("项目“%(title)s”换了承接单位。您的单位没有挣得的预付款%(amount)s请在%(at)s前退回。")
 TO_ASK_REST = N_(
     "项目“%(title)s”换了承接单位。您的单位已经核实的工作还有%(amount)s没有付，请在%(at)s前请款。"
 )

@@ -174,3 +174,18 @@ def test_finance_says_whose_advance_came_back(works: Works, pages: ProjectPages)
     assert [(one.what, one.ref_id) for one in queries.waits(works.project.id)] == [("reclaim", first.id)]
     pages.press("finance", "/reclaim")
     assert ledger.total(works.project.id, "reclaim") == Money.yuan(6_000)
+
+
+@pytest.mark.parametrize("advanced", [True, False])
+def test_a_replaced_firm_hears_that_its_contract_ended_and_not_the_project(
+    works: Works, pages: ProjectPages, advanced: bool
+) -> None:
+    works.to_execution()
+    if advanced:
+        works.paid("advance", 4_000)
+    works.replaced()
+    letters = pages.letters("contractor1")
+    assert "”已终止" not in letters
+    assert "换了承接单位" in letters
+    assert "请不要再做" in letters
+    assert ("没有挣得的预付款¥4,000.00" in letters) is advanced
