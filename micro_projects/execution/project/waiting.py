@@ -95,8 +95,8 @@ def meet(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:
 
 
 def meet_all(project: Project, now: datetime) -> None:
-    """Nothing is waited for any more, but what firms may ask for or have to pay back, and answers to residents."""
-    stays = (*OF_FIRMS, "answer_impression")
+    """Nothing is waited for any more, but what firms may ask for, pay back or mend, and answers to residents."""
+    stays = (*OF_FIRMS, "mend", "answer_impression")
     open_ = (Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.not_in(stays))
     db.session.execute(update(Wait).where(*open_).values(met_at=now))
 

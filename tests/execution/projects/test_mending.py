@@ -123,3 +123,19 @@ def test_no_mending_is_paid_out_of_another_contracts_retention(works: Works, pag
     with act() as now:
         confirm_reversal(works.as_("officer"), works.project, payment(works.project.id, 3), now)
     assert "质保金账上只有¥0.00" in carries(works, "finance", "release", status=409)
+
+
+def test_a_mending_ordered_before_the_account_is_waited_for_after_it(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.registered(1, 2).born().procuring().quoted(contractor2=16_000).awarded("contractor2").contracted()
+    works.born().procuring().quoted().awarded().contracted().executing().paid("advance", 4_000)
+    works.verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2)
+    left_unmended(works)
+    given_to(pages, 2, 100)
+    works.pass_days(20)
+    pages.press("finance", "/settle", text="账目核对一致")
+    assert "mend" in pages.waits()
+    works.pass_days(75)
+    assert "mend" not in pages.waits()
+    assert "不再从质保金里留出" in pages.letters("contractor2")
