@@ -16,7 +16,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.statements import built_once, in_or_below
-from micro_projects.supervision.evaluations.models import EvaluationAsked, EvaluationMark
+from micro_projects.supervision.evaluations.models import EvaluationAsked
+from micro_projects.supervision.evaluations.queries import is_silent
 
 ANSWER = N_("抽签抽到了您：项目“%(project)s”把问题解决了吗？")
 HELP = N_("项目“%(project)s”的评价：还有%(silent)d人没回答，可以打电话、送问卷")
@@ -57,22 +58,13 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _silent(now: datetime) -> Select[str, str, datetime, int]:
-    answered = (
-        select(EvaluationMark.entry_id)
-        .where(
-            EvaluationMark.evaluation_id == EvaluationAsked.evaluation_id,
-            EvaluationMark.entry_id == EvaluationAsked.entry_id,
-        )
-        .exists()
-    )
     return (
         select(SubjectRow.code, Project.title, Evaluation.closes_at, func.count())
         .select_from(EvaluationAsked)
         .join(Evaluation, Evaluation.id == EvaluationAsked.evaluation_id)
         .join(Project, Project.id == Evaluation.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .where(Evaluation.closed_at.is_(None), Evaluation.closes_at > now, ~answered)
-        .where(EvaluationAsked.declined_at.is_(None))
+        .where(Evaluation.closed_at.is_(None), Evaluation.closes_at > now, is_silent())
         .group_by(SubjectRow.code, Project.title, Evaluation.closes_at)
         .order_by(Evaluation.closes_at, SubjectRow.code)
         .limit(MOST)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import Select, case, func, or_, select
+from sqlalchemy import ColumnElement, Select, case, exists, func, or_, select
 
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.places import map_queries
@@ -162,7 +162,11 @@ class Line(NamedTuple):
 
 def lines(evaluation_id: int) -> list[Line]:
     """Everybody who was asked, in order: one statement."""
-    query = (
+    return [Line(*row) for row in db.session.execute(_lines(evaluation_id))]
+
+
+def _lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
+    return (
         select(
             EvaluationAsked,
             RollEntry.person_id,
@@ -182,12 +186,30 @@ def lines(evaluation_id: int) -> list[Line]:
         .where(EvaluationAsked.evaluation_id == evaluation_id)
         .order_by(EvaluationAsked.rank)
     )
-    return [Line(*row) for row in db.session.execute(query)]
 
 
 def silent(evaluation_id: int) -> list[Line]:
-    """Those who have neither answered nor said that they do not want to."""
-    return [one for one in lines(evaluation_id) if one.channel is None and one.asked.declined_at is None]
+    """Those whose answer is still waited for."""
+    return [Line(*row) for row in db.session.execute(_lines(evaluation_id).where(is_silent()))]
+
+
+def is_silent() -> ColumnElement[bool]:
+    """Of somebody asked: they have neither answered nor said that they do not want to, and are still on the roll."""
+    mark, then, today = (
+        another(EvaluationMark, "mark"),
+        another(RollEntry, "drawn"),
+        another(RollEntry, "listed"),
+    )
+    answered = exists().where(
+        mark.evaluation_id == EvaluationAsked.evaluation_id, mark.entry_id == EvaluationAsked.entry_id
+    )
+    listed = exists().where(
+        then.id == EvaluationAsked.entry_id,
+        today.person_id == then.person_id,
+        today.place_id == then.place_id,
+        today.removed_at.is_(None),
+    )
+    return EvaluationAsked.declined_at.is_(None) & ~answered & listed
 
 
 def heard(evaluation_id: int) -> dict[str, int]:
@@ -307,14 +329,4 @@ def being_called(evaluation_id: int, by_id: int, since: datetime) -> EvaluationA
 
 
 def _silent(evaluation_id: int) -> Select[EvaluationAsked]:
-    answered = (
-        select(EvaluationMark.entry_id)
-        .where(
-            EvaluationMark.evaluation_id == EvaluationAsked.evaluation_id,
-            EvaluationMark.entry_id == EvaluationAsked.entry_id,
-        )
-        .exists()
-    )
-    return select(EvaluationAsked).where(
-        EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.declined_at.is_(None), ~answered
-    )
+    return select(EvaluationAsked).where(EvaluationAsked.evaluation_id == evaluation_id, is_silent())

@@ -170,3 +170,20 @@ def test_who_is_put_back_on_the_roll_answers_once_and_as_drawn(works: Works) -> 
     assert course.evaluation is not None
     assert queries.counted(course.evaluation.id) == {True: rules.Tally(2, 2, 10), False: rules.Tally()}
     assert desk(second, works.now) == []
+
+
+def test_who_left_the_roll_is_not_pressed_for_an_answer(works: Works) -> None:
+    works.evaluating()
+    who, *others = works.drawn()
+    with act() as now:
+        entry = db.session.get_one(RollEntry, who.rolls[0].entry_id)
+        remove_from_roll(works.as_("worker1"), places.by_id(entry.place_id), entry, "迁出", now)
+        enrol(works.as_("neighbour01").rolls[0].place_id, None, who.id, "1栋101", now)
+        moved = people.actor(who.id, now)
+    assert moved is not None
+    assert desk(moved, works.now) == []
+    made = queries.newest(works.project.id)
+    assert made is not None
+    assert [one.person_id for one in queries.silent(made.id)] == [one.id for one in others]
+    with act() as now:
+        assert answer_actions.give_call(works.as_("worker1"), works.project, now).rank == 2
