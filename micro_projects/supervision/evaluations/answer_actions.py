@@ -79,6 +79,8 @@ def note_call(
     """
     permit(by, "evaluation.record", project.place_id, project.path)
     made = _open(project, now)
+    shown = db.session.get(EvaluationAsked, (made.id, rank)) if rank else None
+    require(shown is None or not queries.has_answered(made.id, shown.entry_id), rules.ANSWERED)
     asked = found(queries.being_called(made.id, by.id, now - CALL_AGAIN), rules.NOT_YOUR_CALL)
     require(rank in (None, asked.rank), rules.OTHER_CALL)
     asked.caller_id = None

@@ -6,7 +6,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from flask import Response, render_template, request, url_for
+from flask import render_template, request, url_for
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, RollEntry
@@ -75,11 +75,11 @@ def call(code: str) -> Any:
     return _call(code, Answer(formdata=None))
 
 
-def _call(code: str, form: Answer, refused: Refused | None = None) -> Response:
+def _call(code: str, form: Answer, refused: Refused | None = None) -> Any:
     project, made = _mine(code)
     one = queries.being_called(made.id, me().id, now() - CALL_AGAIN)
-    require(one is not None, rules.NOBODY_TO_CALL)
-    assert one is not None
+    if one is None:
+        return _asked(code, refused)
     if _shown_rank() not in (None, one.rank):  # what was ticked is somebody else's
         form = Answer(formdata=None)
     person = db.session.get_one(RollEntry, one.entry_id).person_id

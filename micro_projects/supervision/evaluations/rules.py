@@ -50,7 +50,9 @@ NOT_DRAWN = Refusal(
     422,
 )
 NOBODY_TO_CALL = Refusal(
-    "nobody_to_call", N_("现在没有要打电话的人。"), N_("抽到的居民都已经回答，或者今天已经打过。")
+    "nobody_to_call",
+    N_("现在没有要打电话的人。"),
+    N_("还没回答的居民刚刚打过，或者没有留电话；没有电话的请送纸质问卷。"),
 )
 NOT_YOUR_CALL = Refusal(
     "not_your_call", N_("这个电话不由您打。"), N_("请回到电话名单，由系统给出下一位。"), 403

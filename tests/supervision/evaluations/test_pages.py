@@ -13,7 +13,7 @@ import sqlalchemy as sa
 from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.community.journal.models import JournalEntry
-from micro_projects.community.people.models import Account
+from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations import queries, rate_queries
@@ -130,3 +130,19 @@ def test_hidden_figures_cannot_be_found_by_subtraction(works: Works, client: Cli
     firm = projects.contractor_of(works.as_("contractor1").id)
     assert firm is not None
     assert rate_queries.of_firm(firm.id) == (1, 1)
+
+
+def test_a_worker_hears_that_whom_they_call_has_answered_meanwhile(works: Works) -> None:
+    visits, at = Visits(works.app, works.clock), f"/projects/{works.evaluating().code}/evaluation/asked"
+    call = visits.presses("worker1", at, "/call")
+    works.answered(1)
+    page = visits.presses("worker1", call, "/note", 409, solved="no", satisfaction="1")
+    assert "这位居民已经评价过" in page.text
+    assert visits.presses("worker1", page, "/call").form("/note").values["rank"] == "2"
+
+
+def test_those_without_a_telephone_are_not_said_to_have_answered(works: Works) -> None:
+    visits, at = Visits(works.app, works.clock), f"/projects/{works.evaluating().code}/evaluation/asked"
+    db.session.execute(sa.delete(PersonSecret).where(PersonSecret.kind == "phone"))
+    db.session.commit()
+    assert "没有留电话" in visits.presses("worker1", at, "/call", 409).text
