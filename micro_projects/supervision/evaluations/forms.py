@@ -8,7 +8,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.supervision.evaluations.answer_actions import Said
 from micro_projects.supervision.evaluations.rules import MARKS
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, chosen, narrow, required
 
 
 class Answer(Form):
@@ -37,6 +37,7 @@ class Written(Answer):
         _l("谁的回答"),
         [required(), at_most(80)],
         description=_l("问卷右上角的编号；没有问卷的，填居民的证件号码、手机号或名册编号。"),
+        filters=[narrow],
     )
 
 

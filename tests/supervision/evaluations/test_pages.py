@@ -13,6 +13,7 @@ import sqlalchemy as sa
 from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
@@ -146,3 +147,13 @@ def test_those_without_a_telephone_are_not_said_to_have_answered(works: Works) -
     db.session.execute(sa.delete(PersonSecret).where(PersonSecret.kind == "phone"))
     db.session.commit()
     assert "没有留电话" in visits.presses("worker1", at, "/call", 409).text
+
+
+def test_a_number_typed_with_a_chinese_keyboard_finds_its_resident(works: Works) -> None:
+    at, phone = (
+        f"/projects/{works.evaluating().code}/evaluation/enter",
+        people.secret(works.drawn()[0].id, "phone"),
+    )
+    wide = "".join(chr(ord(digit) + 0xFEE0) for digit in phone or "")
+    worker = Visits(works.app, works.clock).browser("worker1")
+    assert worker.post(at, data={"who": wide, "solved": "yes", "satisfaction": "5"}).status_code == 303
