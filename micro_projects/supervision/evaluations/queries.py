@@ -15,7 +15,6 @@ from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.statements import another
 from micro_projects.supervision.evaluations import rules
@@ -27,6 +26,7 @@ from micro_projects.supervision.evaluations.models import (
 )
 from micro_projects.supervision.evaluations.rules import Tally
 from micro_projects.supervision.oversight.models import Supervisor
+from micro_projects.supervision.oversight.supervisors.supervision_actions import interested
 
 
 def newest(project_id: int) -> Evaluation | None:
@@ -50,7 +50,7 @@ def population(project: Project, least: int) -> Population:
 
     Not in it: who proposed it, who was paid for it, who supervised it.
     """
-    own = calls("interested", "project", project.id) | _supervisors(project.id)
+    own = interested(project) | _supervisors(project.id)
     grids = _grids(project)
     if grids:
         near = [p for p in _listed(project.place_id, list(grids)) if p not in own]

@@ -8,6 +8,7 @@ import pytest
 import sqlalchemy as sa
 
 from makers.projects import Works
+from makers.proposals import TEXT
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Lot, LotPlace
@@ -16,6 +17,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.lot import Draw, redraw
 from micro_projects.supervision.evaluations import checks, queries
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 
@@ -123,3 +125,11 @@ def test_the_number_that_nobody_enters_is_waited_for_in_public(works: Works) -> 
     assert any(facts["what"] == "draw_evaluation" for facts in told("project.overdue"))
     works.evaluating()
     assert works.project.state == "evaluating"
+
+
+def test_whose_proposal_was_merged_into_it_is_not_drawn(works: Works) -> None:
+    other = works.draft(TEXT, "resident02")
+    with act():
+        other.merged_into_id = works.project.proposal_id
+    assert works.as_("resident02").id not in queries.population(works.project, 60).people
+    assert works.as_("resident03").id in queries.population(works.project, 60).people
