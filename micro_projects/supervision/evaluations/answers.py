@@ -7,6 +7,7 @@ from datetime import datetime
 
 from flask import url_for
 from flask_babel import gettext as _
+from sqlalchemy import ColumnElement, exists
 
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.project.models import Project
@@ -20,14 +21,20 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     actions.drawn(lot, now)
 
 
+def lot_wanted() -> ColumnElement[bool]:
+    """Unless its acceptance was undone and the project terminated."""
+    return exists().where(Project.id == Lot.subject_id, Project.state != "terminated")
+
+
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
     """Its evaluations, once it is in use."""
-    if project.in_use_on is None:
+    if project.in_use_on is None or project.state == "terminated":
         return []
     return [(_("居民评价：怎样问的，结果怎样"), url_for("evaluations.evaluation", code=project.code))]
 
 
 ANSWERS = {
+    ("lot_wanted", rules.PURPOSE): lot_wanted,
     ("desk", "evaluations"): desk,
 }
 LISTENS = (

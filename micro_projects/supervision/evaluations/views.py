@@ -28,7 +28,7 @@ from micro_projects.web.refusals import lines
 def evaluation(code: str) -> Any:
     """Who was asked, how many answered, what that says of all."""
     project, by = projects.project(code), me_or_none()
-    courses = queries.courses(project.id)
+    courses = queries.courses(project.id) if project.state != "terminated" else []
     entry = by.roll_entry(project.place_id) if by else None
     mine = queries.mine(courses[0], by.id, entry) if by and entry and courses else None
     return render_template(

@@ -14,6 +14,7 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from makers.warranty import firm
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure.desk_queries import is_wanted
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution import checks
 from micro_projects.execution.firms import records
@@ -136,3 +137,17 @@ def test_finance_is_not_late_while_a_corrected_notice_hangs(works: Works, pages:
     (wait,) = queries.waits(works.project.id)
     assert (wait.what, wait.overdue_at) == ("settle", None)
     pages.press("finance", "/settle", text="账目核对一致")
+
+
+def test_nobody_is_to_be_drawn_for_a_project_terminated_meanwhile(works: Works, pages: ProjectPages) -> None:
+    sent_back(drafted(works))
+    (lot,) = works.lots()
+    assert is_wanted(lot)
+    assert "最早这一天" in pages.read("", "/evaluation")
+    works.terminating().paid("milestone", 80, 2, "rest")
+    pages.press("officer", "/terminate")
+    assert not is_wanted(lot)
+    page = pages.read("", "/evaluation")
+    assert "项目已经终止，不再评价" in page
+    assert "等公开号码" not in page
+    assert "/evaluation" not in pages.opens("").html
