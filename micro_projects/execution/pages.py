@@ -212,7 +212,7 @@ def course(whole: page_queries.Whole) -> list[dict[str, Any]]:
     opened = whole.procurement.opened_at if whole.procurement else None
     accepted = acceptance.confirmed_at if acceptance else None
     settled = whole.settlement.at if whole.settlement else None
-    asked = whole.evaluation.closed_at if whole.evaluation else None
+    asked = project.state_since if project.state in ("closed", "closed_with_reservations") else None
     signed = contract is not None and project.state != "procuring"
     invitation = url_for("projects.procurement", code=project.code) if whole.procurement else ""
     steps = [

@@ -12,6 +12,8 @@ from makers.proposals import TEXT
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Lot, LotPlace
+from micro_projects.execution.pages import course
+from micro_projects.execution.project import page_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.calls import calls
@@ -133,3 +135,15 @@ def test_whose_proposal_was_merged_into_it_is_not_drawn(works: Works) -> None:
         other.merged_into_id = works.project.proposal_id
     assert works.as_("resident02").id not in queries.population(works.project, 60).people
     assert works.as_("resident03").id in queries.population(works.project, 60).people
+
+
+def test_the_second_asking_does_not_undo_the_step_that_closed_the_project(works: Works) -> None:
+    def step() -> dict[str, Any]:
+        with works.app.test_request_context():
+            return course(page_queries.whole(works.code))[-1]
+
+    works.evaluating().answered(10).pass_days(16)
+    closed = step()["when"]
+    works.pass_days(300)
+    works.evaluating()
+    assert step().get("when") == closed
