@@ -5,6 +5,7 @@ from __future__ import annotations
 from flask import render_template
 from markupsafe import Markup
 
+from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.supervision.library import queries, rules
 
 
@@ -13,5 +14,5 @@ def price_guidance(path: str, title: str, wish: str, kind: str) -> Markup:
     found = queries.alike(title, wish, kind, path)
     told = rules.guidance(found, f"{title}\n{wish}")
     return Markup(  # nosec B704 - a template of ours, escaped there
-        render_template("supervision/library/_guidance.html", told=told, path=path)
+        render_template("supervision/library/_guidance.html", told=told, path=path, quantity=quantity)
     )
