@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hmac
 from typing import Any
 
 from flask import current_app, request, url_for
@@ -21,8 +22,10 @@ _COMMUNITY_DEPTH = 3
 
 def frame() -> dict[str, Any]:
     """The frame's part of every template's context; no statement beyond who is signed in."""
+    who = me_or_none()
     return {
-        "nav": _navigation(me_or_none()),
+        "nav": _navigation(who),
+        "whose": _whose(who) if who else "",
         "lang": language(),
         "large_print": request.cookies.get(SIZE_COOKIE) == "large",
         "demo": current_app.extensions["settings"].demo,
@@ -34,6 +37,11 @@ def frame() -> dict[str, Any]:
         "log_url": link("notices.logs"),
         "open_data_url": link("open_data.index"),
     }
+
+
+def _whose(who: Actor) -> str:
+    """By which a tab tells one person's drafts from the next one's; it says nothing else."""
+    return hmac.digest(str(current_app.secret_key).encode(), f"draft {who.id}".encode(), "sha256").hex()[:12]
 
 
 def _navigation(who: Actor | None) -> list[dict[str, Any]]:

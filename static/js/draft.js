@@ -1,29 +1,36 @@
 // Keeps what is typed into <form data-draft="name"> for this tab until it was taken, or one signs out. Never passwords,
-// files or hidden fields, nor a form without the attribute (ballots).
+// files, hidden fields or what names a person, nor a form without the attribute (ballots).
 const KEPT = "textarea, select, input:not([type=password], [type=file], [type=hidden], [type=submit])";
+const PERSONAL = "[inputmode=tel], [autocomplete=name], [name=resident]";
 const SENT = "draft-sent";
 const NOT_TAKEN = "[aria-invalid], .errors[autofocus], .refusal:not([data-done])";
 
 const key = (form) => `draft:${location.pathname}:${form.dataset.draft}`;
-const inputs = (form) => [...form.querySelectorAll(KEPT)].filter((input) => input.name);
+const inputs = (form) => [...form.querySelectorAll(KEPT)].filter((input) => input.name && !input.matches(PERSONAL));
 const isTick = (input) => input.type === "checkbox" || input.type === "radio";
+const valueOf = (input) => (isTick(input) ? [input.value, input.checked] : input.value);
+
+// Who is signed in, and whom they help at the counter; empty for a visitor, who may sign in and go on.
+const whose = (form) => document.body.dataset.whose + (form.querySelector("[type=hidden][name=resident]")?.value ?? "");
 
 function keep(form) {
-  const typed = inputs(form).map((input) => [input.name, isTick(input) ? [input.value, input.checked] : input.value]);
-  sessionStorage.setItem(key(form), JSON.stringify(typed));
+  const typed = inputs(form).map((input) => [input.name, valueOf(input), input.defaultValue]);
+  sessionStorage.setItem(key(form), JSON.stringify({ of: whose(form), typed }));
 }
 
 function bringBack(form) {
-  const typed = JSON.parse(sessionStorage.getItem(key(form)) ?? "null");
+  const { of, typed } = JSON.parse(sessionStorage.getItem(key(form)) ?? "{}");
+  if (of && of !== whose(form)) return;
   // A page that came back with errors already holds what was typed.
   if (!typed || form.querySelector("[aria-invalid]")) return;
   const left = inputs(form);
-  for (const [name, value] of typed) {
+  for (const [name, value, before] of typed) {
     const at = left.findIndex((input) => input.name === name && (!isTick(input) || input.value === value[0]));
     if (at < 0) continue;
     const [input] = left.splice(at, 1);
+    // A text that the page brings is replaced only when it is the one that was being changed.
     if (isTick(input)) input.checked = value[1];
-    else if (!input.value || input.tagName === "SELECT") input.value = value;
+    else if (!input.value || input.value === before || input.tagName === "SELECT") input.value = value;
   }
 }
 
@@ -33,7 +40,8 @@ function forgetSent() {
   const [arrival] = performance.getEntriesByType("navigation");
   if (!sent) return;
   sessionStorage.removeItem(SENT);
-  if (arrival?.type === "navigate" && !document.querySelector(NOT_TAKEN)) sessionStorage.removeItem(sent);
+  const followed = arrival ? arrival.type === "navigate" : performance.navigation.type === 0; // Safari 14
+  if (followed && !document.querySelector(NOT_TAKEN)) sessionStorage.removeItem(sent);
 }
 
 try {

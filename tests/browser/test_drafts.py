@@ -1,0 +1,95 @@
+"""What a tab keeps of half a form comes back for whom it was written, and for nobody else."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+
+from makers.proposals import Story
+from micro_projects.community.people import queries as people
+from support.founded import PASSWORD
+
+if TYPE_CHECKING:
+    from flask import Flask
+    from playwright.sync_api import Page
+
+    from micro_projects.demo.founding import Founded
+    from micro_projects.kernel.clock import ManualClock
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.founded]
+NEW, TROUBLE = "/c/FT-LH/2026/proposals/new", "/c/FT-LH/matters/new"
+
+
+@pytest.fixture
+def story(inside: Flask, clock: ManualClock, founded: Founded, live_server: str) -> Story:
+    """Proposals are collected."""
+    return Story(inside, clock, founded).begin()
+
+
+def comes(page: Page, login: str, to: str) -> None:
+    """The sign-in before has run out; somebody signs in, in the same tab."""
+    page.context.clear_cookies()
+    page.goto("/sign-in")
+    page.fill("[name=login]", login)
+    page.fill("[name=password]", PASSWORD)
+    page.click("main button[type=submit]")
+    page.wait_for_url("**/desk")
+    page.goto(to)
+
+
+def test_the_next_to_sign_in_gets_nothing_of_it(story: Story, page: Page) -> None:
+    comes(page, "resident01", NEW)
+    page.fill("[name=title]", "楼上的空调滴水")
+    comes(page, "resident02", NEW)
+    assert page.input_value("[name=title]") == ""
+    comes(page, "resident01", NEW)
+    assert page.input_value("[name=title]") == "楼上的空调滴水"
+
+
+def test_the_next_at_the_counter_gets_nothing_of_it(story: Story, page: Page) -> None:
+    first, second = people.roll(story.founded.community)[40:42]
+    comes(page, "worker1", f"{NEW}?resident={first.code}")
+    page.fill("[name=title]", "楼上的空调滴水")
+    page.goto(f"{NEW}?resident={second.code}")
+    assert page.input_value("[name=title]") == ""
+    page.goto(f"{NEW}?resident={first.code}")
+    assert page.input_value("[name=title]") == "楼上的空调滴水"
+
+
+def test_a_visitors_name_and_number_are_not_kept(page: Page) -> None:
+    page.goto(TROUBLE)
+    page.get_by_text("想让我们联系您").click()
+    page.fill("[name=name]", "王秀兰")
+    page.fill("[name=contact]", "13800138000")
+    page.fill("[name=text]", "路灯不亮")
+    page.goto("/")
+    page.goto(TROUBLE)
+    assert [page.input_value(f"[name={one}]") for one in ("name", "contact", "text")] == ["", "", "路灯不亮"]
+
+
+def test_what_was_changed_in_a_filled_field_comes_back(story: Story, page: Page) -> None:
+    edit = f"/proposals/{story.draft().code}/edit"
+    comes(page, "resident01", edit)
+    page.fill("[name=title]", "改过的标题")
+    comes(page, "resident01", edit)
+    assert page.input_value("[name=title]") == "改过的标题"
+
+    other = page.context.new_page()  # what was saved meanwhile is newer
+    other.goto(edit)
+    other.fill("[name=title]", "在别处存下的标题")
+    with other.expect_navigation():
+        other.click("[name=save]")
+    page.goto("/")
+    page.goto(edit)
+    assert page.input_value("[name=title]") == "在别处存下的标题"
+
+
+def test_what_was_taken_does_not_come_back_on_an_older_phone(story: Story, page: Page) -> None:
+    page.add_init_script("performance.getEntriesByType = () => []")
+    comes(page, "resident01", NEW)
+    page.fill("[name=title]", "楼上的空调滴水")
+    with page.expect_navigation():
+        page.click("[name=save]")
+    page.goto(NEW)
+    assert page.input_value("[name=title]") == ""
