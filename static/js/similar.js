@@ -19,8 +19,8 @@ function watch(box, address, names, question) {
     waiting?.abort();
     waiting = new AbortController();
     try {
-      const answer = await fetch(`${address}?${said}`, { signal: waiting.signal });
-      if (!answer.ok) return;
+      const answer = await fetch(`${address}?${said}`, { signal: waiting.signal, redirect: "manual" });
+      if (!answer.ok) return; // also when it is led to the sign-in page
       asked = said;
       const html = await answer.text();
       if (html.trim() !== box.innerHTML.trim()) box.innerHTML = html;

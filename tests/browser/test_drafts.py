@@ -93,3 +93,20 @@ def test_what_was_taken_does_not_come_back_on_an_older_phone(story: Story, page:
         page.click("[name=save]")
     page.goto(NEW)
     assert page.input_value("[name=title]") == ""
+
+
+def test_the_sign_in_page_is_not_shown_as_a_similar_proposal(story: Story, page: Page) -> None:
+    comes(page, "resident01", NEW)
+    page.context.clear_cookies()
+    page.evaluate("""() => {
+      const whole = fetch;
+      window.fetch = async (to, how) => {
+        const answer = await whole(to, how);
+        const html = await answer.text();
+        if (to.includes("similar")) setTimeout(() => (window.answered = true));
+        return { ok: answer.ok, text: async () => html };
+      };
+    }""")
+    page.fill("[name=title]", "楼上的空调滴水")
+    page.wait_for_function("() => window.answered")
+    assert page.inner_html("[data-similar]") == ""
