@@ -21,15 +21,26 @@ function isWhole(code) {
   return places.length === 25 || (places.length === 23 && places.reduce((sum, n) => (sum * 32 + n) % 37, 0) === check);
 }
 
+// As kernel/text.line reads the voter's word: what cannot be seen is left out, white space is one space.
+const BLANK = /[\p{Cc}\p{Cf}\p{Cs}\u034f\u115f\u1160\u17b4\u17b5\u2800\u3164\uffa0]/u;
+const PICTURE = /[\p{So}\p{Sk}\ufe0f]/u;
+function line(typed) {
+  const joins = (at, all) => all[at] === "\u200d" && PICTURE.test(all[at - 1] ?? "") && PICTURE.test(all[at + 1] ?? "");
+  const seen = [...typed.replace(/\p{White_Space}/gu, " ")].filter((one, at, all) => !BLANK.test(one) || joins(at, all));
+  const formed = seen.join("").replace(/(^|[ \p{Variation_Selector}])\p{Variation_Selector}+/gu, "$1");
+  return formed.replace(/ +/g, " ").trim().normalize("NFC");
+}
+
 async function hashOf(code, word) {
-  const said = `${TAG}${plain(code)}\0${word.trim().normalize("NFC")}`;
+  const said = `${TAG}${plain(code)}\0${line(word)}`;
   const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(said));
   return [...new Uint8Array(digest)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 // record_id,choices,points,receipt: no cell of ours holds a comma or a quote.
 function look(csv, hash) {
-  const [head, ...rows] = csv.trim().split("\n").map((line) => line.split(","));
+  const [head, ...rows] = csv.trim().split("\n").map((row) => row.split(","));
+  if (!head.includes("receipt")) throw new Error("not the records");
   const row = rows.find((cells) => cells[head.indexOf("receipt")] === hash);
   return row && Object.fromEntries(head.map((name, at) => [name, row[at]]));
 }
@@ -44,10 +55,9 @@ function show(record, missing = "[data-when-missing]") {
     const points = record.points ? record.points.split(" ") : [];
     record.choices.split(" ").forEach((code, at) => {
       const title = document.querySelector(`[data-projects] [data-code="${CSS.escape(code)}"]`)?.textContent ?? code;
-      const line = document.createElement("li");
-      const given = points[at] ? `，${list.dataset.points.replace("{points}", points[at])}` : "";
-      line.textContent = title + given;
-      list.append(line);
+      const item = document.createElement("li");
+      item.textContent = title + (points[at] ? list.dataset.points.replace("{points}", points[at]) : "");
+      list.append(item);
     });
   }
   place.replaceChildren(made);
@@ -66,8 +76,12 @@ if (form && globalThis.crypto?.subtle) {
       show(null, "[data-when-mistyped]");
       return;
     }
-    const answer = await fetch(form.dataset.find, { credentials: "omit" });
     const hash = await hashOf(code, form.elements.word.value);
-    show(look(await answer.text(), hash));
+    try {
+      const answer = await fetch(form.dataset.find, { credentials: "omit" });
+      show(look(await answer.text(), hash));
+    } catch {
+      show(null, "[data-when-unread]");
+    }
   });
 }

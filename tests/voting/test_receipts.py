@@ -13,6 +13,7 @@ import pytest
 from sqlalchemy import inspect, text
 
 from micro_projects.extensions import db
+from micro_projects.kernel import text as typed_text
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import actions, receipts
@@ -138,6 +139,29 @@ def test_in_a_browser_the_code_never_leaves_the_device(
     page.get_by_text("找到了").wait_for()
     assert not any(line.startswith("POST") for line in sent)
     assert not any(second.code[:5].lower() in line.lower() for line in sent)
+
+
+@pytest.mark.browser
+def test_a_browser_says_that_a_ballot_is_missing_only_when_it_is(
+    voting: Story, live_server: str, page: Any
+) -> None:
+    typed = "荔枝\u3000树  \u200b下 👩\u200d🌾❤\ufe0f"
+    receipt = cast(voting, "resident01", typed_text.line(typed), voting.codes[0])
+    voting.cast_many([voting.codes[:1]] * 20, first=2)
+    voting.close()
+    page.goto(f"{live_server}/rounds/{voting.round.code}/find")
+    page.get_by_label("回执码").fill(receipt.code)
+    page.get_by_label("您自己加的词").fill(typed)
+
+    def found() -> str:
+        page.evaluate("document.querySelector('[data-found]').replaceChildren()")
+        page.get_by_role("button", name="查找").click()
+        return str(page.locator("[data-found] > *").inner_text())
+
+    assert "找到了" in found()
+    for broken in (lambda route: route.fulfill(status=502, body="Bad Gateway"), lambda route: route.abort()):
+        page.route("**/records.csv", broken, times=1)
+        assert "这一次没有查成" in found()
 
 
 def test_the_script_and_the_server_hash_alike() -> None:
