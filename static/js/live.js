@@ -68,7 +68,8 @@ async function ask() {
 // Somebody's own page is fetched as a reload would.
 async function anew() {
   const answer = await fetch(location.href, { cache: "no-store", signal: patience(PATIENCE) });
-  if (!answer.ok || new URL(answer.url).pathname !== location.pathname) throw new Error(String(answer.status));
+  if (answer.redirected) return location.assign(answer.url); // the sign-in has ended; it leads back here
+  if (!answer.ok) throw new Error(String(answer.status));
   await show(await answer.text());
 }
 
@@ -142,6 +143,7 @@ function bodyOf(form, by) {
 }
 
 async function send(form, body) {
+  const broken = navigator.onLine ? root.dataset.unsure : root.dataset.unsent; // only its answer may be lost
   say("");
   try {
     const answer = await fetch(form.action, { method: "POST", body, signal: patience(4 * PATIENCE) });
@@ -149,7 +151,7 @@ async function send(form, body) {
     found();
   } catch {
     lost();
-    say(root.dataset.unsent);
+    say(broken);
   }
   delete form.dataset.sent;
   for (const one of form.querySelectorAll("[aria-disabled]")) one.removeAttribute("aria-disabled");

@@ -14,7 +14,7 @@ from support.founded import PASSWORD
 
 if TYPE_CHECKING:
     from flask import Flask
-    from playwright.sync_api import Browser, BrowserContext, Page
+    from playwright.sync_api import Browser, BrowserContext, Page, Route
 
     from micro_projects.demo.founding import Founded
     from micro_projects.kernel.clock import ManualClock
@@ -201,6 +201,29 @@ def test_a_text_that_was_refused_outlasts_what_others_do_meanwhile(council: Coun
     press(open_page(arrive("moderator"), f"/sessions/{council.code}/chair"), "开始第1项")
     says(member, "正在议第1项")
     assert member.input_value("#new-text") == "长" * 401
+
+
+def test_whose_sign_in_has_ended_is_asked_to_sign_in_and_comes_back(council: Council, arrive: Arrive) -> None:
+    member = open_page(arrive("council01"), f"/sessions/{council.code}/seat")
+    member.context.clear_cookies()
+    council.come(2)
+    member.fill("[name=login]", "council01")
+    member.fill("[name=password]", PASSWORD)
+    member.click("main button[type=submit]")
+    member.wait_for_url(f"**/sessions/{council.code}/seat")
+
+
+def test_a_press_whose_answer_was_lost_is_not_said_to_be_unsent(council: Council, arrive: Arrive) -> None:
+    def lost(route: Route) -> None:
+        route.fetch()
+        route.abort()
+
+    member = open_page(arrive("council01"), f"/sessions/{council.code}/seat")
+    member.route("**/attendance", lost)
+    press(member, "线上签到")
+    says(member, "您已签到")
+    member.locator("[data-said]").wait_for()
+    assert "不知道有没有办成" in member.inner_text("[data-said]")
 
 
 def open_on_another_device(council: Council) -> None:
