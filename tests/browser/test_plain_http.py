@@ -47,3 +47,16 @@ def test_people_sign_out(phone: Page) -> None:
     phone.wait_for_url(lambda address: "/account" not in address)
     phone.goto("/account")
     assert "/sign-in" in phone.url
+
+
+def test_the_list_of_tasks_promises_nothing_that_the_phone_cannot_keep(phone: Page) -> None:
+    phone.goto("/sign-in?next=/supervise")
+    phone.fill("[name=login]", "worker1")
+    phone.fill("[name=password]", PASSWORD)
+    phone.press("[name=password]", "Enter")
+    phone.wait_for_url("**/supervise")
+    phone.evaluate("import('/supervise/tasks.js').then(() => {})")  # it has run to its end
+    assert phone.get_by_text("现在没有网络").is_hidden()
+    assert phone.get_by_role("link", name="工作台和其他栏目").is_visible()
+    phone.evaluate("dispatchEvent(new Event('offline'))")
+    assert phone.get_by_text("内容先存在这部手机里").is_hidden()
