@@ -230,6 +230,36 @@ def test_an_older_phone_sends_a_visit_and_signs_out(works: Watched, phone: Page,
     phone.wait_for_url("**/")
 
 
+def test_a_photo_that_a_slow_phone_still_works_on_is_shown_before_it_is_sent(
+    works: Watched, phone: Page
+) -> None:
+    phone.goto(f"/supervise/{works.code}/visit")
+    phone.evaluate("""() => {
+      const whole = createImageBitmap;
+      window.createImageBitmap = (file) => new Promise((made) => (window.done = () => made(whole(file))));
+    }""")
+    phone.fill("[name=text]", "围挡倒了一段")
+    phone.set_input_files("[name=photo1]", {"name": "a.jpg", "mimeType": "image/jpeg", "buffer": picture()})
+    phone.fill("[name=alt1]", "倒下的围挡")
+    phone.get_by_role("button", name="下一步：看看要公开什么").click()
+    phone.wait_for_function("() => window.done")
+    phone.evaluate("done()")
+    phone.get_by_role("button", name="发送并公开").wait_for()
+    assert phone.locator("[data-pictures] img").count() == 1
+    phone.get_by_role("button", name="发送并公开").click()
+    said(phone, "已经收到")
+    assert kept(works) == [("围挡倒了一段", 0, 1)]
+
+
+def test_going_back_does_not_offer_what_was_sent_again(works: Watched, phone: Page) -> None:
+    phone.goto(f"/supervise/{works.code}/visit")
+    phone.fill("[name=text]", "围挡倒了一段")
+    send(phone)
+    said(phone, "已经收到")
+    phone.go_back()
+    assert phone.url.endswith("/supervise")
+
+
 def test_whose_seat_is_gone_reads_why(works: Watched, phone: Page, line: Line) -> None:
     line.cut()
     phone.goto(f"/supervise/{works.code}/visit")

@@ -21,6 +21,7 @@ const typed = () => [...new FormData(form)].filter(([name, value]) => typeof val
 const value = (name) => new FormData(form).get(name) ?? "";
 let entry;
 let timer;
+let photosTaken;
 
 // -- what was begun before is gone on with; a form open in another tab is left to that tab ------------------------
 
@@ -212,9 +213,9 @@ async function finish(button) {
   Object.assign(entry, { state: "ready", writtenAt: Date.now() });
   const stored = await put(entry).then(() => true, () => false);
   navigator.serviceWorker?.ready.then((worker) => worker.sync?.register("supervise")).catch(() => {});
-  if (stored && (navigator.onLine || (await isKept("/supervise")))) return location.assign("/supervise");
+  if (stored && (navigator.onLine || (await isKept("/supervise")))) return location.replace("/supervise");
   const after = stored ? null : await send(entry).catch(() => null);
-  if (after?.state === "sent") return location.assign(after.url);
+  if (after?.state === "sent") return location.replace(after.url);
   button.disabled = false;
   turn(false);
   tell(null, after?.said ?? (stored ? words.later : words.full));
@@ -238,12 +239,15 @@ form.addEventListener("input", () => {
   timer = setTimeout(() => ready.then((kept) => kept && keep()), 300);
 });
 for (const input of form.querySelectorAll("[type=file]")) {
-  input.addEventListener("change", () => ready.then((kept) => kept && takePhoto(input)));
+  input.addEventListener("change", () => {
+    photosTaken = Promise.allSettled([photosTaken, ready.then((kept) => kept && takePhoto(input))]);
+  });
 }
 form.addEventListener("submit", async (event) => {
   event.preventDefault();
   event.stopPropagation();
   if (!(await ready)) return form.submit(); // as any other form
+  await photosTaken; // what is sent is what was shown
   const wrong = missing();
   if (wrong) return tell(...wrong);
   untell();
