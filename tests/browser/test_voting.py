@@ -146,3 +146,13 @@ def test_one_project_at_a_time_for_the_elderly(page: Page, ballot: Callable[[str
     page.get_by_role("link", name="首页").click()
     assert "您的选票已经收到" in page.locator(".easy-acts").inner_text()
     assert page.locator(".easy-acts a").count() <= 5
+
+
+def test_each_project_is_read_aloud_once(page: Page, ballot: Callable[[str], Story]) -> None:
+    page.add_init_script("window.heard = []; speechSynthesis.speak = (one) => heard.push(one.text)")
+    page.goto("/")
+    page.get_by_role("button", name="大字").first.click()
+    ballot("approval")
+    page.get_by_role("button", name="读给我听").click()
+    heard = page.evaluate("heard")
+    assert [sum(title in one for one in heard) for title in TITLES] == [1] * len(TITLES)
