@@ -9,16 +9,27 @@
   margin: if card { 8mm } else { 20mm })
 #set text(font: sans, lang: "zh", region: "cn", size: if card { 10pt } else { 20pt }, fill: ink)
 #set par(leading: 0.7em, spacing: 1em)
-#show heading: it => text(font: serif, size: if card { 19pt } else { 46pt }, heavy(it.body, weight: if card { 0.4pt } else { 0.8pt }))
+
+// Title and text at a share of their size.
+#let told(share) = {
+  show heading: it => text(font: serif, size: share * (if card { 19pt } else { 46pt }),
+    heavy(it.body, weight: share * (if card { 0.4pt } else { 0.8pt })))
+  set text(size: share * 1em)
+  heading(level: 1, titled(d.title))
+  v(0.4em)
+  words(d.said)
+}
 
 #text(fill: soft, words(d.office))
 #v(0.2em)
 #line(length: 100%, stroke: (if card { 1pt } else { 2pt }) + ink)
 #v(0.4em)
-#heading(level: 1, titled(d.title))
-#v(0.4em)
-#words(d.said)
-#v(1fr)
+// There is one side: what is long is set smaller.
+#block(height: 1fr, width: 100%, layout(room => {
+  let share = 1.0
+  while share > 0.3 and measure(told(share), width: room.width).height > room.height { share -= 0.05 }
+  told(share)
+}))
 #grid(
   columns: (if card { 32mm } else { 72mm }, 1fr), column-gutter: 1em, align: (left, left + horizon),
   image(bytes(d.square), format: "svg", width: 100%, alt: d.square_alt),

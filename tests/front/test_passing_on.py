@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import io
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
+from flask import Flask
 from PIL import Image
 from pypdf import PdfReader
 
+from micro_projects.front import passing_on
 from micro_projects.kernel.clock import ManualClock
 from support import open_round
 from support.client import Client
 from support.databases import Databases
 
+START = datetime(2026, 3, 2, tzinfo=UTC)
 PAGES = {
     "proposal": ("FT-LH-2026-001", "/proposals/FT-LH-2026-001"),
     "notice": ("FT-LH-2026-D2", "/notices/FT-LH-2026-D2"),
@@ -56,3 +60,15 @@ def test_a_vote_is_passed_on_with_its_last_day(client: Client) -> None:
 def test_what_there_is_not_cannot_be_passed_on(client: Client, path: str) -> None:
     for form in ("", ".png", ".pdf"):
         assert client.get(f"/pass-on/{path}{form}").status_code == 404
+
+
+@pytest.mark.parametrize("sentences", [1, 4, 30])
+def test_the_longest_title_and_a_long_text_stay_on_one_side(inside: Flask, sentences: int) -> None:
+    said = "雨天站牌下没有遮挡，老人和孩子淋雨等车，已经好几年了，一直没有人管。" * sentences
+    title = "在莲花路北口公交站加装六米长的雨棚和座椅" * 2
+    one = passing_on.PassedOn(title, "莲花社区", said, "http://127.0.0.1/proposals/FT-LH-2026-001", START)
+    with inside.test_request_context():
+        picture, poster = (io.BytesIO(passing_on.drawn(one, form)) for form in ("png", "pdf"))
+    assert Image.open(picture).format == "PNG"
+    (page,) = PdfReader(poster).pages
+    assert "用微信扫一扫" in page.extract_text()
