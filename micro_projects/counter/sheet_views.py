@@ -11,13 +11,16 @@ from flask import redirect, render_template, request, url_for
 from micro_projects.community.people.roll import search
 from micro_projects.community.people.roll.search import Found, Hit
 from micro_projects.community.people.roll.views import kept_by_me
+from micro_projects.community.places.models import Place
 from micro_projects.counter import queries, rules
 from micro_projects.counter.blueprint import bp
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import sheet_actions
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.access import allow
+from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.rules import NO_PROPOSAL
+from micro_projects.web.access import NOT_ALLOWED, allow
 from micro_projects.web.acting import me, pressed
 from micro_projects.web.refusals import lines
 from micro_projects.web.unchanged import require_unchanged, shows
@@ -39,7 +42,7 @@ class Line:
 @allow("counter.serve")
 def sheets(place: str) -> Any:
     """Which proposal the sheet is for."""
-    community = kept_by_me(place)
+    community = _worked_in(place)
     year = queries.open_year(community.id)
     open_ = queries.seeking_seconds(year.cycle.id) if year else []
     return render_template("counter/sheets.html", place=community, proposals=open_)
@@ -49,16 +52,32 @@ def sheets(place: str) -> Any:
 @allow("counter.serve")
 def sheet(place: str, code: str) -> Any:
     """The names on the sheet, to be typed."""
-    return _page(place, proposals.by_code(code), "")
+    return _page(*_of(place, code), "")
+
+
+def _worked_in(place: str) -> Place:
+    community = kept_by_me(place)
+    require(is_worker(me(), community.path), NOT_ALLOWED)
+    return community
+
+
+def _of(place: str, code: str) -> tuple[Place, Proposal]:
+    community, proposal = _worked_in(place), proposals.by_code(code)
+    require(proposal.place_id == community.id, NO_PROPOSAL)
+    return community, proposal
 
 
 def _page(
-    place: str, proposal: Proposal, typed: str, read: Sequence[Line] = (), refused: Refused | None = None
+    community: Place,
+    proposal: Proposal,
+    typed: str,
+    read: Sequence[Line] = (),
+    refused: Refused | None = None,
 ) -> Any:
     shows(proposal.version)
     page = render_template(
         "counter/sheet.html",
-        place=kept_by_me(place),
+        place=community,
         p=proposal,
         needed=proposals.cycle_of(proposal).pack.seconders,
         typed=typed,
@@ -73,7 +92,7 @@ def _page(
 @allow("proposal.second")
 def sheet_post(place: str, code: str) -> Any:
     """Look the names up; or enter those that are ticked, all in one act."""
-    community, proposal = kept_by_me(place), proposals.by_code(code)
+    community, proposal = _of(place, code)
     typed, ticked = request.form.get("names", "")[:6000], request.form.getlist("entry")
     read: Sequence[Line] = ()
     try:
@@ -81,7 +100,7 @@ def sheet_post(place: str, code: str) -> Any:
         require(len(named) <= rules.MOST_LINES, rules.TOO_MANY_LINES, most=rules.MOST_LINES)
         read = _read(proposal, search.several(community.id, named)) if named else ()
         if "enter" not in request.form:
-            return _page(place, proposal, typed, read)
+            return _page(community, proposal, typed, read)
         require(rules.names(request.form.get("looked_up", typed)) == named, rules.NAMES_CHANGED)
         require(ticked, rules.NOBODY_TICKED)
         entries = [hit.entry for hit in search.of_codes(community.id, ticked)]
@@ -89,7 +108,7 @@ def sheet_post(place: str, code: str) -> Any:
             require_unchanged(proposal.version)
             sheet_actions.second_sheet(me(), proposal, entries, at)
     except Refused as refused:
-        return _page(place, proposal, typed, read, refused)
+        return _page(community, proposal, typed, read, refused)
     return redirect(url_for("counter.sheet", place=place, code=code, entered=len(entries)), 303)
 
 

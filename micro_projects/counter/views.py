@@ -11,12 +11,14 @@ from werkzeug.exceptions import HTTPException
 from micro_projects.community.people.roll import search
 from micro_projects.community.people.roll.views import kept_by_me
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
 from micro_projects.counter import queries, rules, ways
 from micro_projects.counter.blueprint import bp
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.voting.codes import ticket as code_ticket
 from micro_projects.voting.codes import typing as code_typing
 from micro_projects.voting.codes.pages import unkept
@@ -57,7 +59,8 @@ def counter(place: str) -> Any:
 
 def _asking(place: str, typed: str = "", **shown: Any) -> str:
     community = kept_by_me(place)
-    return render_template("counter/counter.html", place=community, typed=typed, **shown)
+    works = is_worker(me(), community.path)
+    return render_template("counter/counter.html", place=community, typed=typed, works=works, **shown)
 
 
 @bp.post("/c/<place>/counter")
@@ -69,11 +72,11 @@ def brought(place: str) -> Any:
     if scanned.kind == "letter":
         return _letter(place, scanned.value)
     if scanned.kind == "path":
-        return redirect(_inside(scanned.value, community.code), 303)
+        return redirect(_inside(scanned.value, community), 303)
     if scanned.kind == "slip" and (code := queries.entry_of_slip(scanned.value, community.id)):
         return _to(place, code)
     if scanned.kind == "subject" and (thing := queries.thing(scanned.value)):
-        return redirect(_inside(thing.url, community.code), 303)
+        return redirect(_inside(thing.url, community), 303)
     found_ = search.search(community.id, scanned.value)
     if len(found_.hits) == 1:
         return _to(place, found_.hits[0].entry.code)
@@ -95,15 +98,18 @@ def _letter(place: str, typed: str) -> Any:
     return answer
 
 
-def _inside(path: str, place: str) -> str:
+def _inside(path: str, community: Place) -> str:
     """A page of ours: a notice for its square code; a proposal's sheet of seconds while it seeks them."""
+    place = community.code
     path = same_site(path, url_for("counter.counter", place=place))
     try:
         endpoint, args = current_app.url_map.bind("").match(path.partition("?")[0])
     except HTTPException:
         return url_for("counter.counter", place=place)
-    if endpoint == "proposals.proposal" and proposal_queries.by_code(args["code"]).state == "submitted":
-        return url_for("counter.sheet", place=place, code=args["code"])
+    if endpoint == "proposals.proposal" and is_worker(me(), community.path):
+        proposal = proposal_queries.by_code(args["code"])
+        if proposal.state == "submitted" and proposal.place_id == community.id:
+            return url_for("counter.sheet", place=place, code=proposal.code)
     if endpoint == "notices.check":
         code = queries.notice_at(args["log"], args["index"])
         return url_for("notices.notice", code=code) if code else url_for("notices.disclosure", **args)

@@ -17,11 +17,11 @@ from micro_projects.counter import queries
 from micro_projects.disclosure.notices import showing
 from micro_projects.neighbourhood import page_queries as matters
 from micro_projects.neighbourhood.rules import STATES
+from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.access import may
 from micro_projects.web.acting import me
 from micro_projects.web.unchanged import SHOWN, mark
 
@@ -49,7 +49,9 @@ class Group:
 
 
 def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
-    """Everything open in the community, for this resident."""
+    """Everything open in the community, for this resident; an administrator sees to account and roll alone."""
+    if not is_worker(me(), place.path):
+        return [_account(place, who)]
     found = [
         _voting(place, who, now),
         *_reported(place, who),
@@ -92,8 +94,6 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
 
 def _reported(place: Place, who: Hit) -> Iterator[Group]:
     """What they reported here and is still open: to see where it stands, and to say whether it is solved."""
-    if not may(me(), "matter.help", place.id, place.path):
-        return
     ways = [
         Way(
             one.about_title,

@@ -8,7 +8,9 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select
 
+from makers.counter import give
 from makers.proposals import Story
+from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
@@ -221,3 +223,23 @@ def test_forms_know_whom_the_worker_helps(client, story, clock):
     mine = client.get(f"/c/FT-LH/2026/proposals/new?resident={entry.code}").get_data(as_text=True)
     assert 'name="resident"' not in mine
     assert client.get(f"{COUNTER}/{entry.code}").status_code == 403
+
+
+def test_an_administrator_who_is_no_worker_is_offered_the_account_and_the_roll_alone(client, story):
+    sign_in(client, "admin")
+    code = db.session.scalars(select(Proposal)).one().code
+    page = client.get(f"{COUNTER}/{of(200)[0].code}").text
+    assert ("印开通单" in page, "更正信息" in page) == (True, True)
+    assert ("resident=" in page, "/second" in page) == (False, False)
+    assert "/counter/seconds" not in client.get(COUNTER).text
+    assert client.post(COUNTER, data={"q": code}).location == f"/proposals/{code}"
+    for sheet in (f"{COUNTER}/seconds", f"{COUNTER}/seconds/{code}"):
+        assert client.get(sheet).status_code == 403
+
+
+def test_another_communitys_proposal_has_no_sheet_here(client, story):
+    give(Visits(story.app, story.clock), "worker1", "worker", "FT-XM")
+    sign_in(client)
+    code = db.session.scalars(select(Proposal)).one().code
+    assert client.post("/c/FT-XM/counter", data={"q": code}).location == f"/proposals/{code}"
+    assert client.get(f"/c/FT-XM/counter/seconds/{code}").status_code == 404
