@@ -25,6 +25,7 @@ from micro_projects.deliberation.forums.models import Forum
 from micro_projects.deliberation.forums.rules import FORMS as FORUM_FORMS
 from micro_projects.front import five, lists, queries, search_queries, search_rules
 from micro_projects.front.links import link
+from micro_projects.front.models import SearchEntry
 from micro_projects.front.progress import Open, Progress, notice_line, open_to, progress
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
@@ -38,6 +39,7 @@ from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as voting
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import may
+from micro_projects.web.language import language
 from micro_projects.web.paging import SIZE, after_id, page
 
 T = TypeVar("T")
@@ -236,20 +238,23 @@ def search(asked: Mapping[str, str]) -> dict[str, Any]:
         "kind": kind,
         "nearly": nearly,
         "kinds": [("", _("全部"))] + [(key, _(name)) for key, (name, _endpoint) in SEARCHED.items()],
-        "rows": [
-            {
-                "title": row.title,
-                "excerpt": row.excerpt,
-                "code": row.code,
-                "kind": _(SEARCHED[row.kind][0]),
-                "url": link(SEARCHED[row.kind][1], code=row.code),
-            }
-            for row in (*first, *found_page.rows)
-        ],
+        "rows": [_found_line(row) for row in (*first, *found_page.rows)],
         "next_key": found_page.next_key,
         "help": [
             (_(title), link(endpoint)) for words, title, endpoint in HELP if typed and _asks(typed, words)
         ],
+    }
+
+
+def _found_line(row: SearchEntry) -> dict[str, str]:
+    """People's own words as they are; a notice's are the program's, and kept in Chinese alone."""
+    ours = row.kind == "notice" and language() == "en"
+    return {
+        "title": _(row.title) if ours else row.title,
+        "excerpt": "" if ours else row.excerpt,
+        "code": row.code,
+        "kind": _(SEARCHED[row.kind][0]),
+        "url": link(SEARCHED[row.kind][1], code=row.code),
     }
 
 

@@ -21,7 +21,7 @@ from micro_projects.front.links import link
 from micro_projects.front.queries import Shown, Year
 from micro_projects.kernel.actor import Actor
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.show import ZONE, short_day
+from micro_projects.web.show import ZONE, named, short_day
 
 
 @dataclass(frozen=True, slots=True)
@@ -216,7 +216,7 @@ def notice_line(shown: Shown, places: dict[int, Place]) -> dict[str, Any]:
     return {
         "title": _(KINDS[notice.kind].name),
         "code": notice.code,
-        "place": place.name if place else "",
+        "place": named(place) if place else "",
         "posted": notice.posted_at,
         "ends": notice.ends_at,
         "open": shown.posted.open_objections,

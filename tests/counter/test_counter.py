@@ -243,3 +243,13 @@ def test_another_communitys_proposal_has_no_sheet_here(client, story):
     code = db.session.scalars(select(Proposal)).one().code
     assert client.post("/c/FT-XM/counter", data={"q": code}).location == f"/proposals/{code}"
     assert client.get(f"/c/FT-XM/counter/seconds/{code}").status_code == 404
+
+
+def test_in_english_communities_and_notices_have_their_english_names(client, story):
+    sign_in(client, "admin")
+    client.post("/preferences", data={"lang": "en"})
+    assert "莲花社区" not in client.get("/counter").text
+    assert "莲花社区" not in client.get("/").text
+    found = client.get("/search?q=FT-LH-2026-C1").text
+    assert 'href="/notices/FT-LH-2026-C1"' in found
+    assert "规则包" not in found
