@@ -10,7 +10,9 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists, select
 
+from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log.models import Lot, Notice
+from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
@@ -20,7 +22,7 @@ from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import week
 from micro_projects.voting.entry import desk as paper_desk
-from micro_projects.voting.freezing.queries import roll_until
+from micro_projects.voting.freezing.queries import roll_until, waits_for_review
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.opening import actions as count_actions
@@ -181,10 +183,8 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
         said = {"title": _("列入居民投票的选票"), "url": url_for("voting.round", code=round_.code)}
         if round_.resolve_by == "council":
             said["title"] = _("由议事会逐项表决")
-        if round_.state == "void" and db.session.get_one(Proposal, proposal_id).state == "not_funded":
-            said["now"] = _(
-                "这一轮作废时，和它互斥的提案已经立项或者还可能经复议立项，所以它不参加重新表决。"
-            )
+        if round_.state == "void":
+            said |= _after_void(round_, db.session.get_one(Proposal, proposal_id))
         return said | {"resolve_by": round_.resolve_by} | _to_vote(round_)
     rank = at.allocation.place if at.allocation else 0
     if at.tally is None:
@@ -196,6 +196,22 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
     url = url_for("voting.result", code=round_.code) + f"#p-{at.project.code}"
     reason = round_files.explanations([at], round_files.voice(_, [at])).get(at.project.code, "")
     return {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}
+
+
+def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
+    """As `now`, why it is not voted on again, or not yet."""
+    assert round_.cycle_id is not None
+    if proposal.state == "on_ballot" and waits_for_review(cycles.by_id(round_.cycle_id)):
+        return {
+            "now": _(
+                "上一轮作废，剩下的钱不够办其中任何一件；等不予审定的提案复议有了结果，再定是否重新表决。"
+            )
+        }
+    if proposal.state != "not_funded":
+        return {}
+    if any(entry.kind == rules.NOT_REPEATED for entry in entries_of(round_.ref)):
+        return {"now": _("这一轮作废以后，资金池里已经没有钱，不再重新表决。")}
+    return {"now": _("这一轮作废时，和它互斥的提案已经立项或者还可能经复议立项，所以它不参加重新表决。")}
 
 
 def _to_vote(round_: Round) -> dict[str, str]:

@@ -140,6 +140,12 @@ KINDS = (
         "round.fix_void",
     ),
     DisclosureKind(
+        "round.not_repeated",
+        N_("没有钱，不再重新表决"),
+        N_("一轮作废以后资金池里没有钱、也没有钱可能退回时公开。"),
+        "round.freeze",
+    ),
+    DisclosureKind(
         "round.keepers",
         N_("开票钥匙分开保管"),
         N_("开票钥匙分成三份、都由保管人核对并从服务器上销毁时公开。"),

@@ -15,6 +15,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
 from micro_projects.voting.freezing import actions as freeze_actions
 from micro_projects.voting.freezing import queries as freezing_queries
+from micro_projects.voting.freezing.facts import budget_of
 from micro_projects.voting.keepers import jobs as keeper_jobs
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.opening import queries as count_queries
@@ -28,6 +29,7 @@ from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
 
 Step = Callable[..., object]
 """Of actor, round, now and what was found ahead, where the job looks ahead."""
+UNFUNDED = "unfunded"
 
 
 def to_freeze(now: datetime) -> Iterator[Due]:
@@ -37,15 +39,22 @@ def to_freeze(now: datetime) -> Iterator[Due]:
         return
     found = freezing_queries.candidates([due.cycle_id for due in waiting])
     for due in waiting:
-        if due.number > 1 and freezing_queries.waits_for_roll(due.cycle_id, now):
+        cycle = cycles.by_id(due.cycle_id)
+        if not freeze_actions.may_freeze(cycle, found.get(cycle.id, []), now):
             continue
-        if freeze_actions.may_freeze(cycles.by_id(due.cycle_id), found.get(due.cycle_id, []), now):
-            yield Due(f"{due.cycle_id}:{due.number}", now)
+        if due.number > 1 and freeze_actions.waits_after_void(cycle, now):
+            continue
+        if due.number == 1 or budget_of(cycle):
+            yield Due(f"{cycle.id}:{due.number}", now)
+        else:  # the number stays free: money and proposals may still come
+            yield Due(f"{cycle.id}:{UNFUNDED}:{now.isoformat()}", now)
 
 
 def freeze(due: Due, now: datetime) -> None:
-    """Freeze one."""
-    freeze_actions.freeze(CLOCK_ACTOR, cycles.by_id(int(due.key.split(":")[0])), now)
+    """Freeze one, or say that there is no money for one."""
+    cycle_id, what, *_ = due.key.split(":")
+    step = freeze_actions.leave_unfunded if what == UNFUNDED else freeze_actions.freeze
+    step(CLOCK_ACTOR, cycles.by_id(int(cycle_id)), now)
 
 
 def _job(

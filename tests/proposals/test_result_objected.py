@@ -178,7 +178,7 @@ def test_nor_does_a_fault_of_the_council_cost_it_its_seconds(year: Story) -> Non
 
 def test_a_void_keeps_the_money_of_what_the_district_may_still_approve(year: Story) -> None:
     year.open_cycle(pool=500_000_00)
-    a, b = (one.code for one in year.advance({"长者饭堂": 300_000, "夜间照明": 250_000}))
+    a, b = (one.code for one in year.advance({"长者饭堂": 300_000, "夜间照明": 150_000}))
     year.freeze()
     notice = voted(year, 20)
     voids.take_up_last(year, objection := voids.object_to(year, notice, b))

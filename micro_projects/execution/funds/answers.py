@@ -15,6 +15,7 @@ from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.voting.rounds import queries as rounds
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
@@ -24,7 +25,9 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 
 def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
-    """X1: the round's whole budget is reserved."""
+    """X1: the round's whole budget is reserved; first comes back what a void one kept, and nobody claims now."""
+    for void in rounds.of_cycle(round_.subject.cycle_id)[-2:-1]:
+        actions.release_voided(by, void.subject, now)
     actions.reserve(by, round_.subject, round_.budget, now, by_council=round_.resolve_by == "council")
 
 
@@ -49,8 +52,11 @@ def project_links(project: Any, actor: Actor | None) -> list[tuple[str, str]]:
 
 
 def pool_available(cycle_id: int) -> Money:
-    """What a round could be given now."""
-    return queries.balance(cycle_id, "pool")
+    """What a round could be given while none stands: the pool, and what a void one kept for a refusal now final."""
+    balances = queries.balances(cycle_id)
+    kept = balances.get("reserved", ZERO)
+    unclaimed = max(ZERO, kept - queries.under_review(cycle_id)) if kept else ZERO
+    return balances.get("pool", ZERO) + unclaimed
 
 
 def urgent_available(cycle_id: int) -> Money:

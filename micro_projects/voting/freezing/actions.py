@@ -26,12 +26,13 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.moving import take_all, take_each
 from micro_projects.voting.freezing import queries as freezing_queries
-from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, frozen
+from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, budget_of, frozen
 from micro_projects.voting.freezing.queries import Candidate
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups import rules as group_rules
 from micro_projects.voting.rounds import enrolment, letters, queries, record_content, rules
 from micro_projects.voting.rounds import keys as round_keys
+from micro_projects.voting.rounds.actions import disclose_step
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.access import permit
@@ -44,6 +45,7 @@ FROZEN = N_(
 FROZEN_COUNCIL = N_(
     "%(place)s%(year)d年第%(number)d轮决议已定：%(projects)d个项目，预算%(budget)s，由居民议事会逐项表决。"
 )
+NO_MONEY = N_("%(round)s作废以后，资金池里已经没有钱，不再重新表决；还在等表决的提案本周期办不了。")
 
 
 def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | None:
@@ -60,17 +62,38 @@ def may_freeze(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> 
     return rules.may_freeze(standings, must_freeze_at(cycle, candidates), now)
 
 
+def waits_after_void(cycle: Cycle, now: datetime) -> bool:
+    """Whether the next round waits: for the roll to be put right, or for money that is kept."""
+    return freezing_queries.waits_for_roll(cycle.id, now) or freezing_queries.waits_for_review(cycle)
+
+
+def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
+    """A void round left no money, and none is kept that could come back: nobody is asked to vote over nothing."""
+    permit(by, "round.freeze", cycle.place_id, cycle.path)
+    candidates, held = freezing_queries.candidates([cycle.id])[cycle.id], queries.of_cycle(cycle.id)
+    require(may_freeze(cycle, candidates, now) and held and held[-1].state == "void", rules.NOT_ROUND_YET)
+    require(not waits_after_void(cycle, now) and not budget_of(cycle), rules.NOT_ROUND_YET)
+    back = [c.proposal for c in candidates if c.proposal.state == "on_ballot"]
+    advanced = [c.proposal for c in candidates if c.proposal.state == "advanced"]
+    with together():
+        take_each(back, "not_fund", by=by, at=now, holder=rules.COUNT)
+        take_each(advanced, "defer", by=by, at=now)
+        for proposal in (*back, *advanced):
+            letters.no_money(proposal, now)
+    disclose_step(held[-1], rules.NOT_REPEATED, NO_MONEY, now)
+
+
 def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     """Put every ready proposal on the ballot, defer what is still held, and fix all of the round (P10)."""
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     candidates = freezing_queries.candidates([cycle.id])[cycle.id]
     require(may_freeze(cycle, candidates, now), rules.NOT_ROUND_YET)
     require(not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
+    number = queries.next_number(cycle.place_id, cycle.id)
+    require(number == 1 or (not waits_after_void(cycle, now) and budget_of(cycle)), rules.NOT_ROUND_YET)
     ready = [c.proposal for c in candidates if c.standing.ready]
     _leave_off(by, [c for c in candidates if not c.standing.ready], now)
     place = db.session.get_one(Place, cycle.place_id)
-    number = queries.next_number(place.id, cycle.id)
-    require(number == 1 or not freezing_queries.waits_for_roll(cycle.id, now), rules.NOT_ROUND_YET)
     subject = journal.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)
     versions = freezing_queries.versions([p.id for p in ready])
     groups = [[member.id for member in group.members] for group in group_queries.standing(cycle.id)]

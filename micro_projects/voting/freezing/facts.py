@@ -22,7 +22,7 @@ NUMBER_SOURCE = N_("抽签名单公布后第一期中国福利彩票3D开奖号�
 
 def frozen(cycle: Cycle, subject: SubjectRow, lines: Sequence[RoundProject]) -> dict[str, Any]:
     """All that is fixed but the dates, as it is disclosed."""
-    pack, budget = cycle.pack, _budget(cycle)
+    pack, budget = cycle.pack, budget_of(cycle)
     return {
         "round": subject.code,
         "projects": [
@@ -58,7 +58,7 @@ def frozen(cycle: Cycle, subject: SubjectRow, lines: Sequence[RoundProject]) -> 
     }
 
 
-def _budget(cycle: Cycle) -> Money:
+def budget_of(cycle: Cycle) -> Money:
     """All that the pool holds: what came in since the year began, too. Without a ledger what the pack says."""
     if calls.knows("pool_available", "cycle"):
         available: Money = calls("pool_available", "cycle", cycle.id)

@@ -16,12 +16,14 @@ from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.statements import another, built_once
+from micro_projects.voting.freezing.facts import budget_of
 from micro_projects.voting.groups.queries import place_taken
 from micro_projects.voting.rounds import queries
-from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.rules import ROLL_DAYS, RUNNING, WAITING, Standing
 
 
@@ -65,6 +67,20 @@ def waits_for_roll(cycle_id: int, now: datetime) -> bool:
     """Whether that time is running in a cycle."""
     untils = (roll_until(round_) for round_ in queries.of_cycle(cycle_id))
     return any(until is not None and now < until for until in untils)
+
+
+def waits_for_review(cycle: Cycle) -> bool:
+    """After a void: what is left pays for nothing that came back, and a refusal may yet set money free."""
+    own = (
+        select(Proposal.id)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(SubjectRow.cycle_id == cycle.id)
+    )
+    if db.session.scalar(own.where(Proposal.state.in_(("refused", "reconsidering"))).limit(1)) is None:
+        return False
+    back = RoundProject.proposal_id.in_(own.where(Proposal.state == "on_ballot"))
+    cheapest = db.session.scalar(select(func.min(RoundProject.cost)).where(back))
+    return budget_of(cycle) < (cheapest or Money(1))
 
 
 class Candidate(NamedTuple):

@@ -36,6 +36,7 @@ EXCLUDED = N_(
     "您的提案“%(title)s”不参加重新表决：和它互斥的另一件提案已经立项，或者还可能经复议立项，两件只能办一件。"
     "下一周期可以重新提出。"
 )
+NO_MONEY = N_("资金池里已经没有钱，不再重新表决，您的提案“%(title)s”本周期办不了。下一周期可以再提。")
 ROLL = N_("%(round)s因名册有错作废。请在%(until)s前把名册改正；过了这个时间，下一轮就按那时的名册冻结。")
 
 
@@ -50,6 +51,11 @@ def excluded(proposal: Proposal, now: datetime) -> None:
     """To the author, when another has the one place of its exclusive group."""
     url = f"/proposals/{proposal.code}"
     send([proposal.author_id], say(EXCLUDED, title=proposal.title), url, now, at_once=True)
+
+
+def no_money(proposal: Proposal, now: datetime) -> None:
+    """To the author, when a void round left nothing to vote over."""
+    send([proposal.author_id], say(NO_MONEY, title=proposal.title), f"/proposals/{proposal.code}", now)
 
 
 def deferred(proposal: Proposal, standing: Standing, now: datetime) -> None:

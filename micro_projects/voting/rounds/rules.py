@@ -76,6 +76,8 @@ GROUNDS = {
 """Procedural grounds on which a round may be voided; liking the result is none."""
 ROLL_DAYS = 3
 """Working days for putting the roll right, before the round after one that was voided for it is frozen."""
+NOT_REPEATED = "round.not_repeated"
+"""The disclosure that no round follows a void one, for want of money."""
 UPHELD = "objection"
 """The one ground that no motion names: an objection against D3 was upheld."""
 

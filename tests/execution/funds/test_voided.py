@@ -12,6 +12,7 @@ from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.top_ups import actions as top_ups
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.results import actions as results
@@ -201,3 +202,42 @@ def test_no_page_promises_a_new_vote_where_none_follows(year: Story) -> None:
     said = visits.sees("resident01", f"/rounds/{year.round.code}/vote")
     assert "这一轮已经作废" in said
     assert "如果重新投票，开始时会另行通知" in said
+
+
+def test_an_overshoot_is_not_kept_from_frozen_money_and_the_void_waits_for_the_thaw(year: Story) -> None:
+    _, objection = overshot(year)
+    order = stop(year)
+    with pytest.raises(Refused, match="money_frozen"):
+        voids.uphold(year, objection)
+    assert (year.round.state, held(year, "reserved", "urgent_reserve")) == ("adopted", [40_000, 5_000])
+    lift(year, order)
+    voids.uphold(year, objection)
+    assert (year.round.state, held(year, "reserved", "urgent_reserve")) == ("void", [43_000, 2_000])
+
+
+def test_with_nothing_left_the_next_round_waits_for_what_the_district_refuses(year: Story) -> None:
+    (_, b, c), objection = overshot(year)
+    voids.uphold(year, objection)
+    year.pass_days(2)
+    assert (year.round.number, proposals.by_code(c).state) == (1, "on_ballot")
+    assert "复议有了结果" in Visits(year.app, year.clock).sees("", f"/proposals/{c}")
+    ruled(year, b, False)
+    year.pass_days(1)
+    assert (year.round.number, year.round.budget, year.round.overshoot) == (2, Money.yuan(43_000), 0)
+    year.to(voids.adopted(year, [[c]] * 20).gate_unconfirmed_at)
+    voids.approve(year, c)
+    assert held(year, "pool", "reserved", "urgent_reserve") == [32_800, 0, 2_000]
+
+
+@pytest.mark.parametrize("with_district", [True, False])
+def test_nobody_is_asked_to_vote_over_no_money(year: Story, with_district: bool) -> None:
+    (_, b, c), objection = overshot(year, with_district=with_district)
+    voids.uphold(year, objection)
+    if with_district:
+        ruled(year, b, True)
+    year.pass_days(2)
+    assert (year.round.number, proposals.by_code(c).state) == (1, "not_funded")
+    visits = Visits(year.app, year.clock)
+    assert visits.sees("", "/log/QH/entries").count("还在等表决的提案本周期办不了") == 1
+    assert "资金池里已经没有钱" in visits.sees("", f"/proposals/{c}")
+    assert "会重新投票" not in visits.sees("", f"/rounds/{year.round.code}")
