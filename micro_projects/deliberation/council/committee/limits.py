@@ -46,6 +46,12 @@ def takes_topics(session: CouncilSession) -> bool:
     return session.committee_id is None or FREE in committee_queries.purposes(session.committee_id)
 
 
+def was_replaced(session: CouncilSession) -> bool:
+    """Whether it is the session of a committee that is no more."""
+    own = session.committee_id
+    return own is not None and db.session.get_one(StandingCommittee, own).state != "in_force"
+
+
 def require_runs(session: CouncilSession, on: date) -> None:
     """Refuse a day for a committee's session on which that committee may not meet."""
     if session.committee_id is not None:

@@ -34,6 +34,8 @@ def items(record: Record) -> Iterator[list[Sentence]]:
 def _why_put_off(hall: Hall, item: AgendaItem, motions: list[Motion], talked: list[Sentence]) -> str:
     if hall.overtaken(item):
         return words.OVERTAKEN
+    if any(m.state == "lapsed" and m.reason == rules.REPLACED for m in motions):
+        return words.REPLACED
     few = any(hall.count(item, m).base < rules.SMALLEST_BASE for m in motions)
     if few and hall.session.form == "committee":
         return words.TO_COUNCIL

@@ -186,7 +186,8 @@ def call_off(by: Actor, session: CouncilSession, motion: Motion, now: datetime) 
 def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *, ends: bool = True) -> str:
     """The chair declares what the program computed: ``carried`` or ``lost``; ``adjourned`` below quorum.
 
-    ``put_off``: only this item has lost its quorum since the vote was called, or its subject has changed or ended.
+    ``put_off``: only this item has lost its quorum since the vote was called, its subject has changed or ended,
+    or the committee that votes was replaced.
     Without `ends` it is refused rather than that the session ends by it.
     """
     permit(by, "motion.declare", session.place_id, session.path)
@@ -200,8 +201,10 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
         return "adjourned"
     if vote_effects.leave_overtaken(by, hall, item, now):
         return "put_off"
-    count = hall.count(item, motion)
-    if not count.met or count.base < rules.SMALLEST_BASE:
+    count, replaced = hall.count(item, motion), committee_limits.was_replaced(session)
+    if replaced:
+        motion.reason = rules.REPLACED
+    if replaced or not count.met or count.base < rules.SMALLEST_BASE:
         actions.leave_item(by, hall, item, now)
         return "put_off"
     _require_heard(hall, motion, now)

@@ -140,6 +140,8 @@ TO_RESIDENTS = frozenset({"proposal.advance"})
 """Purposes that go to the residents' vote when too few are left to decide; all others to the sub-district."""
 OVERTAKEN = "overtaken"
 """The `reason` of a motion that lapsed because what it was about changed, or ended, during its item."""
+REPLACED = "replaced"
+"""The `reason` of a motion that lapsed because the committee was replaced while it voted."""
 
 SMALLEST_BASE = 5
 FORGOTTEN = timedelta(hours=24)

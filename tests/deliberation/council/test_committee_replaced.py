@@ -1,0 +1,34 @@
+"""A standing committee that is replaced in the middle of a vote."""
+
+from __future__ import annotations
+
+import pytest
+from deliberation.council.test_committee import carry, draft, set_up
+
+from makers.council import Council, Waiting
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.mark.parametrize("form", ["open", "secret"])
+def test_its_running_vote_decides_nothing(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, form: str
+) -> None:
+    set_up(council, waiting, monkeypatch, may=("free",))
+    sitting = council.convene("门禁", committee=True).code
+    draft(council, range(8, 15), may=("free",))
+    whole = council.convene().code
+    council.code = sitting
+    council.open(7)
+    council.open_item()
+    council.move("main", "加装门禁。")
+    council.second(1)
+    council.call(form=form)
+    council.vote(yes=range(1, 8))
+    council.code = whole
+    carry(council)
+    council.code = sitting
+    assert council.declare() == "put_off"
+    assert (council.item().state, council.motion().state) == ("put_off", "lapsed")
+    assert council.close()
+    assert "已由新一届取代" in council.app.test_client().get(f"/sessions/{sitting}/minutes").text
