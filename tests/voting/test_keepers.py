@@ -6,6 +6,7 @@ import random
 import re
 from datetime import timedelta
 
+import pypdfium2
 import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
@@ -15,6 +16,7 @@ from micro_projects.community.people.actions import give_role
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
+from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import checks as keeper_checks
 from micro_projects.voting.keepers import queries as keeper_queries
@@ -25,8 +27,9 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
 from support.keepers import LOGINS, confirm, frozen, opened, take
-from support.papers import leave_office
+from support.papers import entry_of, leave_office
 from support.voting import Story
 
 
@@ -137,6 +140,31 @@ def test_opening_late_for_want_of_keepers_moves_closing_by_whole_days(kept: Stor
     kept.to(kept.clock.now())
     assert (kept.round.state, kept.round.opens_at) == ("open", opens)
     assert kept.round.closes_at == closes + timedelta(days=2)
+
+
+@pytest.mark.parametrize("days", [2, 12])
+def test_letters_ballots_and_booths_follow_the_closing_that_late_keepers_put_off(
+    kept: Story, client, sign_in, days: int
+) -> None:
+    here, closes = f"/rounds/{kept.round.code}", kept.round.closes_at + timedelta(days=days)
+    kept.to(kept.round.opens_at + timedelta(days=days, hours=-12))
+    sign_in("worker1")
+    assert client.post(f"{here}/paper", data={"sheets": "1"}).status_code == 303
+    for made in (
+        client.post(f"{here}/letters/one", data={"entry": entry_of(kept, "resident01").code}),
+        client.post(f"{here}/paper/runs/1/sheets.pdf"),
+    ):
+        assert made.mimetype == "application/pdf"
+        [page] = pypdfium2.PdfDocument(made.data)
+        assert "".join(last_minute(closes).split()) in "".join(page.get_textpage().get_text_range().split())
+    with act() as now:
+        booth_actions.open_shift(kept.actor("worker1"), kept.round, "南门", now, closes, now)
+    for page in (client.get(here).text, client.get(f"{here}/booths").text):
+        assert ("还没有开<" in page, "正在开放" in page) == (True, False)
+    for seat in LOGINS:
+        confirm(kept, seat, take(kept, seat))
+    kept.to(kept.clock.now())
+    assert kept.round.closes_at == closes
 
 
 def test_each_keeper_has_one_share_and_only_their_own(kept: Story) -> None:

@@ -19,6 +19,7 @@ from micro_projects.voting.codes import letters as code_letters
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import casting, households, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
@@ -36,7 +37,7 @@ def open_shift(
     require("booth" in round_.channels.split(), code_rules.NO_BOOTHS)
     require(round_.state != "void", rules.ROUND_VOID)
     require(round_.state in ("frozen", "open"), rules.ROUND_CLOSED, closes=round_.closes_at)
-    code_rules.require_hours(starts, ends, round_.opens_at, round_.closes_at, now)
+    code_rules.require_hours(starts, ends, round_.opens_at, closing(round_, now), now)
     shift = BoothShift(
         round_id=round_.id,
         number=code_queries.next_number(BoothShift, round_.id),

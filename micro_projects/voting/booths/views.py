@@ -22,6 +22,7 @@ from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.forms import FindVoter, OpenShift
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import Voter
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import enrolment, pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
@@ -50,6 +51,7 @@ def _mine(code: str) -> Round:
 
 
 def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status: int = 200) -> Any:
+    closes = closing(round_, now())
     page = render_template(
         "voting/booths/booth_list.html",
         round=round_,
@@ -59,7 +61,8 @@ def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status
         shifts=booth_queries.shifts(round_.id),
         counts=code_queries.account(round_.id, now()),
         form=form,
-        may_open=code_rules.before_closing(round_.state, round_.closes_at, now()),
+        closes=closes,
+        may_open=code_rules.before_closing(round_.state, closes, now()),
         extra=lines(refused),
     )
     return page, refused.refusal.status if refused else status

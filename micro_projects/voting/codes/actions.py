@@ -22,6 +22,7 @@ from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import Kind, Proof
 from micro_projects.voting.counting import Ballot
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import casting, households, receipts, rules
 from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.access import permit
@@ -40,7 +41,7 @@ def issue(
     `again` allows voters who have one, whose earlier code it cancels; else whoever has one is refused.
     """
     permit(by, "code.issue", round_.place_id, round_.path)
-    code_rules.require_letters(round_.channels, round_.state, round_.closes_at, now)
+    code_rules.require_letters(round_.channels, round_.state, closing(round_, now), now)
     require(0 < len(codes) <= code_rules.MOST_LETTERS, code_rules.NOTHING_TO_PRINT)
     require(_may_have(round_.id, list(codes)) == len(codes), code_rules.HAS_PAPER)
     cancelled = _cancel(round_.id, list(codes), now)

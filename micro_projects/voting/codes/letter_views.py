@@ -19,6 +19,7 @@ from micro_projects.voting.codes.forms import FindVoter, Letters
 from micro_projects.voting.codes.models import CodeRun
 from micro_projects.voting.codes.queries import Recipient, Voter
 from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import enrolment, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
@@ -52,7 +53,7 @@ def _page(
         form,
         voters,
         refused,
-        may_print=code_rules.before_closing(round_.state, round_.closes_at, now()),
+        may_print=code_rules.before_closing(round_.state, closing(round_, now()), now()),
         areas=code_queries.areas(round_.id),
         counts=code_queries.account(round_.id),
         runs=runs,
@@ -116,7 +117,7 @@ def _require_seen(round_: Round, form: Letters) -> None:
 
 def _printed(round_: Round, to: Sequence[Recipient], *, again: bool) -> Response:
     """Draw codes, print them, put them in force, send the file. Typesetting is slow: it is done before the act."""
-    code_rules.require_letters(round_.channels, round_.state, round_.closes_at, now())
+    code_rules.require_letters(round_.channels, round_.state, closing(round_, now()), now())
     require(to, code_rules.NOTHING_TO_PRINT)
     codes = {one.entry_id: base32.drawn(LETTER_LENGTH) for one in to}
     made = code_printing.letters(round_, to, codes, now())

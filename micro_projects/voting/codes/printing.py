@@ -14,6 +14,7 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.domain import readable
 from micro_projects.voting.codes.queries import Recipient
 from micro_projects.voting.codes.rules import LETTER_GROUP
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import paper
@@ -31,7 +32,7 @@ def letters(round_: Round, to: Sequence[Recipient], codes: Mapping[int, str], no
     """The PDF of these voters' letters; `codes` by roll entry. Two statements, and a page in about 10 ms."""
     names = people.secrets([one.person_id for one in to], "name")
     with binding():
-        data = _said(round_)
+        data = _said(round_, now)
         data["letters"] = [_letter(one, names.get(one.person_id, ""), codes[one.entry_id]) for one in to]
     with seat():
         return typeset("voting_letters", data, dated=now)
@@ -72,7 +73,17 @@ def _once(round_: Round) -> str:
     )
 
 
-def _said(round_: Round) -> dict[str, Any]:
+def _days(round_: Round, now: datetime) -> dict[str, str]:
+    closes = closing(round_, now)
+    if closes > round_.closes_at:
+        return {"when": _("开始时间推迟"), "until": _("最早%(closes)s截止", closes=last_minute(closes))}
+    return {
+        "when": _("%(opens)s起", opens=moment(round_.opens_at)),
+        "until": _("%(closes)s截止", closes=last_minute(closes)),
+    }
+
+
+def _said(round_: Round, now: datetime) -> dict[str, Any]:
     """What every letter of the round says."""
     place = queries.place_of(round_)
     plain = readable(on_this_server(ADDRESS)).partition("://")[2]
@@ -99,8 +110,7 @@ def _said(round_: Round) -> dict[str, Any]:
             title=pages.title_of(round_),
             budget=round_.budget,
         ),
-        "when": _("%(opens)s起", opens=moment(round_.opens_at)),
-        "until": _("%(closes)s截止", closes=last_minute(round_.closes_at)),
+        **_days(round_, now),
         "code_label": _("您的投票码"),
         "code_hint": _("没有字母 I、L、O、U；横线不用输"),
         "square_alt": _("打开投票页面的方格码"),

@@ -95,12 +95,21 @@ def may_open(round_: Round) -> bool:
     return not has_keepers(round_) or (split is not None and split.given_up_at is not None)
 
 
-def late_days(round_: Round) -> int:
-    """By how many days, rounded up, the round opens late because its keepers were late."""
-    split = split_of(round_.id) if has_keepers(round_) else None
-    if split is None or split.given_up_at is None or split.given_up_at <= round_.opens_at:
+def late_days(round_: Round, now: datetime | None = None) -> int:
+    """By how many days, rounded up, the round opens late because its keepers were late; `now`: or still are."""
+    if not has_keepers(round_):
         return 0
-    return -(-(split.given_up_at - round_.opens_at) // timedelta(days=1))
+    split = split_of(round_.id)
+    until = (split.given_up_at if split else None) or now
+    return (
+        0 if until is None or until <= round_.opens_at else -((round_.opens_at - until) // timedelta(days=1))
+    )
+
+
+def closing(round_: Round, now: datetime) -> datetime:
+    """When the round closes; while it waits for late keepers, when it does at the earliest."""
+    late = round_.state == "frozen" and now > round_.opens_at
+    return round_.closes_at + timedelta(days=late_days(round_, now) if late else 0)
 
 
 def _kept(*states: str) -> list[ColumnElement[bool]]:

@@ -13,6 +13,7 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import N_
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper.models import PaperRun
 from micro_projects.voting.rounds import pages, queries
@@ -40,12 +41,12 @@ MARK = {"approval": N_("选"), "budgeted": N_("选"), "ranked": N_("位次"), "p
 def printed(round_: Round, run: PaperRun, serials: Sequence[str], dated: datetime) -> bytes:
     """The PDF of one run, its serials dealt out to its stubs at random. Slow: never inside an act."""
     with binding():
-        data = _data(round_, run, serials)
+        data = _data(round_, run, serials, dated)
     with seat():
         return typeset("ballots", data, dated=dated)
 
 
-def _data(round_: Round, run: PaperRun, serials: Sequence[str]) -> dict[str, Any]:
+def _data(round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -> dict[str, Any]:
     chance = random.SystemRandom()
     dealt = chance.sample(list(serials), len(serials))
     lines = [line for line in queries.projects(round_.id) if not line.withdrawn]
@@ -68,7 +69,7 @@ def _data(round_: Round, run: PaperRun, serials: Sequence[str]) -> dict[str, Any
             _(
                 "项目的排列次序每张选票都不同，号码不变。填好后对折，交到社区服务窗口：剪下上面的存根登记，"
                 "选票由您自己投进票箱。%(closes)s截止。",
-                closes=last_minute(round_.closes_at),
+                closes=last_minute(closing(round_, now)),
             )
         ),
         "columns": [str(_(MARK[round_.form])), str(_("号码")), str(_("项目")), str(_("费用"))],
