@@ -73,7 +73,8 @@ def _ballots_printed() -> ColumnElement[bool]:
 
 
 def _booth_announced() -> ColumnElement[bool]:
-    return exists().where(BoothShift.round_id == Round.id)
+    stands = BoothShift.closed_at.is_(None) | (BoothShift.closed_at >= BoothShift.starts_at)
+    return exists().where(BoothShift.round_id == Round.id, stands)
 
 
 def _booths(voting: dict[int, Round], now: datetime) -> Iterator[DeskItem]:

@@ -27,6 +27,7 @@ from micro_projects.web.sentence import say
 
 OPENED = N_("%(round)s的投票点：%(venue)s，从%(starts)s开到%(ends)s。带身份证来，当场投票。")
 CLOSED = N_("%(round)s的投票点（%(venue)s）提前关闭，开到%(ends)s为止。")
+TAKEN_BACK = N_("%(round)s原定%(starts)s开放的投票点（%(venue)s）取消，不再开放。")
 
 
 def open_shift(
@@ -57,18 +58,13 @@ def open_shift(
 
 
 def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> None:
-    """Close one before its time, or take it back before it began. Codes not typed yet lapse."""
+    """Close one before its time, or take it back before it began. No code is typed any more; who is at it finishes."""
     permit(by, "booth.close", round_.place_id, round_.path)
     db.session.refresh(shift)
     require(shift.closed_at is None and now < shift.ends_at, code_rules.BOOTH_NOT_OPEN, **hours(shift))
     shift.closed_at = now
-    db.session.execute(
-        update(BoothCheckin)
-        .where(BoothCheckin.shift_id == shift.id, ~BoothCheckin.used, BoothCheckin.cancelled_at.is_(None))
-        .values(cancelled_at=now)
-    )
     journal.write(by, "booth.close", round_.ref, now, shift=shift.number)
-    _disclose("round.booth_closed", CLOSED, round_, shift, now)
+    _disclose("round.booth_closed", TAKEN_BACK if now < shift.starts_at else CLOSED, round_, shift, now)
 
 
 def _disclose(kind: str, msgid: str, round_: Round, shift: BoothShift, now: datetime) -> None:

@@ -39,7 +39,9 @@ def booth(shift: BoothShift, typed: str) -> BoothCheckin:
     if row is None:
         raise _wrong({f"booth|{shift.token}": code_rules.BOOTH_TRIES})
     require(not row.used, code_rules.USED)
-    require(row.cancelled_at is None and now() < row.expires_at, code_rules.LAPSED)
+    require(
+        row.cancelled_at is None and shift.closed_at is None and now() < row.expires_at, code_rules.LAPSED
+    )
     _require_voting(row.round_id, row.entry_id)
     return row
 

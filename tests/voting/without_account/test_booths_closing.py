@@ -1,0 +1,43 @@
+"""A booth that closes before its time, or never opens."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from voting.without_account.test_booths import HOURS, cast, check_in, open_booth, typed
+
+from micro_projects.voting import week
+from micro_projects.voting.booths import actions as booth_actions
+from micro_projects.voting.codes.models import BoothShift
+from micro_projects.voting.rounds import queries
+from micro_projects.web.acting import act
+from support.client import Client
+from support.voting import Story
+
+
+def close(story: Story, shift: BoothShift) -> None:
+    with act() as now:
+        booth_actions.close_shift(story.actor("worker1"), story.round, shift, now)
+
+
+def test_whoever_is_at_the_tablet_finishes_and_nobody_else_begins(client: Client, voting: Story) -> None:
+    shift = open_booth(voting)
+    waiting = check_in(voting, shift, "resident02").code
+    typed(client, shift, check_in(voting, shift).code)
+    close(voting, shift)
+    assert cast(client, shift, voting.codes[0])[0] == 200
+    assert typed(client, shift, waiting)[0] == 409
+    assert queries.turnout(voting.round.id) == {"booth": 1}
+
+
+def test_a_booth_taken_back_is_said_never_to_open_and_another_is_asked_for(
+    client: Client, voting: Story
+) -> None:
+    worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
+    with act() as now:
+        shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
+    assert week.ANNOUNCE not in [item.what for item in week.desk(worker, now)]
+    close(voting, shift)
+    said = client.get("/log/QH/entries").text
+    assert ("取消，不再开放" in said, "提前关闭，开到" in said) == (True, False)
+    assert week.ANNOUNCE in [item.what for item in week.desk(worker, now)]
