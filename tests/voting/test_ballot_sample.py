@@ -183,3 +183,19 @@ def test_doctor_sees_marks_that_were_left_out_of_the_draw(closed: Story) -> None
     said = [finding.what for finding in keeper_checks.samples()]
     assert any("not drawn over the round's marks" in what for what in said)
     assert any("others are asked" in what for what in said)
+
+
+def test_one_answer_serves_every_sample_that_waits_for_it(closed: Story, client: Any, sign_in: Any) -> None:
+    samples = [drawn(closed, 20) for _ in range(3)]
+    entry = closed.actor("resident01").roll_entry(closed.founded.community)
+    rows = [next(row for row in sample_queries.asked(one.id) if row.entry_id == entry) for one in samples]
+    with act() as now:
+        sample_actions.record(closed.actor("auditor"), closed.round, 3, rows[2].rank, "yes", now)
+    sign_in("resident01")
+    here = f"/rounds/{closed.round.code}/asked"
+    assert "请照实回答" in client.get(here).text
+    assert client.post(here, data={"answer": "no"}).status_code == 303
+    db.session.rollback()
+    db.session.expire_all()
+    assert [row.answer for row in rows] == ["no", "no", "yes"]
+    assert client.post(here, data={"answer": "yes"}).status_code == 409

@@ -105,13 +105,14 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
 
 
 def answer(by: Actor, round_: Round, given: str, now: datetime) -> None:
-    """Whoever was drawn answers for themself."""
+    """Whoever was drawn answers for themself, in every sample that waits for it."""
     permit(by, "sample.answer", round_.place_id, round_.path)
     require(given in ("yes", "no"), rules.UNKNOWN_ANSWER)
     mine = sample_queries.asked_of(round_.id, by.id)
     require(mine, rules.NOT_ASKED)
-    sample, asked, _channel = mine[0]
-    _record(by, round_, sample, asked, given, now)
+    waiting = [one for one in mine if sample_queries.waits(*one[:2])]
+    for sample, asked, _channel in waiting or mine[:1]:
+        _record(by, round_, sample, asked, given, now)
 
 
 def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: datetime) -> None:

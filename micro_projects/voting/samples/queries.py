@@ -110,8 +110,13 @@ def person_of(entry_ids: Sequence[int]) -> dict[int, int]:
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
+def waits(sample: MarkSample, asked: MarkAsked) -> bool:
+    """Whether a sample still takes somebody's answer."""
+    return sample.reported_at is None and asked.answer in (None, "unreached")
+
+
 def asked_of(round_id: int, person_id: int) -> Sequence[tuple[MarkSample, MarkAsked, str]]:
-    """What a person, or their household, was asked about a round, with the channel marked; newest sample first."""
+    """What a person, or their household, was asked about a round, with the channel marked: what waits, then newest."""
     query = (
         select(MarkSample, MarkAsked, RollMark.channel)
         .join(MarkAsked, MarkAsked.sample_id == MarkSample.id)
@@ -122,4 +127,5 @@ def asked_of(round_id: int, person_id: int) -> Sequence[tuple[MarkSample, MarkAs
         .where(MarkSample.round_id == round_id, RollEntry.person_id == person_id)
         .order_by(MarkSample.number.desc())
     )
-    return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
+    rows = [(row[0], row[1], row[2]) for row in db.session.execute(query)]
+    return sorted(rows, key=lambda row: not waits(row[0], row[1]))
