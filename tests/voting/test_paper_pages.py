@@ -202,3 +202,15 @@ def test_a_sitting_whose_only_line_was_undone_can_be_ended(voting: Story, client
     assert f"{entry}/finish" in client.get(entry).text
     assert client.post(f"{entry}/finish").status_code == 303
     assert f"{entry}/finish" not in client.get(entry).text
+
+
+def test_a_stack_comes_back_before_the_opening(frozen: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+    papers.print_sheets(frozen, 3)
+    papers.hand_out(frozen, 1, 3, to="worker2")
+    sign_in("worker1")
+    assert "退回没用的" in client.get(f"{PAPER}/stacks").text
+    back = {"first_back": paper_numbers.stub(1), "last_back": paper_numbers.stub(3)}
+    assert client.post(f"{PAPER}/stacks/back", data=back).status_code == 303
+    db.session.rollback()
+    sheets = paper_queries.account(frozen.round.id)
+    assert (frozen.round.state, sheets.returned, sheets.missing) == ("frozen", 3, 0)

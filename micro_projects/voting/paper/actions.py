@@ -23,7 +23,7 @@ from micro_projects.voting.rounds import casting, households, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
 
-_UNTIL_RECONCILED = ("open", "closed", "entering")
+_UNTIL_RECONCILED = ("frozen", "open", "closed", "entering")
 
 
 def hand_out(
