@@ -10,8 +10,10 @@ from deliberation.council.test_members import announce, done, leave, refused, se
 from makers.council import Council
 from makers.pressing import Person
 from micro_projects.community.people import actions as people_actions
+from micro_projects.deliberation.council import checks
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import election_actions, member_actions
+from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats.models import ByElection
 
 pytestmark = pytest.mark.founded
@@ -136,3 +138,35 @@ def test_where_the_only_supervisor_won_the_page_says_that_another_is_appointed(c
         people_actions.give_role, admin, place, council.as_("resident06").id, "affairs", today(council), None
     )
     assert "结果已确认" in Person(council.app, "resident06").press(here, "确认补选结果").text
+
+
+@pytest.mark.parametrize("leaves_sooner", [False, True])
+def test_a_successor_is_registered_before_the_term_ends(council: Council, leaves_sooner: bool) -> None:
+    place, admin, ends = council.founded.place(), council.as_("admin"), today(council) + timedelta(days=10)
+    done(seat_actions.add_seat, admin, place, 30, "group", "商户", None, today(council))
+    first = council.as_("resident09").id
+    done(member_actions.add_member, admin, place, first, seat(council, 30), "elected", today(council), ends)
+    typed = {"login": "resident05", "seat": "30", "chosen": "elected", "until_on": "2030-01-01"}
+    clerk, form = Person(council.app, "admin"), "/c/FT-LH/council/new"
+    assert "30 · 商户" in clerk.open(form).text
+    assert "已经有成员" in clerk.press(form, "登记成员", 409, from_on=str(today(council)), **typed).text
+    clerk.press(form, "登记成员", from_on=str(ends), **typed)
+    if leaves_sooner:
+        done(member_actions.end_member, admin, place, first, ends - timedelta(days=5))
+    council.pass_days(12)
+    assert seat_queries.vacancies(place.id) == {}
+    assert seat_queries.terms(seat(council, 30).id)[0].from_on == ends
+
+
+def test_who_leaves_does_not_come_back_with_the_term_they_were_chosen_for(council: Council) -> None:
+    place, admin, ends = council.founded.place(), council.as_("admin"), today(council) + timedelta(days=10)
+    done(seat_actions.add_seat, admin, place, 30, "group", "商户", None, today(council))
+    member = council.as_("resident09").id
+    for term in ((today(council), ends), (ends, date(2030, 1, 1))):
+        done(member_actions.add_member, admin, place, member, seat(council, 30), "elected", *term)
+    done(member_actions.end_member, admin, place, member, ends - timedelta(days=5), why="deceased")
+    council.pass_days(12)
+    assert member not in seat_queries.in_office(place.id, today(council), None)
+    assert list(seat_queries.vacancies(place.id)) == [seat(council, 30).id]
+    assert "现任成员" not in Person(council.app, "worker1").open("/c/FT-LH/council/seats/30").text
+    assert not [finding for check in checks.CHECKS for finding in check()]

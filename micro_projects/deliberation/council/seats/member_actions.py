@@ -126,6 +126,9 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: dat
     if row is None:
         return  # a role given before seats were kept: the role's own disclosure says it
     again, row.left_why = bool(row.left_why), row.left_why or why  # the row keeps the first reason
+    for renewal in seat_queries.renewals(row.seat_id, person_id, on):
+        renewal.until_on = renewal.from_on
+        calls.emit("role_ended", "person", renewal, now)
     db.session.flush()
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     name = people_queries.names([person_id])[person_id]
@@ -139,7 +142,8 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: dat
         person=person(name),
         why=why,
     )
-    if again and seat_queries.open_vacancy(seat.id) is None:
+    followed = seat_queries.sits(seat.id, on, None)
+    if (again or followed) and seat_queries.open_vacancy(seat.id) is None:
         return  # leaves sooner than was said, and who follows is chosen already
     filled(seat, on, now)  # a vacancy noted for a later day gives way to this one
     note_vacancy(by, place, seat, on, now, early=True)

@@ -64,7 +64,8 @@ def _require(act_name: str, place: Place) -> None:
 
 def _add_form(place: Place) -> AddMember:
     form = AddMember()
-    taken = {m.number for m in queries.members(place.id, today())}
+    soon = today() + seat_rules.TERM_ENDING
+    taken = {m.number for m in queries.members(place.id, today()) if m.until_on is None or m.until_on > soon}
     form.seat.choices = [
         SelectChoice(str(seat.number), f"{seat.number} · {seat.name}")
         for seat in seat_queries.seats(place.id, today())

@@ -61,6 +61,13 @@ def sits(seat_id: int, from_on: date, until_on: date | None) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
+def renewals(seat_id: int, person_id: int, on: date) -> Sequence[RoleHolding]:
+    """Somebody's terms on a seat that begin on a day or later."""
+    query = select(RoleHolding).join(CouncilMember, CouncilMember.holding_id == RoleHolding.id)
+    query = query.where(CouncilMember.seat_id == seat_id, RoleHolding.person_id == person_id)
+    return db.session.scalars(query.where(RoleHolding.from_on >= on)).all()
+
+
 def in_office(place_id: int, from_on: date, until_on: date | None) -> set[int]:
     """Who is a member of a council, on whichever seat, at any time of a term."""
     query = select(RoleHolding.person_id).where(
