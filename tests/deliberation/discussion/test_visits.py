@@ -16,6 +16,8 @@ from makers.proposals import Story
 from micro_projects.community.files.models import File
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
+from micro_projects.community.people.actions import end_role
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.discussion import desk_queries, letters
 from micro_projects.deliberation.discussion.visits import actions, queries, rules
 from micro_projects.deliberation.discussion.visits.actions import Found, Plan
@@ -294,3 +296,21 @@ def test_nobody_s_number_becomes_public_by_a_visit(story: Story) -> None:
     story.clock.forward(SOON)
     found = actions.Found("看过了。", (), [number])
     refused("public_contact", lambda now: actions.report(worker, visit, proposal, found, now))
+
+
+def test_the_report_is_asked_only_of_who_may_still_write_it(story: Story) -> None:
+    proposal = story.deliberating()
+    for who in ("moderator", "resident01"):
+        planned(story, proposal, who)
+    story.pass_days(3)
+
+    def owed() -> list[int]:
+        desks = ("moderator", "resident01", "worker1")
+        return [len(queries.owed_by(story.as_(who), story.now, 9)) for who in desks]
+
+    assert owed() == [1, 1, 2]
+    office = sa.select(RoleHolding).filter_by(person_id=story.as_("moderator").id, role="moderator")
+    with act() as now:
+        end_role(story.as_("admin"), story.founded.place(), db.session.scalars(office).one(), now.date(), now)
+    story.pass_days(2)
+    assert owed() == [0, 1, 2]

@@ -143,7 +143,9 @@ def owed_by(actor: Actor, now: datetime, most: int) -> list[tuple[SiteVisit, str
 
 @built_once
 def _owed_by(actor: Actor, now: datetime, most: int) -> Executable:
-    owes = (SiteVisit.by_id == actor.person_id) | in_or_below(SubjectRow.path, actor.paths("worker"))
+    in_office = in_or_below(SubjectRow.path, actor.paths(*sorted(visit_rules.PLANNERS)))
+    planned = (SiteVisit.by_id == actor.person_id) & ((Proposal.author_id == actor.person_id) | in_office)
+    owes = planned | in_or_below(SubjectRow.path, actor.paths("worker"))
     return (
         select(SiteVisit, Proposal.title)
         .join(Proposal, Proposal.id == SiteVisit.proposal_id)
