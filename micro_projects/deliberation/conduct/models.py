@@ -61,7 +61,10 @@ class WordsReview(HasState, Base):
     office: Mapped[str]
     """With which office it lies; in ``hidden`` the one that hid."""
     due_at: Mapped[datetime]
-    """When its present state must have ended: decided, appealed against, decided on appeal."""
+    """When its present state must have ended: decided, appealed against, decided on appeal.
+
+    Of a question that is ``restored``: when its answer is due.
+    """
 
 
 class Report(Base):

@@ -150,6 +150,8 @@ def decide_appeal(by: Actor, review: WordsReview, uphold: bool, reason: str, now
     office = _office_of(by, review, now)
     _write(review, True, by, office, "restore" if uphold else "confirm", "", reason, now)
     journal.move(review, MACHINE, "restore" if uphold else "confirm", by=by, at=now)
+    if uphold and review.kind == "question":  # nobody could answer it meanwhile
+        review.due_at = due_after(now, cycles.pack_of(review.place_id).answer_days)
     letters.to([review.author_id], letters.RESTORED if uphold else letters.CONFIRMED, review, now)
     disclosing.appeal_decided(review, uphold, reason, office, now)
 

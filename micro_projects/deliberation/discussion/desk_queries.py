@@ -48,10 +48,12 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 def _questions(actor: Actor, now: datetime) -> list[DeskItem]:
     items = []
     for question, title in question_queries.owed_by(actor, MOST):
-        late = days_late(question.due_at, now)
+        late = days_late(question.answer_by, now)
         facts = {"title": title} | ({"days": late} if late else {})
         what = ANSWER_LATE if late else ANSWER
-        items.append(DeskItem(what, "deliberation.answer", {"token": question.token}, question.due_at, facts))
+        items.append(
+            DeskItem(what, "deliberation.answer", {"token": question.token}, question.answer_by, facts)
+        )
     return items
 
 

@@ -44,7 +44,7 @@ def asked(
     people: Iterable[int | None], msgid: str, proposal: Proposal, question: Question, now: datetime
 ) -> None:
     """One message about a question; the address is its answer's form for those who owe one."""
-    facts = {"title": proposal.title, "until": question.due_at}
+    facts = {"title": proposal.title, "until": question.due_at if msgid == ASKED else question.answer_by}
     named = {name: value for name, value in facts.items() if f"%({name})" in msgid}
     to_answer = msgid in (ASKED, ANSWER_SOON, ANSWER_LATE)
     url = f"/questions/{question.token}/answer" if to_answer else f"/proposals/{proposal.code}/discussion"

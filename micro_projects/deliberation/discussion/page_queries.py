@@ -116,7 +116,7 @@ def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
         for kind, table in (("comment", Comment), ("question", Question))
     }
     open_ = asked.where(~answered, ~gone["question"])
-    due = select(func.min(Question.due_at)).where(
+    due = select(func.min(Question.answer_by)).where(
         Question.proposal_id == Proposal.id, ~answered, ~gone["question"]
     )
     offer = (

@@ -14,7 +14,9 @@ from makers.proposals import Story
 from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
-from micro_projects.deliberation.discussion import desk_queries, letters
+from micro_projects.deliberation.conduct import review_actions, review_queries
+from micro_projects.deliberation.conduct.models import Contribution
+from micro_projects.deliberation.discussion import desk_queries, letters, page_queries
 from micro_projects.deliberation.discussion.questions import actions, queries, rules
 from micro_projects.deliberation.discussion.questions.models import Question
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
@@ -23,6 +25,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -186,3 +189,44 @@ def test_the_list_of_what_is_not_answered(story: Story, client: Client) -> None:
     assert "物业来管。" in every
     assert "晚了 2 天" in every
     assert client.get("/c/FT-LH/1999/questions").status_code == 404
+
+
+def hidden_and_shown_again(story: Story, question: Question) -> None:
+    """Hidden now, and restored on appeal a day later or, if that is later, a day after its deadline."""
+    words = db.session.get_one(Contribution, ("question", question.id))
+    with act() as now:
+        report = review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+        review = review_queries.by_id(report.review_id)
+        review_actions.decide(story.as_("moderator"), review, True, "insult", "骂人。", now)
+        review_actions.appeal(story.as_("resident05"), review, "没有骂人。", now)
+    until(story, max(question.due_at, story.now) + timedelta(days=1))
+    with act() as now:
+        review_actions.decide_appeal(story.as_(review.office), review, True, "没有骂人。", now)
+    until(story, story.now)
+
+
+@pytest.mark.each_database
+def test_a_question_that_was_hidden_has_its_days_anew(story: Story, client: Client) -> None:
+    proposal = story.deliberating()
+    hidden_and_shown_again(story, asked(story, proposal))
+    due, officer = places.due_after(story.now, story.cycle.pack.answer_days), story.as_("officer")
+    assert overdue() == []
+    assert page_queries.glance(proposal, story.now).said.answer_due == due
+    lines = desk_queries.desk(officer, story.now)
+    assert [one.deadline for one in lines if one.what == desk_queries.ANSWER] == [due]
+    page = client.get("/c/FT-LH/2026/questions").text
+    assert (last_minute(due) in page, "天没有答复" in page) == (True, False)
+    until(story, due - timedelta(hours=1))
+    assert (overdue(), told(officer.id, letters.ANSWER_SOON)) == ([], 1)
+    until(story, due)
+    [entry] = overdue()
+    part = db.session.get_one(ContentPart, (entry.log_id, entry.index, "facts"))
+    assert datetime.fromisoformat(json.loads(part.body or b"")["until"]) == due
+
+
+def test_a_question_that_was_late_before_it_was_hidden_stays_late(story: Story) -> None:
+    proposal = story.deliberating()
+    question = asked(story, proposal)
+    until(story, question.due_at + timedelta(hours=1))
+    hidden_and_shown_again(story, question)
+    assert queries.of_proposal(proposal.id, None)[0].late(story.now) == 2

@@ -120,13 +120,13 @@ def note_unanswered(by: Actor, question: Question, proposal: Proposal, now: date
     disclose_about(
         proposal,
         "question.overdue",
-        say(LATE[question.to_role], code=proposal.code, title=proposal.title, until=question.due_at),
+        say(LATE[question.to_role], code=proposal.code, title=proposal.title, until=question.answer_by),
         at=now,
         facts={
             "proposal": proposal.code,
             "question": question.token,
             "asked_at": question.at.isoformat(),
-            "until": question.due_at.isoformat(),
+            "until": question.answer_by.isoformat(),
             "held_by": question.to_role,
         },
     )

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy import CheckConstraint, ForeignKey, Index, func, select
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.deliberation.conduct.models import WordsDecision, WordsReview
 from micro_projects.extensions import Base, append_only, guard
 
 
 class Question(Base):
-    """A question (提问); without an answer it stands as unanswered, with its days, and after `due_at` as overdue."""
+    """A question (提问); without an answer it stands as unanswered, with its days, and after `answer_by` as late."""
 
     __tablename__ = "question"
     __table_args__ = (
@@ -31,7 +32,19 @@ class Question(Base):
     text: Mapped[str]
     at: Mapped[datetime]
     due_at: Mapped[datetime] = mapped_column(index=True)
-    """Until when it is to be answered (the pack's ``answer_days``)."""
+    """Until when it was to be answered when it was asked (the pack's ``answer_days``)."""
+    answer_by: Mapped[datetime] = column_property(
+        func.coalesce(
+            select(func.max(WordsReview.due_at))
+            .where(WordsReview.kind == "question", WordsReview.said_id == id, WordsReview.state == "restored")
+            .where(WordsDecision.review_id == WordsReview.id, WordsDecision.outcome == "hide")
+            .where(WordsDecision.at < due_at, WordsReview.due_at > due_at)
+            .correlate_except(WordsReview, WordsDecision)
+            .scalar_subquery(),
+            due_at,
+        )
+    )
+    """The deadline in force: hidden before `due_at` and shown again, it has its days anew."""
 
 
 class Answer(Base):

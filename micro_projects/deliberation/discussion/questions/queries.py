@@ -51,7 +51,7 @@ class Asked:
 
     def late(self, now: datetime) -> int:
         """Days it is (or was answered) late; 0 in time."""
-        return days_late(self.question.due_at, self.answer.at if self.answer else now)
+        return days_late(self.question.answer_by, self.answer.at if self.answer else now)
 
 
 def of_proposal(proposal_id: int, viewer: int | None, limit: int = 100) -> list[Asked]:
@@ -143,7 +143,7 @@ def _owed_by(actor: Actor, most: int) -> Executable:
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .outerjoin(Answer, Answer.question_id == Question.id)
         .where(Answer.question_id.is_(None), Question.id.not_in(conduct.hidden_ids("question")), or_(*owes))
-        .order_by(Question.due_at, Question.id)
+        .order_by(Question.answer_by, Question.id)
         .limit(most)
     )
 
@@ -151,10 +151,10 @@ def _owed_by(actor: Actor, most: int) -> Executable:
 def waiting() -> list[tuple[int, datetime, datetime]]:
     """Unanswered questions that are not hidden: id, asked, due. For the clock."""
     query = (
-        select(Question.id, Question.at, Question.due_at)
+        select(Question.id, Question.at, Question.answer_by)
         .outerjoin(Answer, Answer.question_id == Question.id)
         .where(Answer.question_id.is_(None), Question.id.not_in(conduct.hidden_ids("question")))
-        .order_by(Question.due_at, Question.id)
+        .order_by(Question.answer_by, Question.id)
     )
     return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
 

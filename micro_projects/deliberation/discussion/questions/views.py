@@ -68,7 +68,7 @@ def _answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
         question=question,
         form=form,
         days=own_rules.days_since(question.at, at),
-        late=own_rules.days_late(question.due_at, at),
+        late=own_rules.days_late(question.answer_by, at),
         answered=queries.is_answered(question.id),
         extra=list(extra),
     )
