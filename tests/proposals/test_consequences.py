@@ -16,6 +16,7 @@ from makers.proposals import OTHER, TEXT, Story
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places import queries as places
+from micro_projects.deliberation.discussion import desk_queries as discussion_desk
 from micro_projects.deliberation.discussion.opinions import queries as deliberations
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries as notices
@@ -24,12 +25,14 @@ from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import letters, page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.acting import act
@@ -277,6 +280,24 @@ def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
     assert codes("proposal.refused_finally") == [proposal.code]
 
 
+@pytest.mark.each_database
+def test_an_officers_own_proposal_is_not_on_their_desk_to_be_judged(story: Story) -> None:
+    proposal = story.seconded()
+    with act() as now:
+        district = places.place("FT")
+        give_role(story.as_("admin"), district, proposal.author_id, "officer", now.date(), None, now)
+
+    def asked(desk: Callable[..., list[DeskItem]], what: str) -> list[bool]:
+        desks = (desk(story.as_(who), story.now) for who in ("resident01", "officer"))
+        return [what in [item.what for item in one] for one in desks]
+
+    assert asked(desk_queries.desk, desk_queries.SCREEN) == [False, True]
+    with act() as now:
+        screening_actions.screen(story.as_("officer"), proposal, True, None, "符合", now)
+    story.pass_until(proposal, "deliberating")
+    assert asked(discussion_desk.desk, discussion_desk.GIVE) == [False, True]
+
+
 def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> None:
     part = story.screened(True, OTHER, "resident02")
     proposal = story.advanced()
@@ -293,6 +314,8 @@ def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> 
         post_notice(CLOCK_ACTOR, "D3", story.cycle.subject, [proposal.ref], say("决议公开"), now, facts=facts)
     story.pass_days(20)
     refused("own_interest", lambda now: decision_actions.decide(story.as_("resident02"), proposal, YES, now))
+    desks = (desk_queries.desk(story.as_(who), story.now) for who in ("resident02", "officer"))
+    assert [desk_queries.DECIDE in [item.what for item in desk] for desk in desks] == [False, True]
     with act() as now:
         decision_actions.decide(story.as_("officer"), proposal, YES, now)
 
