@@ -74,7 +74,7 @@ def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[Line]:
         cycle = cycle_of(entry)
         ledger = found.setdefault(cycle, Ledger(cycle))
         if entry.kind == YEAR:
-            ledger.years.append((entry, ledger.last))
+            ledger.years.append((entry, max(ledger.last, max(ledger.monthly, default=0))))
             return
         if entry.kind == MONTH:
             said = [posting_of(one, shape.text(one, "subject")) for one in shape.listed(facts, "postings")]

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import json
+from datetime import datetime, timedelta
+from typing import Any
 
 import pytest
 from verification.verifying.bench import Bench, with_manifest
 from verification.verifying.conftest import Ask, found
-from verification.verifying.story import CALENDAR, CYCLE, PROJECT, counted, period, story
+from verification.verifying.story import CALENDAR, CYCLE, HANDS, PROJECT, counted, period, story
 from verification.verifying.test_tampered import put
+from verification.verifying.test_years import years
 
-from micro_projects.disclosure.periods.rules import by_days
+from micro_projects.deliberation.forums import draw_rules
+from micro_projects.disclosure.periods.rules import Lengthened, by_days
 
 
 def withheld(bench: Bench, index: int) -> Bench:
@@ -134,3 +138,178 @@ def test_a_final_account_may_add_only_postings_of_the_kind_that_is_withheld(ask:
     more = {"act": "contract", "fen": 1, "from": "committed", "number": 99, "to": "pool"}
     bench = story({("notice.E4", 0): lambda facts: facts["postings"].append(more)})
     assert ("ledger", "final_postings") in found(ask(without(bench, "money.supplement"))[1])
+
+
+LATE = "2027-01-02T10:00:00+08:00"
+
+
+def index_of(bench: Bench, kind: str, nth: int = 0) -> int:
+    return [n for n, raw in enumerate(bench.entries) if json.loads(raw)["kind"] == kind][nth]
+
+
+def facts_of(bench: Bench, kind: str, nth: int = 0) -> Any:
+    return json.loads(bench.told[index_of(bench, kind, nth)]["parts"]["facts"]["text"])
+
+
+def again(bench: Bench, kind: str, nth: int = 0, **changed: Any) -> int:
+    """An entry of the story once more, at its end."""
+    subject = json.loads(bench.entries[index_of(bench, kind, nth)])["subject"]
+    return bench.add(kind, facts_of(bench, kind, nth) | changed, subject, LATE)
+
+
+def faults(ask: Ask, bench: Bench, *hidden: int) -> list[str]:
+    for index in hidden:
+        withheld(bench, index)
+    return [line["code"] for line in ask(bench.files())[1]["findings"]]
+
+
+def longer(bench: Bench, ended: datetime) -> Lengthened:
+    """D3 of the story runs once more."""
+    more = by_days(ended, 5, CALENDAR)
+    told = {"ended_at": ended.isoformat(), "ends_at": more.ends.isoformat()}
+    again(bench, "notice.extended", **told, extended_for="unposted")
+    return more
+
+
+@pytest.mark.parametrize("hide", ["the box", "the extension"])
+def test_a_letter_box_counts_no_more_after_an_extension_whichever_is_withheld(ask: Ask, hide: str) -> None:
+    bench = story()
+    gate = longer(bench, datetime.fromisoformat(facts_of(bench, "notice.extended")["ends_at"])).gate_confirmed
+    again(bench, "notice.released", gate_at=gate.isoformat(), released_at=gate.isoformat())
+    index = index_of(bench, "notice.letter_box" if hide == "the box" else "notice.extended", -1)
+    assert faults(ask, bench, index) == ["letter_box"]
+
+
+def test_a_gate_does_not_keep_its_time_over_a_withheld_extension(ask: Ask) -> None:
+    bench = story()
+    hidden = again(bench, "notice.extended")
+    again(bench, "notice.letter_box")
+    again(bench, "notice.released")
+    assert faults(ask, bench, hidden) == ["time_wrong"]
+
+
+def test_a_withheld_extension_excuses_nothing_after_the_next_that_is_known(ask: Ask) -> None:
+    bench = story()
+    ends = longer(bench, datetime.fromisoformat(facts_of(bench, "notice.extended")["ends_at"])).ends
+    longer(bench, ends + timedelta(days=7))
+    assert set(faults(ask, bench, index_of(bench, "notice.extended"))) == {"time_wrong"}
+
+
+@pytest.mark.parametrize(
+    ("steps", "held"),
+    [
+        ("A B -withdrawn -withdrawn open", 0),
+        ("A -withdrawn B -withdrawn open open", 0),
+        ("A2 -withdrawn B2 -decided open", 0),
+        ("A2 B -withdrawn -decided open", 0),
+        ("A B -withdrawn open", 1),
+        ("-withdrawn A B -withdrawn open", 1),
+        ("A B -decided -withdrawn open", 1),
+        ("A* B -withdrawn open* open", 1),
+        ("A -withdrawn open A", 1),
+    ],
+)
+def test_a_withheld_step_ends_one_objection_at_most(ask: Ask, steps: str, held: int) -> None:
+    """A, B: a step that is known, 2 at the last level; -: a withheld one; *: of another notice."""
+    bench, hidden = story(), []
+    for step in steps.split():
+        other = {"notice": f"{CYCLE}-D2", "letter_box": False} if "*" in step else {}
+        if step.startswith("open"):
+            again(bench, "notice.released", **other)
+        elif step.startswith("-"):
+            hidden.append(bench.add(f"objection.{step[1:]}", {}, f"proposal:{PROJECT}", LATE))
+        else:
+            level = 2 if "2" in step else 0
+            again(bench, "objection.received", objection=step[0], state="acknowledged", level=level, **other)
+    assert faults(ask, bench, *hidden) == held * ["held"]
+
+
+def moved(bench: Bench, number: int, act: str, gives: str, receives: str, **facts: Any) -> int:
+    posting = {"act": act, "fen": 1, "from": gives, "number": number, "to": receives}
+    told = {"cycle": CYCLE, "postings": [posting], **facts}
+    return bench.add(f"money.{act}", told, f"project:{PROJECT}", LATE)
+
+
+@pytest.mark.parametrize(("invoices", "twice"), [(["001"], 0), (["001", "002"], 1), (["001", "001"], 1)])
+def test_a_withheld_reversal_frees_one_invoice(ask: Ask, invoices: list[str], twice: int) -> None:
+    bench = story()
+    hidden = moved(bench, 13, "reverse", "paid", "contracted")
+    for number, invoice in enumerate(invoices, 14):
+        named = {"issuer": "91440300DEMO000031", "number": invoice}
+        moved(bench, number, "pay", "contracted", "paid", hands=HANDS, invoice=named)
+    assert faults(ask, bench, hidden) == twice * ["invoice_twice"]
+
+
+@pytest.mark.parametrize("kind", ["money.pay", "money.release_retention"])
+def test_a_withheld_payment_does_not_excuse_what_goes_back_to_a_partner(ask: Ask, kind: str) -> None:
+    bench = story({("money.settle", 0): lambda facts: facts.update(given_back=[{"fen": 5, "number": 1}])})
+    assert faults(ask, bench, index_of(bench, kind)) == ["sum_other"]
+
+
+@pytest.mark.parametrize(("until", "wrong"), [("2027-01-01", set()), ("2027-02-01", {"sum_other"})])
+def test_a_months_balances_may_hold_a_withheld_posting_made_after_its_end(
+    ask: Ask, until: str, wrong: set[str]
+) -> None:
+    bench = story()
+    hidden = moved(bench, 13, "supplement", "variation_reserve", "contracted")
+    balances = facts_of(bench, "money.month", 1)["balances"]
+    balances |= {"paid": 7_300_000, "retention": 0, "variation_reserve": 499_999, "contracted": 1}
+    month = {"since": "2026-12-01T00:00:00+08:00", "until": f"{until}T00:00:00+08:00"}
+    again(bench, "money.month", balances=balances, postings=[], **month)
+    assert set(faults(ask, bench, hidden)) == wrong
+
+
+def test_what_is_brought_in_stands_without_the_facts_of_what_was_carried_over(ask: Ask) -> None:
+    assert faults(ask, years(), 1, 2) == []
+
+
+def test_a_month_repeats_only_postings_of_the_act_that_is_withheld(ask: Ask) -> None:
+    bench = story()
+    posting = {"act": "return", "fen": 1, "from": "pool", "number": 99, "to": "returned"}
+    again(bench, "money.month", postings=[posting | {"subject": f"cycle:{CYCLE}"}])
+    assert faults(ask, bench, index_of(bench, "money.pay")) == ["posting_unsaid"]
+
+
+def test_a_final_account_says_of_a_withheld_posting_what_the_month_says(ask: Ask) -> None:
+    def more(facts: dict[str, Any]) -> None:
+        facts["postings"][-1]["fen"] = facts["remainder"] = 1
+
+    bench = story({("notice.E4", 0): more})
+    assert faults(ask, bench, index_of(bench, "money.settle")) == ["final_postings"]
+
+
+def test_supervisors_are_seated_on_after_withheld_seats(ask: Ask) -> None:
+    bench = story()
+    again(bench, "supervision.seats", 1, passed_over=[])  # who could not take over is free again
+    assert faults(ask, bench, index_of(bench, "supervision.seats", 1)) == []
+
+
+@pytest.mark.parametrize(("hide", "wrong"), [(True, []), (False, ["seated_other"])])
+def test_supervisors_may_come_from_a_second_lot_that_is_withheld(
+    ask: Ask, hide: bool, wrong: list[str]
+) -> None:
+    bench = story()
+    hidden = again(bench, "supervision.population", lot="ab79")
+    everybody = list(facts_of(bench, "supervision.population")["tiers"])
+    again(bench, "supervision.seats", in_office=["f" * 16], left_office=everybody)
+    assert faults(ask, bench, *hide * [hidden]) == wrong
+
+
+def test_a_forum_asks_on_after_a_withheld_replacement(ask: Ask) -> None:
+    bench = story()
+    first, drawn = facts_of(bench, "forum.replaced"), facts_of(bench, "forum.drawn")["drawn"]
+    cells = {
+        code: (one["sex"],) for one in facts_of(bench, "forum.population")["cells"] for code in one["codes"]
+    }
+    order, limits = facts_of(bench, "lot.drawn", 1)["order"], draw_rules.quotas(cells, ("sex",), 4)
+    asked = draw_rules.replacement(order, cells, ("sex",), limits, drawn[1:], [*drawn, first["asked_next"]])
+    again(bench, "forum.replaced", gone=first["asked_next"], asked_next=asked)
+    assert faults(ask, bench, index_of(bench, "forum.replaced")) == []
+
+
+@pytest.mark.parametrize(("nth", "wrong"), [(1, []), (0, ["not_quoted"])])
+def test_an_award_is_held_against_the_last_quotations_alone(ask: Ask, nth: int, wrong: list[str]) -> None:
+    bench = story()
+    again(bench, "project.opened", quotations=[])
+    again(bench, "notice.E1", fen=1)
+    assert faults(ask, bench, index_of(bench, "project.opened", nth)) == wrong

@@ -47,7 +47,12 @@ def draw(case: Case) -> Iterator[Line]:
         elif entry.kind == "forum.replaced":
             yield from _replaced(entry, by_forum.get(entry.code))
 
-    yield from each(case, look, "forum.population", "forum.drawn", "forum.replaced", "lot.drawn")
+    def untold(entry: Entry) -> None:
+        if entry.kind in ("forum.population", "forum.replaced"):
+            by_forum.pop(entry.code, None)  # who is asked next follows from all who were
+
+    kinds = ("forum.population", "forum.drawn", "forum.replaced", "lot.drawn")
+    yield from each(case, look, *kinds, untold=untold)
 
 
 def _known(entry: Entry) -> Known:

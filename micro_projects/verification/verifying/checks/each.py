@@ -9,10 +9,19 @@ from micro_projects.verification.verifying.case import Case, Entry
 from micro_projects.verification.verifying.report import Line, cannot, fault
 
 
-def each(case: Case, look: Callable[[Entry], Iterator[Line]], *kinds: str) -> Iterator[Line]:
-    """What `look` says of every disclosure of the kinds whose facts are there."""
+def each(
+    case: Case,
+    look: Callable[[Entry], Iterator[Line]],
+    *kinds: str,
+    untold: Callable[[Entry], None] = lambda _: None,
+) -> Iterator[Line]:
+    """What `look` says of every disclosure of the kinds whose facts are there.
+
+    `untold` hears of the others in their turn: kind and subject are public.
+    """
     for entry in case.of(*kinds):
         if entry.facts is None:
+            untold(entry)
             yield cannot(entry.where, "no_facts")
             continue
         try:

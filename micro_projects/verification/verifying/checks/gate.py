@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from itertools import islice
 
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Case, Entry, Place
 from micro_projects.verification.verifying.checks.each import each
 from micro_projects.verification.verifying.checks.period import in_force
 from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
@@ -27,12 +26,39 @@ LAST_LEVEL = 2
 class _Known:
     """What was said so far, read in order."""
 
-    untold: list[Entry]
+    last: dict[str, Entry]
+    """Of each objection, the last step of the whole record whose facts are there."""
+    untold: dict[str, list[Entry]] = field(default_factory=dict)
+    """Steps without facts, by the code they are filed under."""
+    ended: dict[Place, list[Place]] = field(default_factory=dict)
+    """Those of them that are taken to have ended an objection, each with all that can have ended the same."""
+    longer: set[str] = field(default_factory=set)
+    """Notices whose last extension is without facts."""
     boxes: set[str] = field(default_factory=set)
     objections: dict[str, tuple[str, str]] = field(default_factory=dict)
     """Of each objection: notice and against what, as it last said."""
     holding: dict[tuple[str, str], dict[str, Entry]] = field(default_factory=dict)
     """By notice and what they are against, the objections that keep a gate shut, each with its last step."""
+
+    def miss(self, step: Entry) -> None:
+        """Take in what kind and subject say of a step without facts."""
+        if step.kind == "notice.letter_box":
+            self.boxes.add(step.code)
+        elif step.kind == "notice.extended":
+            self.boxes.discard(step.code)
+            self.longer.add(step.code)
+        elif step.kind.startswith("objection."):
+            self.untold.setdefault(step.code, []).append(step)
+
+    def end(self, steps: list[Place], tried: set[Place]) -> bool:
+        """Give an objection one of the steps that can have ended it; who has that one gets another, if there is one."""
+        for step in sorted(steps, key=self.ended.__contains__):
+            if step not in tried:
+                tried.add(step)
+                if step not in self.ended or self.end(self.ended[step], tried):
+                    self.ended[step] = steps
+                    return True
+        return False
 
     def hear(self, objection: str, notice: str, against: str, state: str, step: Entry) -> None:
         """Take in what a step of an objection says."""
@@ -46,12 +72,12 @@ class _Known:
 
 def gate(case: Case) -> Iterator[Line]:
     """Follow letter boxes and objections up to every release; the periods are those `period` counted."""
-    known = _Known(case.untold("notice.letter_box", "notice.extended", "objection."))
+    known = _Known({str(one.facts.get("objection")): one for one in case.of("objection.") if one.facts})
 
     def look(entry: Entry) -> Iterator[Line]:
         return _look(case, entry, known)
 
-    yield from each(case, look, "notice.", "objection.")
+    yield from each(case, look, "notice.", "objection.", untold=known.miss)
 
 
 def _look(case: Case, entry: Entry, known: _Known) -> Iterator[Line]:
@@ -65,6 +91,7 @@ def _look(case: Case, entry: Entry, known: _Known) -> Iterator[Line]:
         known.boxes.add(code)
     elif entry.kind == "notice.extended":
         known.boxes.discard(code)  # the box is looked into after the last day
+        known.longer.discard(code)
     elif entry.kind == "notice.released":
         yield from _released(case, entry, code, known)
 
@@ -74,32 +101,47 @@ def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[Li
     at, gate_at = shape.instant(entry.facts, "released_at"), shape.instant(entry.facts, "gate_at")
     if at < gate_at or entry.issued_at < gate_at:
         yield fault(entry.where, "gate_early", notice=code[:64], gate=gate_at.isoformat())
-    about = (code, subject.partition(":")[2], code.rpartition("-")[0])
-    untold = [one for one in known.untold if one.code in about and case.place(one) < case.place(entry)]
-    own = {one.kind for one in untold if one.code == code}
-    if box and code not in known.boxes and "notice.letter_box" not in own:
+    if box and code not in known.boxes:
         yield fault(entry.where, "letter_box", notice=code[:64])
     notice = in_force(case.periods.get(code, []), case.place(entry))
     right = (notice.confirmed if box else notice.unconfirmed) if notice else None
+    longer = code in known.longer
     if right is None:
         yield cannot(entry.where, "gate_unknown", notice=code[:64])
-    elif gate_at < right or (gate_at > right and "notice.extended" not in own):
-        yield fault(
-            entry.where, "time_wrong", what="gate_at", said=gate_at.isoformat(), right=right.isoformat()
-        )
-    ends = sum(one.kind in ENDING for one in untold)
+    elif gate_at <= right if longer else gate_at != right:
+        due = f"> {right.isoformat()}" if longer else right.isoformat()
+        yield fault(entry.where, "time_wrong", what="gate_at", said=gate_at.isoformat(), right=due)
     for against in (PROCEDURE, subject, subject.partition(":")[2]):
-        holding = known.holding.get((code, against), {})
-        for objection, last in islice(holding.items(), MOST_NAMED):
-            if len(holding) > ends or not _may_be_over(case, last, untold):
-                yield fault(entry.where, "held", objection=objection[:64], notice=code[:64])
-    yield cannot(entry.where, "rests_withheld") if untold else Checked(1)
+        for objection in _still_open(case, known, known.holding.get((code, against), {})):
+            yield fault(entry.where, "held", objection=objection[:64], notice=code[:64])
+    about = (subject.partition(":")[2], code.rpartition("-")[0])
+    unsure = longer or any(one in known.untold for one in about)
+    yield cannot(entry.where, "rests_withheld") if unsure else Checked(1)
 
 
-def _may_be_over(case: Case, last: Entry, untold: list[Entry]) -> bool:
-    """Whether steps without facts can have ended an objection after its last known one: their kinds are public."""
+def _still_open(case: Case, known: _Known, holding: dict[str, Entry]) -> list[str]:
+    """The first objections that no step without facts can have ended; those that one can hold no more."""
+    still: list[str] = []
+    over: list[str] = []
+    for objection, last in holding.items():
+        goes_on = known.last[objection] is not last
+        ends = not goes_on and known.end(_ending(case, last, known.untold.get(last.code, [])), set())
+        (over if ends else still).append(objection)
+        if len(still) == MOST_NAMED:
+            break
+    for objection in over:
+        del holding[objection]
+    return still
+
+
+def _ending(case: Case, last: Entry, untold: list[Entry]) -> list[Place]:
+    """Steps without facts that can have ended an objection after its last known one."""
     facts = shape.mapping(last.facts)
-    since = [one.kind for one in untold if one.code == last.code and case.place(one) > case.place(last)]
     level = shape.number(facts, "level") if "level" in facts else LAST_LEVEL
-    ending = ENDING if level + since.count("objection.appealed") >= LAST_LEVEL else ENDING[:-1]
-    return facts["state"] != "upheld" and any(kind in ending for kind in since)
+    found = []
+    for one in untold if facts["state"] != "upheld" else ():
+        if case.place(one) > case.place(last):
+            level += one.kind == "objection.appealed"
+            if one.kind in (ENDING if level >= LAST_LEVEL else ENDING[:-1]):
+                found.append(case.place(one))
+    return found

@@ -27,9 +27,11 @@ def ledger(case: Case) -> Iterator[Line]:
     """Add every cycle's postings up again."""
     found: dict[str, Ledger] = {}
     yield from ledgers(case, found)
+    unseen = Unseen(case)
     for cycle in sorted(found):
+        yield from _monthly(case, found[cycle], unseen)
         yield from _cycle(case, found[cycle])
-    yield from _carried(found)
+    yield from _carried(case, found, unseen)
 
     of_project: dict[str, list[tuple[Posting, Place]]] = defaultdict(list)
     for book in found.values():
@@ -37,16 +39,15 @@ def ledger(case: Case) -> Iterator[Line]:
             one = book.postings[number]
             of_project[one.subject].append((one, case.place(book.where[number])))
 
-    unseen = Unseen(case)
-
     def final(entry: Entry) -> Iterator[Line]:
-        return _final(entry, case.place(entry), of_project, unseen)
+        books = [book for book in found.values() if entry.code.startswith(f"{book.cycle}-")]
+        numbered = books[0].monthly | books[0].postings if books else {}
+        return _final(entry, case.place(entry), of_project, unseen, numbered)
 
     yield from each(case, final, "notice.E4")
 
 
 def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
-    yield from _monthly(case, book)
     known = book.monthly | book.postings
     count = max(known, default=0)
     missing = [n for n in range(1, count + 1) if n not in known] if count <= 2 * len(known) + 1000 else [0]
@@ -63,22 +64,35 @@ def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
         yield from _post(book, one, balances, sums)
         if number in wanted:
             after[number] = sums.copy()
+    untold = [one for one in case.untold(*POSTING) if f"{one.code}-".startswith(f"{book.cycle}-")]
     for month, last in book.months:
-        yield from _balances(month, after[last])
+        if _untold_since(case, book, last, month, untold):
+            yield cannot(month.where, "rests_withheld")
+        else:
+            yield from _balances(month, after[last])
     for year, last in book.years:
-        if _untold_since(case, book, last, year):
+        if _untold_since(case, book, last, year, untold):
             yield cannot(year.where, "rests_withheld")
         else:
             yield from _year(year, [known[number] for number in range(1, last + 1)])
 
 
-def _untold_since(case: Case, book: Ledger, last: int, year: Entry) -> bool:
+def _untold_since(case: Case, book: Ledger, last: int, statement: Entry, untold: list[Entry]) -> bool:
     """Whether postings may have been withheld after the last one known: no gap in the numbers would tell."""
-    since = case.place(book.where[last]) if last in book.where else (0, -1)
+    since, until = case.place(book.where[last]) if last in book.where else (0, -1), case.place(statement)
     return any(
-        since < case.place(one) < case.place(year) and f"{one.code}-".startswith(f"{book.cycle}-")
-        for one in case.untold(*POSTING)
+        since < case.place(one) < until
+        and not any(case.place(month) <= until and _repeats(month, one) for month, _ in book.months)
+        for one in untold
     )
+
+
+def _repeats(month: Entry, act: Entry) -> bool:
+    """Whether an act's postings are among those of a month's statement."""
+    try:
+        return shape.instant(month.facts, "since") <= act.issued_at < shape.instant(month.facts, "until")
+    except shape.Malformed:
+        return False
 
 
 def _post(
@@ -101,19 +115,20 @@ def _post(
     yield Checked(1)
 
 
-def _monthly(case: Case, book: Ledger) -> Iterator[Line]:
+def _monthly(case: Case, book: Ledger, unseen: Unseen) -> Iterator[Line]:
     """What a month repeats is what was disclosed with the act."""
     for number, one in sorted(book.monthly.items()):
         first = book.postings.get(number)
         if first is not None and first != one:
             yield fault(book.where[number].where, "posting_other", number=number)
-        elif first is None and _all_told(case, book.months[0][0].log):
+        elif first is None and _all_told(case, book, one, unseen):
             yield fault(book.months[0][0].where, "posting_unsaid", number=number)
 
 
-def _all_told(case: Case, log: str) -> bool:
-    """Whether every act about money is in the record with its facts: only then is one missing for certain."""
-    return case.logs[log].whole and all(entry.facts is not None for entry in case.of("money."))
+def _all_told(case: Case, book: Ledger, one: Posting, unseen: Unseen) -> bool:
+    """Whether every act that can have made a posting is here with its facts: only then is it missing for certain."""
+    untold = unseen.before(one.subject, case.place(book.months[-1][0]))
+    return case.logs[book.months[0][0].log].whole and one.act not in untold
 
 
 def _balances(month: Entry, right: Counter[str]) -> Iterator[Line]:
@@ -146,7 +161,7 @@ def _in_order(said: Any) -> Any:
     return sorted(canonical.dump(line) for line in said) if isinstance(said, list) else said
 
 
-def _carried(found: dict[str, Ledger]) -> Iterator[Line]:
+def _carried(case: Case, found: dict[str, Ledger], unseen: Unseen) -> Iterator[Line]:
     """What a cycle brought forward is what an earlier one carried over, whole and once."""
     seen: set[str] = set()
     for cycle in sorted(found):
@@ -155,7 +170,8 @@ def _carried(found: dict[str, Ledger]) -> Iterator[Line]:
                 yield fault(entry.where, "carried_twice", cycle=before[:64])
             seen.add(before)
             book = found.get(before)
-            if book is None or len(book.postings) != max(book.postings, default=0):
+            untold = "carry" in unseen.before(f"cycle:{before}", case.place(entry))
+            if book is None or untold or len(book.postings) != max(book.postings, default=0):
                 yield cannot(entry.where, "carried_unknown", cycle=before[:64])
                 continue
             right = sum(one.fen for one in book.postings.values() if one.receives == "carried")
@@ -165,9 +181,13 @@ def _carried(found: dict[str, Ledger]) -> Iterator[Line]:
 
 
 def _final(
-    entry: Entry, place: Place, of_project: dict[str, list[tuple[Posting, Place]]], unseen: Unseen
+    entry: Entry,
+    place: Place,
+    of_project: dict[str, list[tuple[Posting, Place]]],
+    unseen: Unseen,
+    numbered: dict[int, Posting],
 ) -> Iterator[Line]:
-    """A project's final account (E4) repeats its postings, and its sums are theirs."""
+    """A project's final account (E4) repeats its postings, and its sums are theirs; `numbered`: its cycle's."""
     facts = entry.facts
     assert facts is not None
     if "postings" not in facts:
@@ -178,7 +198,8 @@ def _final(
     # what came after the statement (the retention's return) is not in it
     expected = [one for one, at in of_project.get(project, ()) if at < place]
     acts, known = unseen.before(project, place), set(expected)
-    if acts and [one for one in said if one in known or one.act not in acts] == expected:
+    untold = {one for one in said if one.act in acts and numbered.get(one.number, one) == one} - known
+    if acts and [one for one in said if one not in untold] == expected:
         yield cannot(entry.where, "rests_withheld")
     elif expected and said != expected:
         yield fault(entry.where, "final_postings")

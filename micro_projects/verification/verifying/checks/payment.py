@@ -44,13 +44,14 @@ class _Money:
     invoices: dict[tuple[str, str], Entry] = field(default_factory=dict)
     requests: dict[tuple[str, str], int] = field(default_factory=dict)
     """What each request took, by its project and number, while it stands."""
+    freed: list[set[tuple[str, str]]] = field(default_factory=list)
+    """Of each reversal without facts that is not accounted for, the invoices of which it can have freed one."""
     sources: defaultdict[str, Sources] = field(default_factory=lambda: defaultdict(Sources))
 
 
 def payment(case: Case) -> Iterator[Line]:
     """Follow each project's money in the log's order."""
     money = _Money()
-    untold = {entry.subject for entry in case.untold("money.")}
     unseen = Unseen(case)
 
     def look(entry: Entry) -> Iterator[Line]:
@@ -59,11 +60,15 @@ def payment(case: Case) -> Iterator[Line]:
             for line in shape.listed(entry.facts, "projects"):
                 money.resolved[shape.text(line, "code")] = shape.number(line, "cost")
         elif entry.subject.startswith("project:") and "postings" in entry.facts:
-            yield from _project(entry, money, unseen.before(entry.subject, case.place(entry)))
-            if entry.subject not in untold:  # shares follow from everything before
-                yield from returned(entry, money.sources[entry.code])
+            acts = unseen.before(entry.subject, case.place(entry))
+            yield from _project(entry, money, acts)
+            yield from returned(entry, money.sources[entry.code], unseen=acts)
 
-    yield from each(case, look, "round.frozen", "money.")
+    def untold(entry: Entry) -> None:
+        if entry.kind == "money.reverse":
+            money.freed.append({key for key, paid in money.invoices.items() if paid.subject == entry.subject})
+
+    yield from each(case, look, "round.frozen", "money.", untold=untold)
 
 
 def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[Line]:
@@ -171,5 +176,13 @@ def _invoice(entry: Entry, money: _Money) -> Iterator[Line]:
     if not key[1]:
         return  # a retention's return needs none
     first = money.invoices.setdefault(key, entry)
-    if first is not entry:
+    if first is entry:
+        for one in money.freed:
+            one.discard(key)  # this payment came after them
+    elif freed := next((one for one in money.freed if key in one), None):
+        money.freed.remove(freed)
+        del money.invoices[key]
+        yield cannot(entry.where, "rests_withheld")
+        yield from _invoice(entry, money)
+    else:
         yield fault(entry.where, "invoice_twice", number=key[1][:40], first=first.where)

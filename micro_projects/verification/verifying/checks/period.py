@@ -27,7 +27,7 @@ from micro_projects.verification.verifying.report import Cannot, Checked, Fault,
 def period(case: Case) -> Iterator[Line]:
     """Count every period again, and every extension of one; `case.periods` then holds what is in force when."""
     calendars: dict[str, Calendar] = {}
-    untold = {entry.subject: case.place(entry) for entry in reversed(case.untold("notice.extended"))}
+    longer: set[str] = set()
 
     def version(entry: Entry) -> Iterator[Line]:
         try:
@@ -40,13 +40,18 @@ def period(case: Case) -> Iterator[Line]:
 
     def look(entry: Entry) -> Iterator[Line]:
         if entry.kind == "notice.extended":
-            yield from _extended(case, entry, calendars, untold.get(entry.subject))
+            yield from _extended(case, entry, calendars, entry.subject in longer)
+            longer.discard(entry.subject)
         elif "period" in shape.mapping(entry.facts):
             yield from _posted(case, entry, calendars)
 
+    def untold(entry: Entry) -> None:
+        if entry.kind == "notice.extended":
+            longer.add(entry.subject)
+
     # a version may be disclosed after what was counted by it (an older application): all are read first
     yield from each(case, version, "calendar.version")
-    yield from each(case, look, "notice.")
+    yield from each(case, look, "notice.", untold=untold)
 
 
 def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterator[Line]:
@@ -70,10 +75,8 @@ def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterato
     yield Checked(1)
 
 
-def _extended(
-    case: Case, entry: Entry, calendars: dict[str, Calendar], untold: Place | None
-) -> Iterator[Line]:
-    """`untold`: where the notice's first extension without facts stands."""
+def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: bool) -> Iterator[Line]:
+    """`longer`: the notice's extension before this one is without facts."""
     facts = entry.facts
     periods = case.periods.get(shape.text(facts, "notice"))
     calendar = calendars.get(shape.text(facts, "calendar"))
@@ -82,8 +85,11 @@ def _extended(
         yield cannot(entry.where, "no_notice", notice=shape.text(facts, "notice")[:64])
         return
     before = periods[-1][1]
-    if untold is not None and untold < case.place(entry):
-        before = replace(before, ends=max(before.ends, shape.instant(facts, "ended_at")))
+    if longer:
+        ended = shape.instant(facts, "ended_at")
+        if ended <= before.ends:
+            yield fault(entry.where, "shortened")
+        before = replace(before, ends=ended)
     if ends <= before.ends:
         yield fault(entry.where, "shortened")
     if calendar is None:

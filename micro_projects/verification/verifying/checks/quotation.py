@@ -42,7 +42,13 @@ def quotation(case: Case) -> Iterator[Line]:
                 yield fault(entry.where, "not_quoted")
         yield Checked(1)
 
-    yield from each(case, look, "project.invite", "project.opened", "notice.E1")
+    def untold(entry: Entry) -> None:
+        if entry.kind == "project.invite":
+            opens.pop(entry.code, None)
+        elif entry.kind == "project.opened":
+            offered.pop(entry.code, None)
+
+    yield from each(case, look, "project.invite", "project.opened", "notice.E1", untold=untold)
 
 
 def _receipt(entry: Entry, n: int, one: dict[str, Any]) -> Iterator[Line]:

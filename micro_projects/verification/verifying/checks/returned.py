@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -14,9 +15,11 @@ from micro_projects.kernel.renamed import renamed
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Entry
 from micro_projects.verification.verifying.postings import Posting, posting_of
-from micro_projects.verification.verifying.report import Checked, Line, fault
+from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
 
 BACK = ("pool", "contributed")
+WITHIN = frozenset({"pay", "reverse", "replace", "release_retention"})
+"""Acts that change nobody's share in a project."""
 
 
 @dataclass(slots=True)
@@ -30,15 +33,17 @@ class Sources:
 
 
 @renamed(held="sources")
-def returned(entry: Entry, sources: Sources) -> Iterator[Line]:
-    """Follow one disclosure about a project's money; those before it were followed."""
+def returned(entry: Entry, sources: Sources, *, unseen: AbstractSet[str] = frozenset()) -> Iterator[Line]:
+    """Follow one disclosure about a project's money; those before it were followed, but for the acts `unseen`."""
     facts = entry.facts
     assert facts is not None
     postings = [posting_of(line, entry.subject) for line in shape.listed(facts, "postings")]
+    rests = [cannot(entry.where, "rests_withheld")]
     if entry.kind == "money.penalty":
-        yield from _penalty(entry, sum(one.fen for one in postings), sources.contract)
+        fen = sum(one.fen for one in postings)
+        yield from rests if "contract" in unseen else _penalty(entry, fen, sources.contract)
     elif sources.pledged or "given_back" in facts:
-        yield from _shares(entry, postings, sources)
+        yield from rests if unseen - WITHIN else _shares(entry, postings, sources)
     if entry.kind == "money.contribute":
         sources.pledged[shape.number(facts, "number", 1)] += sum(one.fen for one in postings)
     if entry.kind == "money.contract":

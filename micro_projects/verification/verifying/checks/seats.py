@@ -23,6 +23,8 @@ class Known:
     places: int = 0
     drawn: dict[str, Standing] = field(default_factory=dict)
     office: set[str] = field(default_factory=set)
+    untold: set[str] = field(default_factory=set, kw_only=True)
+    """Kinds of its entries without facts; seats only until the next are known."""
 
 
 def seats(case: Case) -> Iterator[Line]:
@@ -45,7 +47,10 @@ def seats(case: Case) -> Iterator[Line]:
         elif entry.kind == "supervision.seats":
             yield from _seated(entry, projects.get(entry.code))
 
-    yield from each(case, look, "supervision.population", "supervision.seats", "lot.drawn")
+    def untold(entry: Entry) -> None:
+        projects.setdefault(entry.code, Known()).untold.add(entry.kind)
+
+    yield from each(case, look, "supervision.population", "supervision.seats", "lot.drawn", untold=untold)
 
 
 def _places(entry: Entry) -> int:
@@ -78,6 +83,9 @@ def _seated(entry: Entry, known: Known | None) -> Iterator[Line]:
     beside = [one for code, one in known.drawn.items() if code in kept]
     taken = seat_rules.seated(waiting, beside, max(0, known.places - len(kept)))
     if office != kept | {str(one.who) for one in taken}:
-        yield fault(entry.where, "seated_other")
+        of_untold_lot = known.untold and not office <= known.drawn.keys()
+        unsure = of_untold_lot or "supervision.seats" in known.untold
+        yield cannot(entry.where, "rests_withheld") if unsure else fault(entry.where, "seated_other")
+    known.untold.discard("supervision.seats")
     known.office = office
     yield Checked(1)
