@@ -69,7 +69,7 @@ class Log:
     id: str
     head: Head | None = None
     keys: list[bytes] = field(default_factory=list)
-    """Public keys, 32 bytes each, of the key lines that are right."""
+    """Public keys, 32 bytes each, of the key lines that are right; of a signed head, those that signed it."""
     witnessed: bool = False
     """Whether a witness whose key was given from elsewhere cosigned the head."""
     tree: Tree | None = None

@@ -198,6 +198,17 @@ def test_a_forged_log_with_a_key_of_its_own_never_looks_proved(ask: Ask) -> None
     assert (status, unproved in found(report, "cannot")) == (0, False)
 
 
+def test_the_true_key_listed_beside_the_one_that_signed_proves_nothing(ask: Ask, tmp_path: Path) -> None:
+    """Anybody can go on with the true log under a key of their own: the true one is public."""
+    true, forged = story(), story(signers=(OTHER,)).files()
+    forged = with_manifest(forged | {KEY: f"{SIGNER.line}\n{OTHER.line}\n".encode()})
+    digits, content = sha256(SIGNER.verifier.public).hexdigest()[:32], json.loads(true.entries[3])["content"]
+    sheet = f"https://example.org/v/QH/3#h={content[7:]}&s=9&r={true.tree.root(9).hex()}&k={digits}"
+    assert found(ask(forged, "--at-least", sheet)[1]) == {("consistency", "sheet_key")}
+    (tmp_path / "note").write_text(true.note(9), encoding="utf-8")
+    assert found(ask(forged, "--at-least", str(tmp_path / "note"))[1]) == {("consistency", "known_other_key")}
+
+
 def test_the_true_keys_signature_moved_to_another_head(ask: Ask) -> None:
     files = story().files()
     lines = files[NOTE].split(b"\n")

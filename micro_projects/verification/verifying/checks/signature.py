@@ -57,6 +57,7 @@ def _of_log(case: Case, log: Log) -> Iterator[Line]:
     except note.BadNote:
         yield fault(where, "bad_signature")
         return
+    log.keys = [key.public for key in keys if key in opened.keys]  # anybody can list another beside their own
     if any(name != log.head.origin for name in opened.verified):
         yield fault(where, "other_origin", origin=log.head.origin)
     yield Checked(len(opened.verified))
