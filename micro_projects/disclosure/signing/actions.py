@@ -162,6 +162,7 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     end_alarms(by, log.id, now)
     begun = begin_log(_next_code(log), host, now)
     lost = why == "restored" and signed > present
+    kept = queries.signed_size(log.id)  # what stands after them may have been disclosed since the restore
     facts = {
         "why": why,
         "log": begun.code,
@@ -171,10 +172,10 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
         "signed_size": signed,
         "signed_root": last.root.hex() if last else None,
         "held_size": present,
-        "lost_first": present if lost else None,
+        "lost_first": kept if lost else None,
         "lost_last": signed - 1 if lost else None,
     }
-    said = say(BEGUN[why], old=log.code, new=begun.code, size=signed, **({"held": present} if lost else {}))
+    said = say(BEGUN[why], old=log.code, new=begun.code, size=signed, **({"held": kept} if lost else {}))
     _tell("log.begun", said, facts, place, now)
     standing.begin(place, now)
     journal.write(by, "log.succeed", None, now, log=begun.code, predecessor=log.code, why=why)

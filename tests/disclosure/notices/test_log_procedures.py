@@ -305,8 +305,12 @@ def test_a_back_up_that_misses_nothing_goes_on_in_its_log(
         db.engine.dispose()
 
 
-def test_signing_again_after_a_restore_that_nobody_told(application: Flask, run: Any, folder: Path) -> None:
-    """The database file was put back by hand: the signer refuses, until somebody says what happened."""
+@pytest.mark.parametrize("since", [0, 1])
+def test_signing_again_after_a_restore_that_nobody_told(application: Flask, run: Any, since: int) -> None:
+    """The database file was put back by hand: the signer refuses, until somebody says what happened.
+
+    What was disclosed `since` does not count among what is left of the signed entries.
+    """
     url = application.extensions["settings"].database_url.removeprefix("sqlite:///")
     db.session.remove()
     db.engine.dispose()
@@ -321,11 +325,14 @@ def test_signing_again_after_a_restore_that_nobody_told(application: Flask, run:
         Path(url + end).unlink(missing_ok=True)
     shutil.copyfile(f"{url}.copy", url)
     application.extensions.pop("signer_at_rest", None)
+    grow(application, since)
     assert sign_due(application) == 0
     assert any("shrunk" in what for what in findings())
     done = run("log", "succeed", "--restored")
     assert done.exit_code == 0, done.output
-    assert begun_facts()["held_size"] == held
+    told = begun_facts()
+    assert (told["held_size"], told["lost_first"], told["lost_last"]) == (held + since, held, held + 1)
+    assert f"只剩前{held}条" in application.test_client().get("/disclosures/QH-2/0").get_data(as_text=True)
     grow(application)
     assert findings() == []
     assert run("log", "succeed", "--restored").exit_code == 1, "nothing is missing now"
