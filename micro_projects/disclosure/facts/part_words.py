@@ -13,6 +13,7 @@ NAMES = {
     "explanations": N_("结果说明"),
     "facts": N_("全部事实数据"),
     "good": N_("哪里好"),
+    "leaves": N_("前一本日志里没有签上名的各条的校验值（给程序读的）"),
     "looked": N_("看了什么"),
     "minutes": N_("会议纪要全文"),
     "records.csv": N_("匿名投票记录（表格）"),

@@ -46,6 +46,8 @@ BEGUN = {
     ),
 }
 """Why a new log begins."""
+LEAVES = "leaves"
+"""The part of ``log.begun`` with the leaf hashes that the log before holds beyond its last signed head."""
 MOST_AHEAD = timedelta(minutes=10)
 """How far a witness's clock may be ahead of ours."""
 MOST_OF_ONE = 24
@@ -152,7 +154,8 @@ def cosign(head: LogCheckpoint, text: str, lines: Sequence[str], now: datetime) 
 def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, now: datetime) -> Log:
     """A new log goes on from `log`; its first entry names the old one, what was signed of it, and what is lost.
 
-    How things stand follows (`standing.begin`), so that the new log can be checked alone.
+    It names the leaves that no head of the old one covers, so that those entries can be proven too. How things stand
+    follows (`standing.begin`), so that the new log can be checked alone.
 
     `why` is a key of `BEGUN`; `last` the last head signed of the old log, None when nothing was.
     """
@@ -176,7 +179,9 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
         "lost_last": signed - 1 if lost else None,
     }
     said = say(BEGUN[why], old=log.code, new=begun.code, size=signed, **({"held": kept} if lost else {}))
-    _tell("log.begun", said, facts, place, now)
+    leaves = queries.leaves(log.id, kept)
+    unsigned = {LEAVES: ("application/octet-stream", leaves)} if leaves else None
+    disclose("log.begun", said, place_id=place.id, path=place.path, at=now, facts=facts, attachments=unsigned)
     standing.begin(place, now)
     journal.write(by, "log.succeed", None, now, log=begun.code, predecessor=log.code, why=why)
     return begun

@@ -257,6 +257,12 @@ def tile(log_id: int, wanted: tiles.Tile) -> bytes:
     return b"".join(db.session.scalars(query.order_by(LogNode.index)))
 
 
+def leaves(log_id: int, start: int) -> bytes:
+    """The leaf hashes from `start` on, one after the other."""
+    query = select(LogNode.hash).where(LogNode.log_id == log_id, LogNode.level == 0, LogNode.index >= start)
+    return b"".join(db.session.scalars(query.order_by(LogNode.index)))
+
+
 def entry_bytes(log_id: int, start: int, end: int) -> Iterator[bytes]:
     """The exact entries from `start` up to `end`, streamed."""
     query = _entries(log_id, start, end).execution_options(yield_per=2000)

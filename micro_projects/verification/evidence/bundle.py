@@ -116,7 +116,8 @@ def _log(about: Scope, head: Head) -> Files:
     tree = Tree(queries.leaves(head))
     root = tree.root.hex()
     for index in queries.indices(about, head):
-        yield f"proofs/{index}.json", _proof(code, index, tree, root)
+        if index < tree.size:  # the others are named by the next log
+            yield f"proofs/{index}.json", _proof(code, index, tree, root)
     yield from tree.tiles()
 
 

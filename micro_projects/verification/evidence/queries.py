@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, String, and_, cast, func, or_, select
@@ -12,6 +13,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.disclosure.open_data import producing
+from micro_projects.disclosure.signing.actions import LEAVES
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found, require
@@ -67,11 +69,25 @@ class Head(NamedTuple):
     keys: Sequence[bytes]
     """Of whoever signed it."""
 
+    @property
+    def size(self) -> int:
+        """How many of the log's entries can be proven."""
+        return self.checkpoint.size
+
+
+class _Named(Head):
+    """A log whose entries beyond its last signed head are named by the next one."""
+
+    @property
+    def size(self) -> int:
+        return self.log.size
+
 
 def heads(about: Scope, size: int | None = None) -> list[Head]:
     """Every log with something about the scope in it, each at its newest signed head (the newest log: at `size`).
 
-    Three statements. Refused when nothing is signed, when no head of `size` was, or when a redaction came after it.
+    Three statements, two more for a log that ended unsigned. Refused when nothing is signed, when no head of `size`
+    was, or when a redaction came after it.
     """
     every = another(LogCheckpoint, "every")
     newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
@@ -90,7 +106,17 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     redacted = last_redaction()
     require(rows[-1][1].size > redacted, BEFORE_REDACTION, least=redacted + 1)
     keys = db.session.scalars(select(LogKey).where(LogKey.log_id.in_([log.id for log, _ in rows]))).all()
-    return [Head(log, signed, [key.public for key in keys if _signs(key, signed)]) for log, signed in rows]
+    made = [Head(log, signed, [key.public for key in keys if _signs(key, signed)]) for log, signed in rows]
+    ended = [_Named(*head) if _is_named(head, later.log) else head for head, later in pairwise(made)]
+    return [*ended, made[-1]]
+
+
+def _is_named(head: Head, later: Log) -> bool:
+    """Whether `later` begins by naming the entries that a log never signed."""
+    if head.log.size == head.size:
+        return False
+    following = db.session.scalar(select(func.min(Log.id)).where(Log.id > head.log.id))
+    return following == later.id and db.session.get(ContentPart, (later.id, 0, LEAVES)) is not None
 
 
 def _signs(key: LogKey, head: LogCheckpoint) -> bool:
@@ -129,8 +155,8 @@ def within(about: Scope) -> ColumnElement[bool]:
 
 
 def upto(about: Scope, head: Head) -> ColumnElement[bool]:
-    """The same, up to the head."""
-    return and_(within(about), LogEntry.index < head.checkpoint.size)
+    """The same, as far as they can be proven."""
+    return and_(within(about), LogEntry.index < head.size)
 
 
 def leaves(head: Head) -> Iterator[bytes]:
@@ -162,4 +188,4 @@ def files(about: Scope, head: Head, texts: Sequence[str]) -> Iterator[ContentPar
 
 def sizes(every: Sequence[Head]) -> Mapping[str, int]:
     """How long each log is in the bundle, by code."""
-    return {head.log.code: head.checkpoint.size for head in every}
+    return {head.log.code: head.size for head in every}

@@ -35,6 +35,8 @@ Place = tuple[int, int]
 """Which log, and which entry of it: earlier ones are smaller."""
 RECORDS = "records.csv"
 """The part with cast-vote records."""
+LEAVES = "leaves"
+"""The part of ``log.begun`` with the leaf hashes that the log before holds beyond its last signed head."""
 
 
 @dataclass(slots=True)
@@ -55,6 +57,7 @@ class Entry:
     """What firms wrote in their quotations, by the part's name."""
     withheld: list[str] = field(default_factory=list, kw_only=True)
     """The names of its parts that are not shown."""
+    leaves: bytes = field(default=b"", kw_only=True)
 
     @property
     def code(self) -> str:
@@ -85,6 +88,11 @@ class Log:
     """Of a bundle, each disclosure that is what was hashed, with those of its parts that people read."""
     whole: bool = False
     """Whether every entry of the log is in the record."""
+
+    @property
+    def size(self) -> int:
+        """How many entries it has: those of its head, and those that the next log names."""
+        return self.tree.size if self.tree else self.head.size if self.head else 0
 
 
 @dataclass(slots=True)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
+from micro_projects.verification.verifying import unsigned
 from micro_projects.verification.verifying.case import Case, Log
 from micro_projects.verification.verifying.checks.consistency import consistency
 from micro_projects.verification.verifying.checks.content import withheld
@@ -63,13 +64,13 @@ def examine(case: Case, progress: Progress) -> Report:
     load(case, report, progress)
     case.doubted = {fault.where for _, fault in report.faults}
     for name, check in CHECKS:
-        report.add(name, check(case))
+        report.add(name, unsigned.excused(case, check(case)))
     for log in case.logs.values():
         if log.head is not None:
             report.logs[log.id] = {
                 "origin": log.head.origin,
                 "root": log.head.root.hex(),
-                "seen": len(log.subjects),
+                "seen": sum(index < log.head.size for index in log.subjects),
                 "size": log.head.size,
             }
     report.close()

@@ -3,7 +3,7 @@ checks rest on is kept."""
 
 from __future__ import annotations
 
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import shape, unsigned
 from micro_projects.verification.verifying.case import KEPT, Case, Log
 from micro_projects.verification.verifying.checks.content import content
 from micro_projects.verification.verifying.checks.leaf import entry_of
@@ -14,10 +14,11 @@ from micro_projects.verification.verifying.report import Fault, Report, Unreadab
 
 
 def load(case: Case, report: Report, progress: Progress) -> None:
-    """Read and check every disclosure of every log."""
+    """Read and check every disclosure of every log; the newest log first, for it may name entries of the one before."""
     kept = 0
-    for log in case.logs.values():
-        size = log.head.size if log.head else 0
+    for log in reversed(case.logs.values()):
+        unsigned.take_in(case, log)
+        size = log.size
         seen: set[int] = set()
         told = case.record.disclosures(log.id, size)
         for one in progress.over("disclosures", told, case.record.count(log.id, size)):

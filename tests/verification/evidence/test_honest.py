@@ -17,6 +17,8 @@ from micro_projects.disclosure.log import queries as log
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.disclosure.redactions import queries as redaction_queries
+from micro_projects.disclosure.signing import keys as log_keys
+from micro_projects.disclosure.signing import succession
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.verification.evidence import bundle
@@ -117,3 +119,22 @@ def test_tables_as_an_earlier_version_misread_them_are_named_and_no_forgery(
         ended, report = asked(zipped(with_manifest(files | {"data/projects.csv": table}), tmp_path / "b.zip"))
         assert ended == status
         assert ("readable", code) in found(report) | found(report, "cannot")
+
+
+def test_what_was_disclosed_while_the_key_was_lost_is_in_the_bundle(
+    works: Works, verify: Verify, inside
+) -> None:
+    settings = inside.extensions["settings"]
+    works.to_execution()
+    assert verify(works.code)["findings"] == []
+    log_keys.destroy(settings.keys, "QH", 1)
+    works.paid("advance", 4_000)
+    (signed,) = (one for one in log.entries_of(works.project.ref) if one.kind == "money.contract")
+    withhold(works, signed, ["text"])
+    succession.after_loss(settings.keys, settings.base_url)
+    works.verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2).settled()
+    for code in (works.code, YEAR):
+        report = verify(code)
+        assert report["findings"] == []
+        cannot = {code for _check, code in found(report, "cannot")}
+        assert cannot & {"unsigned_named", "unsigned_missing", "postings_missing"} == {"unsigned_named"}

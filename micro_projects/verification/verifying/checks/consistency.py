@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from hashlib import sha256
 
-from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying import shape, unsigned
 from micro_projects.verification.verifying.case import Case, Entry, Log
 from micro_projects.verification.verifying.checks.each import each
 from micro_projects.verification.verifying.known import Known
@@ -69,12 +69,13 @@ def _goes_on(case: Case, entry: Entry) -> Iterator[Line]:
     """A log begun after a loss names the last signed root of the one before: if that one is here, it has it."""
     before = case.logs.get(shape.text(entry.facts, "predecessor"))
     size = shape.number(entry.facts, "signed_size")
-    if before is None or before.tree is None:
+    if before is None or before.head is None or before.tree is None:
         yield cannot(entry.where, "predecessor_missing", log=shape.text(entry.facts, "predecessor")[:64])
-    elif size and size <= before.tree.size:
+    elif size and size <= before.head.size:
         if before.tree.root(size) != shape.digest(entry.facts, "signed_root"):
             yield fault(entry.where, "predecessor_root", size=size)
         yield Checked(1)
+    yield from unsigned.told(case, entry)
 
 
 def _meant(case: Case, known: Known) -> list[Log]:

@@ -12,7 +12,7 @@ from typing import Any
 from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import KEPT, RECORDS, Case, Entry, Log
+from micro_projects.verification.verifying.case import KEPT, LEAVES, RECORDS, Case, Entry, Log
 from micro_projects.verification.verifying.checks.each import each
 from micro_projects.verification.verifying.reading.record import PART_NAME, Record
 from micro_projects.verification.verifying.report import Broken, Checked, Line, cannot, fault
@@ -87,6 +87,8 @@ def _keep(entry: Entry, name: str, body: bytes) -> None:
         entry.facts = shape.mapping(shape.load(body))
     if name == RECORDS:
         entry.records = body
+    if name == LEAVES:
+        entry.leaves = body
     if entry.kind == "project.opened" and name.startswith("said-"):
         entry.said[name] = body.decode("utf-8")
 

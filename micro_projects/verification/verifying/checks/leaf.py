@@ -25,7 +25,7 @@ def entry_of(log: Log, index: int, where: str, told: dict[str, Any]) -> Generato
     if told.get("log") != log.id or said != index or isinstance(said, bool):
         yield fault(where, "elsewhere", log=str(told.get("log"))[:64], index=str(said)[:20])
         return None
-    if log.head is not None and index >= log.head.size:
+    if log.head is not None and index >= log.size:
         yield fault(where, "beyond", size=log.head.size)
         return None
     raw = shape.text(told, "entry").encode("utf-8")
