@@ -594,6 +594,7 @@ def test_a_saved_bundle_whose_page_or_ledger_says_otherwise_is_red(world: World,
 
 
 def test_a_saved_copy_knows_the_witnesses_it_is_told_of(page: Page, world: World, saved: Saved) -> None:
+    page.add_init_script("delete DataView.prototype.getBigUint64")  # as on iOS 14
     packed, paper = saved.packed, saved.paper
     signed = world.get("/log/QH/checkpoint").decode()
     text, seed = note.split(signed)[0], b"a witness's seed, 32 bytes long!"
@@ -612,6 +613,68 @@ def test_a_saved_copy_knows_the_witnesses_it_is_told_of(page: Page, world: World
     ).line  # another time, the same signature
     seen = replaced(packed, saved.folder / "lied.zip", "logs/QH/checkpoint", (signed + lied).encode())
     assert wrong(saved.given(seen, paper, key)[1]) == {"witnessed"}
+
+
+def added(saved: Saved, files: dict[str, str]) -> Path:
+    """The bundle with more in it."""
+    made = saved.folder / "more.zip"
+    made.write_bytes(saved.packed.read_bytes())
+    with zipfile.ZipFile(made, "a") as packed:
+        for name, text in files.items():
+            packed.writestr(name, text)
+    return made
+
+
+def form_of(log: str, index: int, kind: str, **facts: Any) -> dict[str, str]:
+    """As much of a disclosure as is read of one that is not the one checked."""
+    parts = {"facts": {"text": json.dumps(facts)}}
+    form = {"log": log, "index": index, "entry": json.dumps({"kind": kind}), "parts": parts}
+    return {f"logs/{log}/disclosures/{index}.json": json.dumps(form)}
+
+
+def test_an_unpacked_bundle_whose_page_says_otherwise_is_red(page: Page, saved: Saved) -> None:
+    with zipfile.ZipFile(added(saved, {"index.html": "<ol></ol>", "manifest.json": "{}"})) as packed:
+        packed.extractall(saved.folder / "unpacked")
+    page.goto((saved.folder / "check.html").as_uri())
+    page.set_input_files("[name=folder]", saved.folder / "unpacked")
+    page.locator("[data-count]:not(:text-is('0'))").wait_for()
+    page.fill("#address", saved.paper)
+    page.click("form button[type=submit]")
+    verdict, states = done(page)
+    assert (verdict, wrong(states)) == ("different", {"parts"})
+
+
+def test_a_sheet_from_before_a_new_key_is_no_forgery_beside_a_saved_bundle(
+    world: World, saved: Saved
+) -> None:
+    old = saved.paper.replace(checking.fingerprint(world.key.public), "ab" * 16)
+    assert wrong(saved.given(saved.packed, old)[1]) == {"paper_key"}
+    verdict, states = saved.given(added(saved, form_of("QH", world.now, "log.key_added")), old)
+    assert (verdict, states["paper_key"], wrong(states)) == ("undecided", "open", set())
+
+
+def test_a_witness_of_the_log_that_goes_on_is_not_held_against_the_one_before(saved: Saved) -> None:
+    text, seed = Checkpoint("x/log/QH-2", 1, bytes(32)).text(), b"a witness's seed, 32 bytes long!"
+    seen = saved.folder / "more.zip.cosignatures"
+    seen.write_text(cosignature.sign(text, "witness.example/w", seed, 1_800_000_000))
+    key = cosignature.Verifier("witness.example/w", note.public_of(seed)).line
+    both = added(saved, form_of("QH-2", 0, "log.begun", predecessor="QH"))
+    verdict, states = saved.given(both, saved.paper, key, seen)
+    assert (verdict, states["witnessed"]) == ("same", "open")
+
+
+def test_a_redaction_that_was_overturned_accounts_for_nothing(world: World, saved: Saved) -> None:
+    appeal = form_of("QH", world.now, "redaction.appeal_decided", redaction="QH-1-R1", upheld=True)
+    address = f"https://gone.example/v/QH/{world.cut}#{world.paper(world.cut)}"
+    assert wrong(saved.given(added(saved, appeal | {"manifest.json": "{}"}), address)[1]) == {"parts"}
+
+
+def test_an_entry_that_its_log_never_signed_is_not_promised_a_signature(page: Page, world: World) -> None:
+    old = world.get(f"/log/QH/checkpoint?size={world.old}")
+    logs = json.dumps([{"id": "QH", "successor": "QH-2"}]).encode()
+    tamper(page, {"/log": lambda _: logs, "/log/QH/checkpoint": lambda _: old})
+    assert checked(page, f"/v/QH/{world.old}")[0] == "undecided"
+    assert "不会再签" in page.inner_text("[data-step=leaf]")
 
 
 def flipped(packed: Path, made: Path, name: str) -> Path:

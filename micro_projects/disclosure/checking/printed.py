@@ -37,6 +37,8 @@ ED25519 = "noble-ed25519-3.2.0.js"
 _IMPORT = re.compile(r"^import [^;]*;\n", re.M)
 _EXPORT = re.compile(r"^export (?=const|function|async|class)", re.M)
 _EXPORTED = re.compile(r"^export \{([^}]*)\};$", re.M)
+_STATIC = re.compile(r"^ +static \w+;\n", re.M)
+"""Fields that the vendored class declares and sets later: iOS 14 before 14.5 cannot read the declaration."""
 
 
 def fingerprint(public: bytes) -> str:
@@ -66,7 +68,7 @@ def words(lang: str, *, script: bool = True) -> dict[str, str]:
 def script() -> str:
     """The whole check as one module: the vendored Ed25519 under its own name, then ours."""
     vendored = (TOP / "static" / "vendor" / ED25519).read_text(encoding="utf-8")
-    kept = _EXPORTED.sub(r"return {\1};", vendored)
+    kept = _EXPORTED.sub(r"return {\1};", _STATIC.sub("", vendored))
     pieces = [f"const ed25519 = (() => {{\n{kept}}})();\n"]
     for name in MODULES:
         text = (TOP / "static" / "js" / "checking" / f"{name}.js").read_text(encoding="utf-8")

@@ -64,7 +64,7 @@ export async function cosignatures(checkpoint, keys, logKeys) {
   const found = [];
   for (const { name, id, signature } of checkpoint.signatures) {
     if (logKeys.some((key) => key.name === name && key.id === id) || signature.length !== 72) continue;
-    const seconds = Number(new DataView(signature.buffer, signature.byteOffset).getBigUint64(0));
+    const seconds = signature.slice(0, 8).reduce((sum, byte) => 256 * sum + byte, 0);
     const key = keys.find((one) => one.kind === WITNESS && one.name === name && one.id === id);
     const message = utf8(`cosignature/v1\ntime ${seconds}\n${checkpoint.text}`);
     const valid = key ? Boolean(await verified(key.key, signature.slice(8), message)) : null;

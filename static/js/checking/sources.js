@@ -79,7 +79,9 @@ export class Server {
 export class Saved {
   constructor(files, log, index) {
     Object.assign(this, { files, log, index });
-    this.whole = [...files.keys()].some((path) => /(^|\/)manifest\.json$/.test(path));
+    const manifests = [...files.keys()].filter((path) => /(^|\/)manifest\.json$/.test(path));
+    this.whole = manifests.length > 0;
+    this.folders = manifests.map((path) => path.slice(0, -"manifest.json".length)); // "" in a ZIP
   }
   at(log, index) {
     return new Saved(this.files, log, index);
@@ -90,13 +92,16 @@ export class Saved {
   part(part) {
     return this.bytes(`parts/${this.index}/${partPath(part).replace(/^.*\//, "")}`);
   }
-  /** The one checkpoint of a bundle, with the cosignatures that lie beside it (FILE.zip.cosignatures). */
+  /** A log's one checkpoint in a bundle; the cosignatures beside it (FILE.zip.cosignatures) are the newest log's. */
   async checkpoint(size) {
     if (size !== undefined) throw new Fault("open", "notGiven");
-    const beside = [...this.files].filter(([path]) => path.endsWith(".cosignatures"));
+    const beside = (await this.successor()) ? [] : [...this.files].filter(([path]) => path.endsWith(".cosignatures"));
     return (await this.text("checkpoint")) + beside.map(([, bytes]) => new TextDecoder().decode(bytes)).join("");
   }
-  keys() {
+  /** A bundle has the keys of its own checkpoint only: earlier ones are others once a key was replaced. */
+  async keys(size) {
+    const replaced = size !== undefined && this.told("log.key_added").some(({ log }) => log === this.log);
+    if (replaced) throw new Fault("open", "keyNotGiven");
     return this.text("key");
   }
   async inclusion() {
@@ -109,31 +114,38 @@ export class Saved {
     if (!same(now, checkpoint.root)) return false;
     return same(await rootFromTiles(size, tile), root);
   }
-  /** The redaction entry among the files that names a part as withheld, {log, index}; null when there is none. */
+  /** The redaction in force among the files that names a part as withheld, {log, index}; null when there is none. */
   redactionOf(index, name) {
-    for (const [path, bytes] of this.files) {
-      if (!/disclosures\/\d+\.json$/.test(path)) continue;
-      const form = objectOf(new TextDecoder().decode(bytes));
-      if (objectOf(form.entry).kind !== "redaction" || !form.parts.facts) continue;
-      const facts = objectOf(form.parts.facts.text);
-      const about = facts.index === index && (facts.log ?? form.log) === this.log;
-      if (about && facts.parts?.includes(name)) return { log: form.log, index: form.index };
-    }
-    return null;
+    const overturned = this.told("redaction.appeal_decided").filter(({ facts }) => facts.upheld);
+    const found = this.told("redaction").find(({ log, facts }) =>
+      facts.index === index && (facts.log ?? log) === this.log && facts.parts?.includes(name)
+      && !overturned.some((appeal) => appeal.facts.redaction === facts.redaction));
+    return found ? { log: found.log, index: found.index } : null;
+  }
+  /** The disclosures of a kind among the files whose facts are there: {log, index, facts}. */
+  told(kind, paths = /disclosures\/\d+\.json$/) {
+    return [...this.files]
+      .filter(([path]) => paths.test(path))
+      .map(([, bytes]) => objectOf(new TextDecoder().decode(bytes)))
+      .filter((form) => objectOf(form.entry).kind === kind && form.parts.facts)
+      .map(({ log, index, parts }) => ({ log, index, facts: objectOf(parts.facts.text) }));
   }
   /** The files for people in a bundle: [name, whether what it says of the entry is what the entry says]. */
   readable(form) {
-    const texts = [["index.html", pageAgrees], ["data/ledger.csv", ledgerAgrees]];
-    const given = texts.filter(([name]) => this.whole && this.files.has(name));
-    const read = (path) => new TextDecoder().decode(this.files.get(path));
-    const attached = Object.entries(form.parts).filter(([, part]) => /\.json$/.test(part?.file ?? ""));
-    const results = attached.map(([name, part]) => [name, { text: read(`logs/${this.log}/${part.file}`) }]);
-    const whole = { ...form, parts: { ...form.parts, ...Object.fromEntries(results) } };
-    return given.map(([name, agrees]) => [name, agrees(read(name), whole)]);
+    const own = this.folders.filter((folder) => this.files.has(`${folder}logs/${this.log}/disclosures/${this.index}.json`));
+    return own.flatMap((folder) => {
+      const texts = [["index.html", pageAgrees], ["data/ledger.csv", ledgerAgrees]];
+      const given = texts.filter(([name]) => this.files.has(folder + name));
+      const read = (path) => new TextDecoder().decode(this.files.get(folder + path));
+      const attached = Object.entries(form.parts).filter(([, part]) => /\.json$/.test(part?.file ?? ""));
+      const results = attached.map(([name, part]) => [name, { text: read(`logs/${this.log}/${part.file}`) }]);
+      const whole = { ...form, parts: { ...form.parts, ...Object.fromEntries(results) } };
+      return given.map(([name, agrees]) => [name, agrees(read(name), whole)]);
+    });
   }
-  /** Files were put together when they were: what came later is not in them. */
+  /** The log among the files that goes on from this one; what came later than they is not in them. */
   async successor() {
-    return null;
+    return this.told("log.begun", /disclosures\/0\.json$/).find(({ facts }) => facts.predecessor === this.log)?.log ?? null;
   }
   /** None are known but those the person names. */
   witnesses() {

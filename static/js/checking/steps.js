@@ -267,11 +267,12 @@ async function redactionAt({ source }, at) {
   return { kind: objectOf(form.entry).kind, facts: objectOf(form.parts.facts.text) };
 }
 
-/** The proof that the entry is in the signed log; not yet, in the seconds before it is signed. */
+/** The proof that the entry is in the signed log; not yet, in the seconds before it is signed; never, once it ended. */
 async function inclusionOf({ checkpoint, source, index, paper }) {
   const { size } = await checkpoint();
   if (size > index) return source.inclusion(size);
   if (paper?.size > index) throw new Fault("bad", "logShorter", { then: paper.size, now: size });
+  if (await source.successor().catch(() => null)) throw new Fault("open", "neverSigned");
   throw new Fault("open", "notYetSigned");
 }
 

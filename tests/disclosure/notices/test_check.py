@@ -48,6 +48,10 @@ def test_every_module_is_in_the_script_and_every_name_stands_once() -> None:
     assert sorted(names) == sorted(set(names))
 
 
+def test_the_script_has_no_static_fields_which_ios_14_cannot_read() -> None:
+    assert not re.search(r"^ +static \w+( =|;)", checking.script(), re.M)
+
+
 def test_every_word_the_script_says_is_there_and_every_word_is_said() -> None:
     script = checking.script().split("// ---- bytes ----")[1]
     outcomes = set(re.findall(r'(?:good|bad|open)\("(\w+)"', script))
