@@ -53,8 +53,9 @@ MACHINE = Machine(
         step("dispatched", "answer", "answered", _HANDLERS, "matters"),
         step("reported", "join", "joined", "resident", "matters"),
         step("dispatched", "join", "joined", _HANDLERS, "matters"),
-        step("dispatched", "price", "costly", "worker officer district", "matters"),
-        step("costly", "propose", "proposed", "resident worker", "matters"),
+        # the clock takes these two only once more, for a matter whose proposal is carried into the next cycle
+        step("dispatched", "price", "costly", f"worker officer district {CLOCK}", "matters"),
+        step("costly", "propose", "proposed", f"resident worker {CLOCK}", "matters"),
         step("costly", "expire", "dispatched", CLOCK, "matters"),
         step("proposed", "resume", "dispatched", CLOCK, "matters"),
         step("proposed", "build", "built", CLOCK, "matters"),

@@ -10,6 +10,7 @@ from proposals.test_acts import _open_next
 from makers.pictures import picture
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
+from micro_projects.community.journal.checks import transitions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.photos import queries as photos
@@ -93,3 +94,4 @@ def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answer
     matter = here.read(matter)
     assert (matter.state, matter.proposal_id) == (state, by_code(NEW).id)
     assert f"/proposals/{NEW}" in later.opens("", f"/matters/{matter.code}").html
+    assert list(transitions()) == []
