@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from micro_projects.community.places.naming import LEVELS, Key, Names
+from micro_projects.community.places.naming import LEVELS, Key, Names, usual
 from micro_projects.founding import names
 from micro_projects.founding.plan import Line, NewPlace, Remark
 from micro_projects.kernel.refusal import N_
@@ -36,6 +36,11 @@ def _reached(community: NewPlace, grids: Sequence[Line]) -> NewPlace:
     return replace(community, address=community.address or agreed("address"), phone=community.phone or phone)
 
 
+def _usual(key: Key) -> Key:
+    """What two ways of writing one place's name have in common."""
+    return (*key[:-1], usual(LEVELS[len(key) - 1], key[-1]))
+
+
 class Tree:
     """The places that are there, and those that a file adds."""
 
@@ -53,6 +58,7 @@ class Tree:
         """By a community's name: where the file has one of that name, and in which row first."""
         self._there = self._names = Names(known)
         self._named = len(known)
+        self._usual = {_usual(key): key for key in known}
 
     def add(self, key: Key, code: str = "", address: str = "", phone: str = "") -> None:
         """A place and what is missing above it; those that are there stay as they are."""
@@ -65,6 +71,7 @@ class Tree:
             chosen = code if last and code else names.code(level, one[-1], above, self._taken)
             self.codes[one] = chosen
             self._taken.setdefault(chosen, one)
+            self._usual.setdefault(_usual(one), one)
             more = (address, phone) if last else ("", "")
             self.new.append(NewPlace(one, chosen, names.english(level, one[-1]), *more))
 
@@ -100,10 +107,12 @@ class Tree:
         self.contacts = [_reached(one, whole.get(key, ())) for key, one in there.items()]
 
     def _meant(self, key: Key, below: Iterable[str]) -> Key:
-        """The place these names lead to: one that is there is also known by its short name, or by its office's."""
+        """The place these names lead to: one that is there, or in a row above, is also known by its other names."""
         for name in below:
             fits = [one for one in self._there.found(name, key) if one[:-1] == key]
-            key = fits[0] if len(fits) == 1 and (*key, name) not in self.codes else (*key, name)
+            key = (*key, name)
+            if key not in self.codes:
+                key = fits[0] if len(fits) == 1 else self._usual.get(_usual(key), key)
         return key
 
     def _code(self, row: Line, depth: int) -> str:

@@ -283,3 +283,41 @@ def test_a_place_that_is_there_is_known_by_its_usual_name(founded_as: tuple[str,
     assert not again.faults
     assert [place.key for place in again.places] == [(*community, "第3网格")]
     assert [office.place for office in again.offices] == [community] * 2
+
+
+def _places(rows: Sequence[Any], *there: str) -> list[tuple[str, ...]]:
+    """What a list of places adds to a sub-district that has these communities."""
+    street = ("青禾区", "莲花街道")
+    known = {street[:1]: "QH", street: "LH"} | {(*street, name): f"LH-{n}" for n, name in enumerate(there)}
+    found = plan(workbook({"辖区": [("街道", "社区", "网格"), *rows]}), known)
+    assert not found.faults
+    return [place.key[1:] for place in found.places]
+
+
+@pytest.mark.parametrize(
+    ("there", "other"),
+    [("莲花", "莲花村"), ("莲花社区", "莲花村"), ("莲花居委会", "莲花村"), ("莲花村", "莲花居委会")],
+)
+def test_a_village_is_not_the_community_of_the_same_name(there: str, other: str) -> None:
+    rows = [("莲花街道", there, "第1网格"), ("莲花街道", other, "第2网格")]
+    assert _places(rows, there) == [
+        ("莲花街道", there, "第1网格"),
+        ("莲花街道", other),
+        ("莲花街道", other, "第2网格"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("first", "then"), [("香梅", "香梅社区"), ("香梅社区", "香梅"), ("香梅居委会", "香梅社区")]
+)
+def test_a_new_place_written_in_two_ways_is_made_once(first: str, then: str) -> None:
+    assert _places([("河湾", first, "第1网格"), ("河湾街道", then, "第2网格")]) == [
+        ("河湾",),
+        ("河湾", first),
+        ("河湾", first, "第1网格"),
+        ("河湾", first, "第2网格"),
+    ]
+
+
+def test_a_sub_district_is_not_made_again_for_a_community_of_its_short_name() -> None:
+    assert _places([("莲花", "莲花社区", "第1网格")], "莲花") == [("莲花街道", "莲花", "第1网格")]

@@ -15,7 +15,9 @@ _ENDINGS = {
     "community": r"(社区居委会|社区|居委会|村)$",  # zh only
     "grid": r"$",
 }
-_USUAL = {"district": "区 县 市", "subdistrict": "街道 镇 乡", "community": "社区 村"}  # zh only
+_USUAL = {"district": "区 县 市", "subdistrict": "街道", "community": "社区"}  # zh only
+"""What a name without a word for its level stands for: never a town or a village, which may lie beside it."""
+_OFFICES = {"办事处": "subdistrict", "居委会": "community", "居民委员会": "community"}  # zh only
 
 
 def bare(level: str, name: str) -> str:
@@ -24,7 +26,13 @@ def bare(level: str, name: str) -> str:
 
 
 def _without_office(name: str) -> str:
-    return re.sub(r"\s|办事处$|居委会$|居民委员会$", "", name)  # zh only
+    return re.sub(rf"\s|({'|'.join(_OFFICES)})$", "", name)
+
+
+def usual(level: str, name: str) -> str:
+    """The name with the word for its level and without its office: 莲花, 莲花居委会 → 莲花社区."""  # zh only
+    plain = _without_office(name) or name
+    return plain + _USUAL[level].split()[0] if level in _USUAL and plain == bare(level, plain) else plain
 
 
 def _also(level: str, name: str) -> set[str]:
@@ -57,7 +65,8 @@ class Names:
     def found(self, typed: str, under: Key = ()) -> Sequence[Key]:
         """Every place that `typed` may mean."""
         said = _without_office(typed)
-        for way, name in zip(self._ways, (said.upper(), said, said, said), strict=True):
+        meant = next((usual(level, typed) for word, level in _OFFICES.items() if typed.endswith(word)), said)
+        for way, name in zip(self._ways, (said.upper(), said, said, meant), strict=True):
             fits = [key for key in way.get(name, ()) if key[: len(under)] == under]
             if fits:
                 return fits
