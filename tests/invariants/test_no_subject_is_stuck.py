@@ -147,8 +147,8 @@ ACTS: dict[str, dict[str, str]] = {
         "restore": "conduct.decide_appeal",
     },
     "redaction": {
-        "confirm": "redaction.confirm",
-        "decline": "redaction.decline",
+        "confirm": "redaction.confirm redaction.again",
+        "decline": "redaction.decline redaction.again",
         "restore": "redaction.decide_appeal",
         "destroy": "redaction.destroy",
     },

@@ -17,7 +17,7 @@ from sqlalchemy import select
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import Person
 from micro_projects.disclosure.log.models import Log, LogEntry
-from micro_projects.disclosure.redactions import actions, rules
+from micro_projects.disclosure.redactions import actions, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -111,6 +111,8 @@ def again(line: Line, now: datetime) -> None:
     permit(CLOCK_ACTOR, "redaction.again", entry.place_id, entry.path)
     row = db.session.scalar(select(Redaction).where(Redaction.code == line["code"]))
     if row is None:
+        if (earlier := queries.waiting(entry.log_id, entry.index)) is not None:  # it ended before the next
+            journal.move(earlier, rules.MACHINE, "decline", by=CLOCK_ACTOR, at=now, code=earlier.code)
         row = _made(line, entry, now)
     row.again_at = now
     row.confirmed_office, row.confirmed_by = line["confirmed_office"], _known(line["confirmed_by"])

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, and_, exists, func, or_, select
+from sqlalchemy import Select, and_, exists, or_, select
 
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.log.rules import NO_ENTRY
@@ -67,9 +67,9 @@ def waiting(log_id: int, index: int) -> Redaction | None:
 
 
 def next_number(log_id: int, index: int) -> int:
-    """The how-many-eth redaction of an entry the next one is, from 1."""
-    query = select(func.count()).where(Redaction.log_id == log_id, Redaction.index == index)
-    return (db.session.scalar(query) or 0) + 1
+    """The how-many-eth redaction of an entry the next one is, from 1; a restored back-up leaves gaps."""
+    query = select(Redaction.code).where(Redaction.log_id == log_id, Redaction.index == index)
+    return max((int(code.rpartition("-R")[2]) for code in db.session.scalars(query)), default=0) + 1
 
 
 class OfEntry(NamedTuple):

@@ -10,8 +10,9 @@ from micro_projects.kernel.refusal import N_, Refusal
 MACHINE = Machine(
     "redaction",
     (
-        step("requested", "confirm", "hidden", "officer district", "notices"),
-        step("requested", "decline", "declined", "officer district", "notices"),
+        # the clock takes these two only once more, where an older back-up undid them (`keeping.again`)
+        step("requested", "confirm", "hidden", f"officer district {CLOCK}", "notices"),
+        step("requested", "decline", "declined", f"officer district {CLOCK}", "notices"),
         step("hidden", "restore", "restored", "officer district", "notices"),
         step("hidden", "destroy", "destroyed", CLOCK, "notices"),
     ),

@@ -1,0 +1,74 @@
+"""A back-up is older than what was asked, declined and withheld of one entry: all that was withheld is so again."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from disclosure.notices.test_redaction import LAW, Story
+
+from micro_projects.community.journal.checks import transitions
+from micro_projects.disclosure.redactions import keeping, queries
+from micro_projects.extensions import db
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def story(inside, founded, clock) -> Story:
+    return Story(inside, founded, clock)
+
+
+def withheld_since(story: Story, number: int) -> str:
+    """The list knows a redaction that the database does not; it is carried out as `restore` does."""
+    code, home = f"QH-{story.index}-R{number}", story.app.extensions["settings"].common
+    line = {
+        "code": code,
+        "state": "hidden",
+        "log": "QH",
+        "index": story.index,
+        "parts": ["person-1"],
+        "ground": "personal",
+        "reference": LAW,
+        "office": "officer",
+        "confirmed_office": "district",
+        "requested_by": story.by("officer").id,
+        "confirmed_by": story.by("district").id,
+        **dict.fromkeys(
+            ("requested_at", "confirmed_at", "appeal_until", "due_at"), story.clock.now().isoformat()
+        ),
+    }
+    with (home / keeping.FILE).open("a") as file:
+        file.write(json.dumps(line) + "\n")
+    assert keeping.carry_out(home) == 1
+    db.session.rollback()
+    assert queries.content(story.log_id, story.index)["person-1"].body is None
+    return code
+
+
+def test_doctor_has_nothing_against_what_is_withheld_again(story):
+    withheld_since(story, 1)
+    assert list(transitions()) == []
+
+
+@pytest.mark.each_database
+def test_a_request_that_still_waited_in_the_backup_gives_way(story):
+    first = story.ask("person-1", "text")
+    second = withheld_since(story, 2)
+    assert (story.row(first).state, story.row(second).state) == ("declined", "hidden")
+    assert list(transitions()) == []
+
+
+def test_the_next_request_gets_a_number_that_is_free(story):
+    withheld_since(story, 2)
+    assert story.ask("text") == f"QH-{story.index}-R3"
+
+
+def test_what_the_backup_still_withholds_is_withheld_a_second_time(story):
+    first = story.ask()
+    story.confirm(first)
+    second = withheld_since(story, 2)
+    story.clock.move_to(story.row(first).appeal_until)
+    story.tick()
+    assert {story.row(code).state for code in (first, second)} == {"destroyed"}
+    assert story.findings() == []
