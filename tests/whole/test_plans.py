@@ -29,6 +29,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.neighbourhood import forgetting
 from micro_projects.neighbourhood.indicators import queries as indicators
+from micro_projects.neighbourhood.mediation import jobs as confidential
 from micro_projects.proposals.proposal import page_queries as proposals
 from micro_projects.verification.evidence import queries as evidence
 from micro_projects.voting import week
@@ -40,7 +41,7 @@ from micro_projects.web.acting import now
 
 ALL_OF_IT = re.compile(
     r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting|voting_code|dispatch|argument_mark|bank_\w+"
-    r"|service_rating|contract|termination|payment_\w+|quotation)\b"
+    r"|service_rating|contract|termination|payment_\w+|quotation|legal_question)\b"
     r"|\(log_id=\?\)|ix_journal_at|ix_objection_state|dispatch USING AUTOMATIC"
 )
 WORKER = Actor(1, "", (Holding("worker", 3, "QH/FT/FT-LH/"),), ())
@@ -69,6 +70,7 @@ ASKED = {
     "what finance said once": lambda: explained.remembered(1),
     "whether a letter comes too late": lambda: objections.moved_on(1, None),
     "strangers to forget": lambda: list(forgetting.forgotten(now())),
+    "legal questions to forget": lambda: [list(job.due(now())) for job in confidential.JOBS],
     "a community's feed": lambda: open_data.place_state("QH/FT/FT-LH/"),
 }
 

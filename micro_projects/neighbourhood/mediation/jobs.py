@@ -32,7 +32,7 @@ def replace(due: Due, now: datetime) -> None:
 
 JOBS = (
     at_limit("mediation.keep_time", Mediation, talking_actions.keep_time),
-    at_limit("legal.keep_time", LegalQuestion, legal_actions.keep_time),
+    at_limit("legal.keep_time", LegalQuestion, legal_actions.keep_time, queries.kept_too_long),
     Job(
         "mediation.replace", out_of_office, replace, among=Mediation.state.in_(rules.MEDIATED) & _A_TERM_ENDED
     ),

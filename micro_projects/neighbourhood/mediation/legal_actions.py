@@ -58,7 +58,7 @@ def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime
 def keep_time(by: Actor, row: LegalQuestion, now: datetime) -> None:
     """Not answered in time: the committee is told that somebody waits. Years later: forgotten. The clock."""
     permit(by, "legal.keep_time", row.place_id, "")
-    require(row.due_at is not None and row.due_at <= now, rules.NOT_DUE)
+    require(row.key is not None and (row.due_at or row.asked_at + rules.FORGOTTEN) <= now, rules.NOT_DUE)
     if row.answered_at is not None or row.late:
         row.key, row.due_at = None, None
         journal.write(UNNAMED, "legal.forget", None, now, place=row.place_id)

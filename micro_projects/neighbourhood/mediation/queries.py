@@ -6,8 +6,9 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import ColumnElement, func, or_, select
 
+from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.models import Place
@@ -208,6 +209,12 @@ def questions(by: Actor) -> Sequence[LegalQuestion]:
         .limit(100)
     )
     return db.session.scalars(query).all()
+
+
+def kept_too_long(now: Moment) -> ColumnElement[bool]:
+    """That an earlier version left a late question without a limit, and it was asked years ago."""
+    kept = LegalQuestion.due_at.is_(None) & LegalQuestion.key.is_not(None)
+    return kept & (LegalQuestion.asked_at <= now - rules.FORGOTTEN)
 
 
 # -- counts ----------------------------------------------------------------------------------------------

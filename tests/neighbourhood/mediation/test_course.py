@@ -352,3 +352,14 @@ def test_a_question_that_nobody_answers_is_forgotten_too(visits: Visits) -> None
     visits.days(1)
     visits.sees("resident05", at, 404)
     assert "答复居民的法律问题" not in visits.sees("worker3", "/desk")
+
+
+@pytest.mark.each_database
+def test_a_late_question_that_was_kept_without_a_limit_is_forgotten_too(visits: Visits) -> None:
+    at = visits.sends("resident05", "/c/FT-LH/legal/new", text="房东不退押金怎么办")
+    with act():  # as an earlier version left it
+        db.session.execute(db.text("UPDATE legal_question SET due_at = NULL, late = TRUE"))
+    visits.days(5 * 365 - 1)
+    assert "房东不退押金" in visits.sees("resident05", at)
+    visits.days(1)
+    visits.sees("resident05", at, 404)
