@@ -67,5 +67,6 @@ def keep_time(by: Actor, row: LegalQuestion, now: datetime) -> None:
     place = db.session.get_one(Place, row.place_id)
     journal.write(UNNAMED, "legal.overdue", None, now, place=row.place_id)
     committee = [one.person_id for one in people.holders(place.path, now, ("committee",))]
-    letters.remind(committee, place.code, now)
-    letters.tell((one.person_id for one in people.holders(place.path, now, ("counsel",))), now)
+    counsel = [one.person_id for one in people.holders(place.path, now, ("counsel",))]
+    letters.remind(committee, place.code, now, counsel=bool(counsel))
+    letters.tell(counsel, now)

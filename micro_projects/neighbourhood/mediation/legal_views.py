@@ -9,12 +9,13 @@ from flask import url_for
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.mediation import forms, legal_actions, queries, sealing
 from micro_projects.neighbourhood.mediation.views import secret_page
 from micro_projects.web.access import allow
-from micro_projects.web.acting import adding, me
+from micro_projects.web.acting import adding, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
@@ -23,7 +24,12 @@ from micro_projects.web.refusals import lines
 @allow("legal.ask")
 def ask_counsel(place: str) -> Any:
     """The form."""
-    return secret_page("ask.html", place=places.community(place), form=forms.Question(), extra=[])
+    return _asking(places.community(place), forms.Question())
+
+
+def _asking(place: Place, form: forms.Question, refused: Refused | None = None) -> Any:
+    counsel = queries.counsel_for(me().id, place, now())
+    return secret_page("ask.html", place=place, form=form, counsel=counsel, extra=lines(refused))
 
 
 @bp.post("/c/<place>/legal/new")
@@ -34,7 +40,7 @@ def ask_counsel_post(place: str) -> Any:
     return handle_form(
         form,
         lambda at: legal_actions.ask(me(), community, form.text.data, at),
-        lambda refused: secret_page("ask.html", place=community, form=form, extra=lines(refused)),
+        lambda refused: _asking(community, form, refused),
         lambda made: url_for("neighbourhood.legal_question", token=made.token),
         within=adding,
     )
@@ -57,6 +63,7 @@ def _page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any
         place=place,
         asked=question["text"],
         answered=answer.get("text", ""),
+        counsel=bool(answer) or queries.counsel_for(question["by"], place, now()),
         names=people.names([one["by"] for one in (question, answer) if one]),
         by=(question["by"], answer.get("by")),
         form=form if row.answered_at is None and not own else None,

@@ -11,6 +11,7 @@ from micro_projects.web.sentence import say
 
 WAITS = N_("有一件只给您本人看的事，请登录以后打开看一看。")
 LATE = N_("居民问法律顾问的一个问题逾期没有答复，请提醒法律顾问。")
+NOBODY = N_("居民问法律顾问的一个问题逾期没有答复：社区现在没有法律顾问，请尽快安排。")
 URL = "/private"
 
 
@@ -19,6 +20,6 @@ def tell(people: Iterable[int | None], now: datetime) -> None:
     inbox.send(people, say(WAITS), URL, now)
 
 
-def remind(people: Iterable[int | None], place: str, now: datetime) -> None:
+def remind(people: Iterable[int | None], place: str, now: datetime, *, counsel: bool = True) -> None:
     """The committee: somebody waits for an answer; not who, nor for which."""
-    inbox.send(people, say(LATE), f"/c/{place}/mediation", now)
+    inbox.send(people, say(LATE if counsel else NOBODY), f"/c/{place}/mediation", now)

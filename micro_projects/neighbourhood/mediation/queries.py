@@ -211,6 +211,11 @@ def questions(by: Actor) -> Sequence[LegalQuestion]:
     return db.session.scalars(query).all()
 
 
+def counsel_for(asker: int, place: Place, now: datetime) -> bool:
+    """Whether anybody could answer somebody's question now: one statement."""
+    return any(one.person_id != asker for one in people.holders(place.path, now, tuple(COUNSEL)))
+
+
 def kept_too_long(now: Moment) -> ColumnElement[bool]:
     """That an earlier version left a late question without a limit, and it was asked years ago."""
     kept = LegalQuestion.due_at.is_(None) & LegalQuestion.key.is_not(None)

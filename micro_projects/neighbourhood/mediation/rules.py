@@ -112,6 +112,9 @@ LONGEST = 2000
 FEWEST = 5
 """Public counts go by steps of this many: what one person adds or takes away is not seen."""
 
+NO_COUNSEL = N_(
+    "社区现在没有能答复您的法律顾问。问题可以留在这里，有了法律顾问再答复；着急的，请打 12348 法律服务热线。"
+)
 NO_CASE = Refusal(
     "no_mediation",
     N_("没有这件事，或者它不是您的。"),

@@ -363,3 +363,19 @@ def test_a_late_question_that_was_kept_without_a_limit_is_forgotten_too(visits: 
     assert "房东不退押金" in visits.sees("resident05", at)
     visits.days(1)
     visits.sees("resident05", at, 404)
+
+
+def test_no_answer_is_promised_where_there_is_no_counsel(visits: Visits, founded: Founded) -> None:
+    form = "/c/FT-LH/legal/new"
+    assert "5个工作日内答复" in visits.sees("resident05", form)
+    term_ends(founded, "worker3")
+    said = visits.sees("resident05", form)
+    assert "现在没有能答复您的法律顾问" in said
+    assert "5个工作日内答复" not in said
+    at = visits.sends("resident05", form, text="房东不退押金怎么办")
+    for days in (0, 10):
+        visits.days(days)
+        said = visits.sees("resident05", at)
+        assert "现在没有能答复您的法律顾问" in said
+        assert not re.search("前答复|已经提醒", said)
+    assert "没有法律顾问，请尽快安排" in " ".join(db.session.scalars(db.select(Letter.msgid)))
