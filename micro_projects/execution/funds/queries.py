@@ -183,7 +183,8 @@ def disclosed_months() -> frozenset[str]:
 
 def newest_posting(now: datetime) -> int | None:
     """The id of the last posting that `months` sees."""
-    return db.session.scalar(*_newest_posting(now))
+    newest: int | None = db.session.scalar(*_newest_posting(now))
+    return newest
 
 
 @built_once

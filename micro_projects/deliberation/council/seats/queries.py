@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, Select, and_, func, or_, select
 
@@ -143,7 +143,7 @@ def unnoted(on: date) -> list[Empty]:
 
 def select_unnoted(on: Day) -> Select[int, date]:
     """The statement for it."""
-    ended = (
+    ended: ColumnElement[Any] = (
         select(func.max(RoleHolding.until_on))
         .join(CouncilMember, RoleHolding.id == CouncilMember.holding_id)
         .where(CouncilMember.seat_id == CouncilSeat.id)
