@@ -52,9 +52,12 @@ SHARED = N_("“%(heading)s”有合并的单元格，按每一行都相同来�
 _WHOSE = "(?:[人员处栏]|单位|部门|机关|日期|时间|意见|说明|事项|须知|盖章|签[字名章])"  # zh only
 _ENDS = r"(?![^\W\d_])"
 """A word that goes on names something else: a printer begins like "printed by"."""
+_TOTAL = re.compile(
+    r"(?:本[页月年日]|全[年月]|当[年月日])?(?:合\s*计|总\s*计|小\s*计|累\s*计|共\s*计|共\s*\d+|total\b)",  # zh only
+    re.IGNORECASE,
+)
 _FOOT = re.compile(
-    r"(?:本[页月年日]|全[年月]|当[年月日])?(?:合\s*计|总\s*计|小\s*计|累\s*计|共\s*计|共\s*\d+|total\b)"  # zh only
-    r"|(?:制表|填表|填报|经办|审核|复核)人(?!员)|备注|以上|[（(]?以下空白|注\s*\d"  # zh only
+    rf"{_TOTAL.pattern}|(?:制表|填表|填报|经办|审核|复核)人(?!员)|备注|以上|[（(]?以下空白|注\s*\d"  # zh only
     rf"|(?:统计|录入|打印)(?:{_WHOSE}+{_ENDS}|\s*[:：])"  # zh only
     r"|(?:制表|填表|填报|经办|审核|复核|负责|审批|[（(]?[公盖]章|签[字名章]|说明|注[意释]?)"  # zh only
     rf"{_WHOSE}*{_ENDS}",
@@ -241,6 +244,11 @@ def _few(numbers: Sequence[int]) -> str:
 def is_foot(cell: Value) -> bool:
     """Whether a row that begins so is a total, a signature or a remark."""
     return _FOOT.match(str(cell).strip()) is not None
+
+
+def is_total(cell: Value) -> bool:
+    """Whether a row that begins so sums up others."""
+    return _TOTAL.match(str(cell).strip()) is not None
 
 
 def letter(place: int) -> str:

@@ -81,3 +81,15 @@ def test_an_amount_keeps_its_sign_and_its_own_unit(cell, heading, yuan):
 @pytest.mark.parametrize("cell", ["13800000001 80000004", "80000004\n80000005", "13800000001 13800000002"])
 def test_two_telephones_parted_by_a_space_are_not_one(cell):
     assert why(kinds.PHONE, cell) == kinds.TWO_PHONES
+
+
+@pytest.mark.parametrize("name", ["审核", "说明", "制表", "备注牌"])
+def test_a_whole_row_of_a_price_is_read_whatever_it_is_called(name):
+    typed = f"扶手，米，12，380\n{name}，项，1，3000\n合计，项，1，7560\n审核：李禾\n说明，含税\n"
+    found = read_prices(pasted(typed))
+    assert ([row.cells["item"] for row in found.rows], found.faults) == (["扶手", name], [])
+    assert [note.facts["rows"] for note in found.notes] == ["3、4、5"]
+
+
+def test_a_line_of_commas_alone_is_a_fault_of_its_row():
+    assert [fault.line for fault in read_prices(pasted("扶手，米，12，380\n，，，\n")).faults] == [2]

@@ -17,7 +17,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables import Column, Kind, Note, Read, Table, Workbook, kinds, read
 from micro_projects.tables.columns import Written, Wrong
-from micro_projects.tables.reading import is_foot
+from micro_projects.tables.reading import is_foot, is_total
 from micro_projects.tables.workbook import Value
 
 LONGEST = 60
@@ -116,9 +116,11 @@ def _without_headings(book: Workbook) -> Read:
     passed = []
     written = Written("")
     for number, line in _lines(book):
+        starts: tuple[Value, ...] = ()
         try:
             cells = _cut(line) if isinstance(line, str) else line
-            if is_foot(cells[0]) or is_foot("".join(str(cell) for cell in cells[:2])):
+            starts = (*cells[:1], "".join(str(cell) for cell in cells[:2]))
+            if any(map(is_total, starts)):
                 passed.append(number)
                 continue
             name, unit, quantity, price, *amount = _four(cells)
@@ -131,7 +133,10 @@ def _without_headings(book: Workbook) -> Read:
             }
             rows.append(Row(number, values))
         except Wrong as wrong:
-            faults.append(Fault(number, wrong.why, {"column": "", **wrong.facts}))
+            if any(map(is_foot, starts)):
+                passed.append(number)
+            else:
+                faults.append(Fault(number, wrong.why, {"column": "", **wrong.facts}))
     notes = [Note(PASSED, {"rows": "、".join(map(str, passed))})] if passed else []
     return Read(rows, notes, faults, {column.key: column.heading for column in PRICES.columns[:4]})
 
