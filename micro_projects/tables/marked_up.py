@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 from html.parser import HTMLParser
+from typing import NamedTuple
 
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.tables.workbook import Sheet, Value
+from micro_projects.tables.workbook import Merged, Sheet, Value
 
 MOST_CELLS = 2_000_000
 WIDEST = 500
@@ -35,9 +36,14 @@ def sheets(text: str) -> tuple[Sheet, ...]:
     reader = _Tables()
     reader.feed(text)
     reader.close()
-    found = [table for table in reader.tables if any(any(row) for row in table)]
+    found = [(rows, merged) for rows, merged in reader.tables if any(any(row) for row in rows)]
     require(found, NO_TABLE)
-    return tuple(Sheet(str(n) if len(found) > 1 else "", rows) for n, rows in enumerate(found, 1))
+    return tuple(Sheet(str(n) if len(found) > 1 else "", *table) for n, table in enumerate(found, 1))
+
+
+class _Table(NamedTuple):
+    rows: list[list[Value]]
+    merged: list[Merged]
 
 
 class _Tables(HTMLParser):
@@ -45,9 +51,10 @@ class _Tables(HTMLParser):
 
     def __init__(self) -> None:
         super().__init__(convert_charrefs=True)
-        self.tables: list[list[list[Value]]] = []
-        self._open: list[list[list[Value]]] = []
+        self.tables: list[_Table] = []
+        self._open: list[_Table] = []
         self._spanned: dict[int, int] = {}
+        """Column → the last row that a cell above reaches into."""
         self._cell: list[str] | None = None
         self._span = 1
         self._count = 0
@@ -56,41 +63,45 @@ class _Tables(HTMLParser):
         said = dict(attrs)
         if tag in ("table", "ss:table"):
             self._end_cell()
-            self._open.append([])
+            self._open.append(_Table([], []))
             self._spanned = {}
         elif not self._open:
             return
         elif tag in _ROWS:
             self._end_cell()
             self._begin_row(_number(said.get("ss:index"), 0))
-        elif tag in _CELLS and self._open[-1]:
+        elif tag in _CELLS and self._open[-1].rows:
             self._end_cell()
             self._begin_cell(said)
         elif tag == "br" and self._cell is not None:
             self._cell.append("\n")
 
     def _begin_row(self, at: int) -> None:
-        rows = self._open[-1]
+        rows = self._open[-1].rows
         while at and len(rows) < at - 1 and len(rows) < MOST_CELLS:
             rows.append([])
+        self._spanned = {column: last for column, last in self._spanned.items() if last >= len(rows)}
         rows.append([])
-        self._spanned = {column: left - 1 for column, left in self._spanned.items() if left > 1}
 
     def _begin_cell(self, said: dict[str, str | None]) -> None:
-        row = self._open[-1][-1]
+        rows, merged = self._open[-1]
+        row, top = rows[-1], len(rows) - 1
         at = min(_number(said.get("ss:index"), 0), WIDEST)
         while len(row) in self._spanned or len(row) < at - 1:
             row.append("")
-        down = _number(said.get("rowspan"), 1)
-        self._span = min(_number(said.get("colspan"), 1), WIDEST)
+        down = _number(said.get("rowspan"), 1 + _number(said.get("ss:mergedown"), 0)) or 1
+        across = _number(said.get("colspan"), 1 + _number(said.get("ss:mergeacross"), 0)) or 1
+        self._span, bottom = min(across, WIDEST), top + down - 1
         if down > 1:
-            self._spanned |= {len(row) + n: down for n in range(self._span)}
+            self._spanned |= {len(row) + n: bottom for n in range(self._span)}
+        if down > 1 or across > 1:
+            merged.append(((top, len(row)), (bottom, len(row) + self._span - 1)))
         self._cell = []
 
     def _end_cell(self) -> None:
         if self._cell is None:
             return
-        row = self._open[-1][-1]
+        row = self._open[-1].rows[-1]
         row += ["".join(self._cell).strip(), *[""] * (self._span - 1)]
         self._cell = None
         self._count += self._span

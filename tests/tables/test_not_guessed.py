@@ -8,8 +8,8 @@ import pytest
 
 from micro_projects.deliberation.discussion.opinions.price_rows import read_prices
 from micro_projects.kernel.money import Money
-from micro_projects.tables import kinds
-from micro_projects.tables.reading import is_foot
+from micro_projects.tables import Column, Table, kinds, read, read_workbook
+from micro_projects.tables.reading import SHARED, is_foot
 from micro_projects.tables.workbook import pasted
 
 
@@ -93,3 +93,44 @@ def test_a_whole_row_of_a_price_is_read_whatever_it_is_called(name):
 
 def test_a_line_of_commas_alone_is_a_fault_of_its_row():
     assert [fault.line for fault in read_prices(pasted("扶手，米，12，380\n，，，\n")).faults] == [2]
+
+
+HOMES = Table(
+    (
+        Column("name", "姓名", kinds.NAME, required=True),
+        Column("household", "户号", kinds.HOUSEHOLD),
+        Column("phone", "电话", kinds.PHONE),
+    )
+)
+
+
+def as_xml(*rows: str) -> bytes:
+    lines = "".join(f"<Row>{row}</Row>" for row in ("<Cell>姓名<Cell>户号<Cell>电话", *rows))
+    space = "urn:schemas-microsoft-com:office:spreadsheet"
+    return f'<?xml version="1.0"?><Workbook xmlns:ss="{space}"><Table>{lines}</Table></Workbook>'.encode()
+
+
+def test_a_cell_over_two_columns_does_not_move_the_next_one():
+    data = as_xml('<Cell ss:MergeAcross="1">张莲<Cell>13800000001')
+    (row,) = read(read_workbook(data), HOMES).rows
+    assert row.cells == {"name": "张莲", "household": "", "phone": "13800000001"}
+
+
+@pytest.mark.parametrize(
+    "data",
+    [
+        as_xml(
+            '<Cell>张莲<Cell ss:MergeDown="1">1-101<Cell>80000001',
+            '<Cell>李禾<Cell ss:Index="3">80000002',
+            "<Cell>王一<Cell>1-102<Cell>80000003",
+        ),
+        """<table><tr><td>姓名<td>户号<td>电话<tr><td>张莲<td rowspan=2>1-101<td>80000001
+        <tr><td>李禾<td>80000002<tr><td>王一<td>1-102<td>80000003</table>""".encode(),
+    ],
+    ids=["xml", "html"],
+)
+def test_a_cell_over_two_rows_of_a_web_page_holds_for_both(data):
+    found = read(read_workbook(data), HOMES)
+    assert [row.cells["household"] for row in found.rows] == ["1-101", "1-101", "1-102"]
+    assert [row.cells["phone"] for row in found.rows] == ["80000001", "80000002", "80000003"]
+    assert [note.why for note in found.notes] == [SHARED]
