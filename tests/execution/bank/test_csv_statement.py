@@ -281,3 +281,18 @@ def test_two_lines_that_cancel_out_are_read_oldest_first(out: str, back: str, wa
 def test_where_nothing_else_tells_their_order_a_typed_balance_does(typed: str) -> None:
     text = "交易日期,支出,收入,余额\n2026-03-05,,4000,100000\n2026-03-05,4000,,96000"
     assert only(text, **{typed: Money.yuan(100_000)}).lines[0].amount == Money.yuan(-4_000)
+
+
+@pytest.mark.parametrize("below", ["\u2212{}", "－{}", "({})", "（¥{}）", "{}-", "¥-{}"])
+def test_below_zero_however_it_is_written(below: str) -> None:
+    out, nought = below.format("1250.50"), below.format("0.00")
+    one = f"交易日期,金额,余额\n2026-03-05,{out},{below.format('250.50')}\n2026-03-06,{nought},\n"
+    two = f"交易日期,支出,收入,余额\n2026-03-05,{out},,{below.format('250.50')}\n"
+    for read in (only(one), only(two)):
+        assert ([line.amount for line in read.lines], read.opening) == ([Money(-125050)], Money.yuan(1000))
+
+
+@pytest.mark.parametrize("typed", ["(-4000.00)", "-4000.00-", "(4000.00", "(见附言)"])
+def test_two_signs_or_half_a_bracket_are_no_amount(typed: str) -> None:
+    (fault,) = csv_statement.read(PLAIN.replace("500.00,9", f"{typed},9").encode(), TODAY).faults
+    assert (fault.line, fault.why, fault.facts) == (3, csv_statement.BAD_SUM, {"typed": typed})

@@ -64,6 +64,8 @@ _DAY = re.compile(
 )
 _DAY_WITHIN = re.compile(r"(20\d{2})[-/.年]?(\d{1,2})[-/.月]?(\d{1,2})")  # zh only
 _SCIENTIFIC = re.compile(r"\d(?:\.\d+)?E\+?\d+", re.IGNORECASE)
+_BELOW = re.compile(r"¥?-(\d[\d,.]*)|¥?\(¥?(\d[\d,.]*)\)|¥?(\d[\d,.]*)-")
+_SUMS = ("out", "in", "amount", "balance")
 _OUT, _IN = tuple("借支付出往D-"), tuple("贷收入进来C+")  # zh only
 
 
@@ -165,10 +167,17 @@ def _between(lines: Sequence[Line], opening: Money | None, closing: Money | None
 def _rows(found: columns.Found) -> Iterator[_Row]:
     for number, row in found.rows:
         cells = {column: row[at] if at < len(row) else "" for column, at in found.places.items()}
+        cells |= {column: _signed(cells[column]) for column in _SUMS if column in cells}
         words = dict.fromkeys(row[at] for at in found.texts if at < len(row) and row[at])
         first = next((cell for cell in row if cell), "")
         wide = "1" if 0 < found.width < len(row) else ""
         yield _Row(number, {**cells, "first": first, "wide": wide}, " ".join(words))
+
+
+def _signed(typed: str) -> str:
+    """A figure below zero with a plain minus before it, whether it had another dash, one behind it, or brackets."""
+    below = _BELOW.fullmatch(kinds.compact(typed))
+    return "-" + "".join(below.groups("")) if below else typed
 
 
 def _is_foot(row: _Row, day: str) -> bool:
