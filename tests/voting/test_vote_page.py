@@ -52,6 +52,16 @@ def test_what_a_filter_finds(sought: Sought, found: set[int]) -> None:
     assert {line.place for line in LINES if sought.finds(line)} == found
 
 
+@pytest.mark.parametrize(
+    ("grid", "other"),
+    [("网格1", "网格12"), ("1号网格", "11号网格"), ("一网格", "十一网格"), ("网格十", "网格十二")],
+)
+def test_a_grid_is_not_found_in_the_number_of_another(grid: str, other: str) -> None:
+    places = (f"{grid}东门", f"{grid} 3栋", f"{other}东门")
+    lines = [BallotLine(1, "R-001", "路灯", Money.yuan(900), "", "works", place) for place in places]
+    assert [Sought(grid=grid).finds(line) for line in lines] == [True, True, False]
+
+
 def test_a_filter_that_makes_no_sense_filters_nothing() -> None:
     assert ballot_list.sought("", "", "spaceship", "-5") == Sought()
 

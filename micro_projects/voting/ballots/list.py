@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from random import Random
@@ -23,6 +24,8 @@ COSTS = (5_000_00, 10_000_00, 50_000_00, 100_000_00, 200_000_00)
 """Amounts (fen) up to which a filter may ask."""
 ONE_OF = N_("只能办一个：它和%(titles)s互斥，最多入选一个")
 _EXCERPT = 220
+_APART = r"(?!(?<=\d)\d|(?<=[一二三四五六七八九十])[一二三四五六七八九十])"  # zh only
+"""Not in the middle of a number."""
 
 
 class Item(NamedTuple):
@@ -59,10 +62,15 @@ class Sought:
         text = f"{line.title} {line.location} {line.code}".lower()
         return (
             all(word in text for word in self.words.lower().split())
-            and self.grid in line.location
+            and names(line.location, self.grid)
             and self.kind in ("", line.kind)
             and (not self.cost or line.cost.fen <= self.cost)
         )
+
+
+def names(location: str, grid: str) -> bool:
+    """Whether the text of a place names a grid: 网格12 does not name 网格1."""  # zh only
+    return grid in location and re.search(_APART + re.escape(grid) + _APART, location) is not None
 
 
 def sought(words: str, grid: str, kind: str, cost: str) -> Sought:
@@ -83,7 +91,7 @@ def offered(place_id: int, lines: Sequence[BallotLine]) -> Offered:
     """What a filter of these projects can ask for; nothing where it would not divide them."""
     if not lines:
         return Offered([], [], [])
-    grids = [g.name for g in places.grids(place_id) if any(g.name in line.location for line in lines)]
+    grids = [g.name for g in places.grids(place_id) if any(names(line.location, g.name) for line in lines)]
     kinds = [(kind, _(word)) for kind, word in KINDS.items() if any(line.kind == kind for line in lines)]
     costs = [line.cost.fen for line in lines]
     between = [Money(fen) for fen in COSTS if min(costs) <= fen < max(costs)]

@@ -9,7 +9,7 @@ from flask import url_for
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.points import showing as point_showing
 from micro_projects.proposals.points.showing import Located, Row
-from micro_projects.voting.ballots.list import Item, Listed
+from micro_projects.voting.ballots.list import Item, Listed, names
 from micro_projects.voting.rounds.models import RoundProject
 
 
@@ -28,7 +28,7 @@ def on_ballot(listed: Listed) -> tuple[Listed, Located | None]:
 
 def _told(item: Item, number: int, grid: str) -> Item:
     """With its number, and its grid unless the text of its place says it already."""
-    return item._replace(number=number, grid="" if grid in item.location else grid)
+    return item._replace(number=number, grid="" if names(item.location, grid) else grid)
 
 
 def on_page(projects: Sequence[RoundProject]) -> Located | None:

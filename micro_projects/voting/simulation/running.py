@@ -18,6 +18,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.voting.ballots import queries as ballot_queries
+from micro_projects.voting.ballots.list import names
 from micro_projects.voting.counting import RoundData, Rule, Ties
 from micro_projects.voting.counting.comparing import Outcome, compare, variants
 from micro_projects.voting.counting.file_count import named, read_file
@@ -141,7 +142,7 @@ def _parts(round_: Round) -> dict[str, str]:
     """The grid that each project's text names; empty where it names none."""
     grids = [grid.name for grid in places.grids(round_.place_id)]
     lines = ballot_queries.lines(round_.id)
-    return {line.code: next((name for name in grids if name in line.location), "") for line in lines}
+    return {line.code: next((name for name in grids if names(line.location, name)), "") for line in lines}
 
 
 def of_file(source: bytes, cycle: Cycle | None = None) -> Source:
