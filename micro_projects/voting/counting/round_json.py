@@ -7,6 +7,7 @@ the order of random ids. The format is described in docs/round-files.md.
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
@@ -126,7 +127,7 @@ def read_json(source: bytes) -> RoundFile:
     reader = _Reader(*_loaded(source))
     whole = reader.keys(reader.value, "…")
     reader.need(whole.get("format") == FORMAT, "format", KNOWN_FORMAT)
-    reader.need(whole.get("form") in _FORMS, "form", KNOWN_FORM)
+    reader.need(str(whole.get("form")) in _FORMS, "form", KNOWN_FORM)
     form = _FORMS[whole["form"]]
     about = reader.keys(whole.get("about", {}), "about")
     meta = {key: reader.text(value, f"about.{key}") for key, value in about.items()}
@@ -207,9 +208,9 @@ class _Reader:
         """An exact figure, as text or whole."""
         self.need(isinstance(value, str) or type(value) is int, where, FIGURE, mark)
         text = str(value)
-        if "/" in text and len(text) <= 60 and all(part.lstrip("-").isdigit() for part in text.split("/")):
+        if len(text) <= 60 and re.fullmatch(r"-?[0-9]+/[0-9]+", text):
             top, _, bottom = text.partition("/")
-            self.need(bottom.isdigit() and int(bottom), where, FIGURE, mark)
+            self.need(int(bottom), where, FIGURE, mark)
             return Fraction(int(top), int(bottom))
         try:
             return exact(text)

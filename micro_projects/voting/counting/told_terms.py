@@ -106,7 +106,7 @@ def told_of(value: Any, line: int) -> Told:
     )
     lot = read.strings("lot", value.get("lot", []))
     require(len(set(lot)) == len(lot), BAD_TERMS, line=line, what="lot")
-    ties = _TIES.get(value.get("ties", "file"))
+    ties = _TIES.get(str(value.get("ties", "file")))
     require(ties is not None, BAD_TERMS, line=line, what="ties")
     assert ties is not None
     return Told(
