@@ -256,3 +256,25 @@ def test_it_is_stored_by_short_acts_and_seen_whole(story: Story, client: FlaskCl
     _counted_as_stored(round_, path)
     assert "/rounds/FT-LH-I1" in client.get("/c/FT-LH/2026/rounds").get_data(as_text=True)
     assert client.get("/rounds/FT-LH-I1/result").status_code == 200
+
+
+@pytest.mark.parametrize(
+    ("said", "dates"),
+    [
+        ("", {}),
+        ("date_begin;0000\ndate_end;spring\n", {}),
+        ("date_begin;2025\n", {"date_begin": "2025"}),
+        (
+            "date_begin;2025-03-03\ndate_end;2025-03-12\n",
+            {"date_begin": "03.03.2025", "date_end": "12.03.2025"},
+        ),
+    ],
+)
+def test_an_export_has_the_dates_of_the_imported_file_and_no_others(
+    story: Story, client: FlaskClient, tmp_path: Path, said: str, dates: dict[str, str]
+) -> None:
+    imported(story, tmp_path, SMALL.replace("rule;", f"{said}rule;"))
+    for name in ("records.pb", "round.json"):
+        meta = count_file(client.get(f"/rounds/FT-LH-I1/{name}").data).file.meta
+        assert {key: value for key, value in meta.items() if key.startswith("date_")} == dates
+    assert ("2025年3月12日" in client.get("/rounds/FT-LH-I1").text) == ("date_end" in dates)

@@ -24,6 +24,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting import Count, Explanation, Project, RoundData, Ties, count, explain
 from micro_projects.voting.counting.file_count import FileCount, count_file
+from micro_projects.voting.counting.pabulib.format import dates_of
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.counting.round_file import Published
 from micro_projects.voting.counting.standing import Rule
@@ -41,7 +42,7 @@ from micro_projects.web.numbers import whole
 from micro_projects.web.show import ZONE
 
 IMPORTED = N_("导入已公布的投票%(title)s：选票%(ballots)d张，项目%(projects)d个，按规则%(rule)s重新计票。")
-_DAY = re.compile(r"(?:(\d\d)\.(\d\d)\.)?(19[7-9]\d|2[01]\d\d)")
+_DAY = re.compile(r"(?:(\d\d)\.(\d\d)\.)?(\d{4})")
 _MOST_CENTS = 10**14
 
 
@@ -146,7 +147,7 @@ def _round(place: Place, counted: FileCount, now: datetime) -> Round:
     number = queries.next_number(place.id, None)
     subject = journal.new_subject("round", f"{place.code}-I{number}", place.id, place.path)
     meta = dict(counted.file.meta)
-    opens, closes = _dates(meta)
+    opens, closes = _dates(dates_of(meta))
     frozen: dict[str, Any] = {"digest": counted.file.digest, "meta": meta, "round": subject.code}
     if counted.file.borda_top is not None:
         frozen["borda_top"] = counted.file.borda_top

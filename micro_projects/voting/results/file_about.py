@@ -7,14 +7,14 @@ import re
 from datetime import timedelta
 from typing import Any
 
-from micro_projects.voting.counting.pabulib.format import META_KEYS, WHOLE
+from micro_projects.voting.counting.pabulib.format import DATES, META_KEYS, WHOLE, dates_of
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.show import ZONE
 
 _DAY = "%d.%m.%Y"
 _KEPT = frozenset(
-    """description country unit district subunit instance date_begin date_end min_length max_length min_sum_cost
+    """description country unit district subunit instance min_length max_length min_sum_cost
     max_sum_cost min_points max_points min_sum_points max_sum_points edition language currency""".split()
 )
 """What an imported file said that its export says again; the rest is of the count, or the city's own."""
@@ -68,4 +68,5 @@ def _imported(round_: Round) -> dict[str, str]:
             del said[key]
     if meta(round_).get("vote_type") == "choose-1":
         said |= {"min_length": "1", "max_length": "1"}
-    return _dated(round_) | said
+    ours = {key: value for key, value in _dated(round_).items() if key not in DATES}
+    return ours | said | dates_of(meta(round_))

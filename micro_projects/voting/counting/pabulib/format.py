@@ -19,7 +19,9 @@ META_KEYS = tuple(
     budget_per_neighborhood min_length_per_category max_length_per_category min_sum_cost_per_category
     max_sum_cost_per_category""".split()
 )
-REQUIRED = ("description", "country", "unit", "instance", "date_begin", "date_end")
+REQUIRED = ("description", "country", "unit", "instance")
+DATES = ("date_begin", "date_end")
+"""The format asks for these too; but none is made up for a round that was brought in without."""
 COMPUTED = frozenset(
     "num_projects num_votes budget vote_type rule min_project_score_threshold fully_funded comment".split()
 )
@@ -42,6 +44,7 @@ UNWRITABLE = Refusal(
     422,
 )
 _DATE = re.compile(r"(?:(\d\d)\.(\d\d)\.)?(\d{4})")
+_YEAR_FIRST = re.compile(r"(\d{4})[-/.](\d\d)[-/.](\d\d)(?:[ T].*)?")
 _FORMS = {"language": re.compile(r"[a-z]{2}"), "currency": re.compile(r"[A-Z]{3}")}
 
 
@@ -68,12 +71,17 @@ def described(about: Mapping[str, str]) -> dict[str, str]:
         need(form is None or form.fullmatch(value), "ISO", f"{key} {value}")
     for key in REQUIRED:
         need(key in found, "required", key)
-    begin, end = (_DATE.fullmatch(found[key]) for key in ("date_begin", "date_end"))
-    need(begin and end, "YYYY, DD.MM.YYYY", "date_begin, date_end")
-    assert begin is not None
-    assert end is not None
-    need(_day(begin) <= _day(end), "date_begin ≤ date_end", found["date_end"])
+    dates = [_DATE.fullmatch(found[key]) for key in DATES if key in found]
+    need(all(dates), "YYYY, DD.MM.YYYY", "date_begin, date_end")
+    days = [_day(date) for date in dates if date]
+    need(days == sorted(days), "date_begin ≤ date_end", found.get("date_end"))
     return found
+
+
+def dates_of(meta: Mapping[str, str]) -> dict[str, str]:
+    """The dates of a file that was read, as the format writes them; what is no date is left out."""
+    written = {key: _YEAR_FIRST.sub(r"\3.\2.\1", meta.get(key, "")) for key in DATES}
+    return {key: day for key, day in written.items() if _DATE.fullmatch(day) and "1970" < day[-4:] < "2200"}
 
 
 def _day(date: re.Match[str]) -> tuple[int, int, int]:
