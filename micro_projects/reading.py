@@ -22,7 +22,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables import Note, Read, Table, kinds, read, read_workbook
 from micro_projects.tables.reading import EMPTY
-from micro_projects.voting.counting.pabulib import reading as pabulib
+from micro_projects.voting.counting.figures import decimal
+from micro_projects.voting.counting.file_count import read_file
 from micro_projects.voting.entry import table as ballot_table
 from micro_projects.voting.paper import marks as paper_marks
 from micro_projects.voting.paper.rules import NOT_A_MARK, WRONG_SERIAL
@@ -194,12 +195,17 @@ def _prices(data: bytes, _: Asked) -> Answer:
 
 
 def _round(data: bytes, _: Asked) -> Answer:
-    found = pabulib.read(data)
+    found = read_file(data)
     rows = [
-        {"编号": one.project.id, "名称": one.project.name, "费用": one.project.cost, "得票": one.votes}
+        {
+            "编号": one.project.id,
+            "名称": one.project.name,
+            "费用": decimal(one.project.cost),
+            "得票": one.votes,
+        }
         for one in found.published
     ]
-    notes = [Note(BUDGET, {"budget": found.budget}), *(Note(n.words, n.facts) for n in found.notes)]
+    notes = [Note(BUDGET, {"budget": decimal(found.budget)}), *(Note(n.words, n.facts) for n in found.notes)]
     return _answer(rows, notes, [])
 
 

@@ -7,7 +7,9 @@ import json
 import pytest
 
 from micro_projects.kernel.refusal import Refused
+from micro_projects.reading import Asked, answer
 from micro_projects.voting.counting.file_count import count_file
+from micro_projects.voting.simulation.running import SAMPLE
 
 ROUND = {
     "format": "micro-projects round 1",
@@ -17,6 +19,16 @@ ROUND = {
     "projects": [{"id": "P1", "cost": "6000.50"}],
     "ballots": [{"id": "1", "choices": ["P1"]}],
 }
+
+
+@pytest.mark.parametrize(
+    "text",
+    [SAMPLE.replace("6000", "6000.50").replace("10000", "10000.25"), json.dumps(ROUND)],
+    ids=["pb", "json"],
+)
+def test_amounts_are_shown_as_decimals(text: str) -> None:
+    found = answer("round", text.encode(), Asked())
+    assert (found.rows[0]["费用"], found.notes[0]) == ("6000.5", "预算：10000.25")
 
 
 @pytest.mark.parametrize(

@@ -23,6 +23,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting import Count, Explanation, Project, RoundData, Ties, count, explain
+from micro_projects.voting.counting.figures import decimal
 from micro_projects.voting.counting.file_count import FileCount, count_file
 from micro_projects.voting.counting.pabulib.format import dates_of
 from micro_projects.voting.counting.round_data import Number
@@ -261,7 +262,7 @@ def _list(round_: Round, counted: FileCount) -> None:
 def _money(amount: Number) -> Money:
     """Hundredths of the file's currency."""
     cents = Fraction(amount) * 100
-    require(cents.denominator == 1, rules.FRACTION_OF_FEN, value=str(amount))
+    require(cents.denominator == 1, rules.FRACTION_OF_FEN, value=decimal(amount))
     require(cents < _MOST_CENTS, rules.NOT_OUR_TERMS, what=str(amount))
     return Money(cents.numerator)
 
