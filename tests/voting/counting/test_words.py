@@ -149,3 +149,17 @@ def test_every_message_has_its_english_with_the_same_places_and_the_catalogue_ho
         assert sorted(re.findall(r"%\(\w+\)s", text)) == sorted(re.findall(r"%\(\w+\)s", str(chinese)))
         assert text
         assert not CHINESE.search(text)
+
+
+def said_of(costs: dict[str, int], votes: str, budget: int, rule: Rule, gone: str = "") -> dict[str, str]:
+    """Each project's sentences; `votes` has a word for each ballot, a letter for each choice."""
+    projects = tuple(Project(name, cost, withdrawn=name in gone) for name, cost in costs.items())
+    data = RoundData(projects, distinct(Ballot(tuple(one)) for one in votes.split()), budget)
+    counted = count(data, rule, Ties("lot", {name: rank for rank, name in enumerate(costs)}))
+    return {name: "".join(said) for name, said in told(explain(counted).values(), Voice()).items()}
+
+
+@pytest.mark.parametrize("rule", ["greedy", "mes", "mes_add1+greedy"])
+def test_a_withdrawn_project_is_told_that_and_nothing_about_money(rule: str) -> None:
+    said = said_of({"a": 10, "b": 10}, "ab a", 60, Rule(rule), gone="a")
+    assert said["a"] == "“a”没有入选：投票后已经撤回，不参加资金分配；得 2 票。"

@@ -99,7 +99,7 @@ def bought_in(explanations: Iterable[Explanation]) -> dict[int, Explanation]:
 
 def sentences(plain: Explanation, voice: Voice, winners: Winners = MappingProxyType({})) -> list[str]:
     """The explanation, most important sentence first."""
-    if plain.shares is None:
+    if plain.shares is None or plain.outcome == "withdrawn":
         said = [voice.say(OUTCOME[plain.outcome], **_facts(plain, voice))]
         rest = _above(plain, voice)
     else:
