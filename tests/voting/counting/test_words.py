@@ -163,3 +163,8 @@ def said_of(costs: dict[str, int], votes: str, budget: int, rule: Rule, gone: st
 def test_a_withdrawn_project_is_told_that_and_nothing_about_money(rule: str) -> None:
     said = said_of({"a": 10, "b": 10}, "ab a", 60, Rule(rule), gone="a")
     assert said["a"] == "“a”没有入选：投票后已经撤回，不参加资金分配；得 2 票。"
+
+
+def test_no_equal_is_told_that_the_order_changes_nothing_where_a_lot_decided() -> None:
+    said = said_of({"a": 10, "b": 10, "c": 30}, "abc", 15, Rule("greedy"))
+    assert all("入选的项目会不同" in one for one in said.values())

@@ -36,7 +36,8 @@ def explain_greedy(counted: Count) -> dict[str, Explanation]:
         plain = replace(plain, more_votes=more, more_of=more_of, highest_cost=highest)
         if turn.outcome not in NO_TURN:
             tied = tuple(other for other in equals[plain.score] if other != project.id)
-            plain = replace(plain, above=tuple(above), tied_with=tied)
+            decided = any(tie.score == plain.score for tie in counted.ties)  # also by a lot among the others
+            plain = replace(plain, above=tuple(above), tied_with=tied, tie_decided=decided)
         found[project.id] = plain
         if turn.funded:
             above.append(project.id)
