@@ -168,3 +168,10 @@ def test_a_withdrawn_project_is_told_that_and_nothing_about_money(rule: str) -> 
 def test_no_equal_is_told_that_the_order_changes_nothing_where_a_lot_decided() -> None:
     said = said_of({"a": 10, "b": 10, "c": 30}, "abc", 15, Rule("greedy"))
     assert all("入选的项目会不同" in one for one in said.values())
+
+
+def test_what_was_too_little_is_not_rounded_up_to_the_cost() -> None:
+    said = said_of({"a": 30, "b": 5, "c": 5, "d": 5}, "a abc ac c d", 55, Rule("mes"))
+    assert "一开始共有 33" in said["a"]
+    assert "只剩 29，不够了。" in said["a"]
+    assert "他们的钱花在了：“c” 4。" in said["a"]

@@ -156,10 +156,13 @@ def _hundredths(value: Fraction) -> Number:
 
 
 def _printed(amounts: Sequence[Fraction], step: Number) -> list[Number]:
-    """In whole steps, so that the sum of what is printed is the sum, rounded down: largest remainders go up."""
+    """In whole steps, so that the sum of what is printed is the sum, rounded down: largest remainders go up.
+
+    Never the first, which is what was left: that was too little, and must read so.
+    """
     whole = [floor(amount / step) for amount in amounts]
     lacking = floor(sum(amounts, Fraction(0)) / step) - sum(whole)
-    by_rest = sorted(range(len(amounts)), key=lambda i: (whole[i] - amounts[i] / step, i))
+    by_rest = sorted(range(1, len(amounts)), key=lambda i: (whole[i] - amounts[i] / step, i))
     for i in by_rest[:lacking]:
         whole[i] += 1
     return [plain_number(Fraction(n * step)) for n in whole]
