@@ -175,3 +175,15 @@ def test_what_was_too_little_is_not_rounded_up_to_the_cost() -> None:
     assert "一开始共有 33" in said["a"]
     assert "只剩 29，不够了。" in said["a"]
     assert "他们的钱花在了：“c” 4。" in said["a"]
+
+
+@pytest.mark.parametrize("rule", ["greedy", "mes", "mes_add1"])
+def test_what_is_funded_only_because_it_costs_nothing_is_explained(rule: str) -> None:
+    said = said_of({"a": 20, "b": 0}, "ab ab a", 20, Rule(rule))
+    assert said["b"].startswith("“b”入选")
+    assert "最高到  " not in said["b"]
+
+
+def test_what_costs_nothing_and_nobody_chose_lacked_a_voter() -> None:
+    said = said_of({"a": 20, "b": 0}, "a", 20, Rule("mes"))
+    assert said["b"].startswith("“b”没有入选：没有人选它；它需要 0，至少要有 1 人选它才够。")

@@ -170,7 +170,7 @@ def counterfactuals(asked: SharesCount, project: Project, funded: bool) -> tuple
     if asked.rising:
         highest = _confirmed_cost(asked, project, highest, funded)
     if funded:
-        if highest is None or highest < project.cost:
+        if (highest or 0) < project.cost:
             raise RuntimeError(f"{project.id}: funded at a cost at which it would not have been")
         return None, highest
     if asked.rising:

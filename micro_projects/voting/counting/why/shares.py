@@ -80,7 +80,7 @@ class _Told:
             start=start_of(trace),
             supporters=flow.votes,
             money=plain_number(flow.start),
-            needed=ceil(project.cost / trace.start) if trace.start else None,
+            needed=max(1, ceil(project.cost / trace.start)) if trace.start else None,
             rounds=len(trace.purchases),
         )
         if turn.outcome == "withdrawn":
@@ -91,7 +91,7 @@ class _Told:
         plain = replace(plain, taken=None if taken is None else taken + 1)
         if taken is not None and len(own) > taken:
             return replace(plain, course="excluded", own=own)
-        if flow.start < project.cost:
+        if flow.start < project.cost or not flow.votes:
             return replace(plain, own=())
         return self._spent(plain, project, flow, len(own), own)
 

@@ -150,7 +150,7 @@ def _otherwise(plain: Explanation, voice: Voice) -> list[str]:
     }
     searched = [voice.say(words_shares.SEARCHED)] if plain.searched else []
     if plain.funded:
-        return [voice.say(STILL, **facts), *searched]
+        return [] if highest is None else [voice.say(STILL, **facts), *searched]
     lower = highest is not None
     if plain.beyond and more is None:
         return [voice.say(BEYOND[lower], **facts)]
