@@ -38,6 +38,8 @@ _PLANES = 0x30000
 """Code points that are looked at: no packaged font reaches beyond the first three planes."""
 _PAGES = re.compile(rb"/Type/Pages/Count (\d+)")
 _LINE_ENDS = re.compile("\r\n|[\r\u2028\u2029]")
+_MIXED = re.compile(r"(?<=\d)(?=[\u2150-\u215f])")
+"""Between a whole number and a fraction that is spelled out: 1⅓ is not 11/3."""
 
 
 def typeset(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
@@ -115,7 +117,7 @@ def printable(text: str) -> str:
     """`text` as it can be printed: what has no shape (controls, direction marks) is left out, what the fonts lack
     is spelled in plainer characters (⅔ as 2/3) or replaced by `SUBSTITUTE`, and words too long for a line may break.
     """
-    lines = _LINE_ENDS.sub("\n", text).replace("\t", " ")
+    lines = _MIXED.sub(" ", _LINE_ENDS.sub("\n", text).replace("\t", " "))
     return _NO_BREAK.sub(lambda word: word.group() + _BREAK, "".join(map(_shape, lines)))
 
 
@@ -128,7 +130,8 @@ def _shape(char: str) -> str:
 
 def _shapeless(char: str) -> bool:
     """Controls, formats (direction marks, joiners) and variation selectors: nothing to see."""
-    return unicodedata.category(char) in ("Cc", "Cf") or 0xFE00 <= ord(char) <= 0xFE0F or ord(char) >= 0xE0000
+    selects = 0xFE00 <= ord(char) <= 0xFE0F or 0xE0000 <= ord(char) < 0xF0000
+    return selects or unicodedata.category(char) in ("Cc", "Cf")
 
 
 def _spelled(char: str) -> str:
