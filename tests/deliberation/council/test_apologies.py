@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from datetime import UTC, timedelta
+from urllib.parse import urlsplit
 
 import pytest
 from sqlalchemy import select
 
 from makers.council import Council, Waiting
+from makers.counter import fresh, give
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.apologies import actions as apology_actions
@@ -101,3 +104,30 @@ def test_a_session_is_moved_with_its_papers(council: Council, waiting: Waiting) 
     with pytest.raises(Refused) as caught, act() as now:
         moving.move(council.moderator, session, later + timedelta(days=9), "二楼", "", "晚了", now)
     assert caught.value.refusal is refusals.NOT_MOVED_ANY_MORE
+
+
+def test_a_chair_who_is_a_member_and_ticks_nobody_records_nothing_of_themselves(
+    council: Council, waiting: Waiting
+) -> None:
+    visits = Visits(council.app, council.clock)
+    give(visits, "council01", "moderator")
+    council.convene("楼道")
+    chair, seat = f"/sessions/{council.code}/chair", f"/sessions/{council.code}/seat"
+
+    def nobody(end: str, **pressed: str) -> None:
+        form = visits.opens("council01", chair).form(end)
+        sent = {name: value for name, value in form.values.items() if name != "member"} | pressed
+        assert "没有选成员" in visits.sends("council01", urlsplit(form.action).path, 422, **sent)
+
+    nobody("/apologies")
+    council.open()
+    council.open_item()
+    nobody("/attendance", channel="phone")
+    nobody("/recusals")
+    nobody("/speeches", kind="point_of_order")
+    nobody("/leave")
+    fresh()
+    assert council.member(1).id in council.hall.here
+    visits.presses("council01", seat, "/leave")
+    fresh()
+    assert council.member(1).id not in council.hall.here

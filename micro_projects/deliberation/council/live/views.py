@@ -140,9 +140,10 @@ def _require_seen(seen: Iterable[tuple[str, ...]], known: Mapping[str, tuple[int
 
 
 def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
-    """The members ticked; else oneself, when one sits in the council. And whether it is oneself."""
+    """The members ticked; oneself, a member, where the form offers nobody to pick. And whether it is oneself."""
     people = ticked()
-    require(people or me().holds(frozenset({"council_member"}), session.path), refusals.NOBODY_CHOSEN)
+    own = "picks" not in request.form and me().holds(frozenset({"council_member"}), session.path)
+    require(people or own, refusals.NOBODY_CHOSEN)
     return people or [me().id], not people
 
 
