@@ -34,11 +34,12 @@ def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> Non
     require(notice.ends_at is not None and now < notice.ends_at, rules.OVER)
     waiting = queries.hints(hung.report.id)
     if may(by, "notice.look_down", notice.place_id, notice.path):
-        first = waiting[0] if waiting else _told(by, hung, what, now)
-        _found(by, notice, hung, first, now)
+        since = waiting[0].told_at if waiting else now
+        own = SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=since)
+        _found(by, notice, hung, own, now)
         return
     require(all(one.told_by != by.id for one in waiting), rules.TOLD_ALREADY)
-    _told(by, hung, what, now)
+    db.session.add(SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=now))
     journal.write(by, "notice.tell_down", _ref(notice), now, notice=notice.code)
     workers = {holder.person_id for holder in holders(notice.path, now, ("worker",))}
     send(workers, say(HINT, notice=notice.code, board=hung.report.board), f"/notices/{notice.code}", now)
@@ -57,16 +58,10 @@ def look(by: Actor, notice: Notice, hung: Hung, down: bool, now: datetime) -> No
     journal.write(by, "notice.look_down", _ref(notice), now, notice=notice.code, down=False)
 
 
-def _told(by: Actor, hung: Hung, what: str, now: datetime) -> SheetDown:
-    row = SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=now)
-    db.session.add(row)
-    db.session.flush()
-    return row
-
-
 def _found(by: Actor, notice: Notice, hung: Hung, first: SheetDown, now: datetime) -> None:
-    for one in queries.hints(hung.report.id):
-        one.seen_by, one.seen_at, one.found = by.id, now, one.id == first.id
+    for one in (*queries.hints(hung.report.id), first):
+        one.seen_by, one.seen_at, one.found = by.id, now, one is first
+    db.session.add(first)
     db.session.flush()
     board, since = hung.report.board, first.told_at
     disclose(

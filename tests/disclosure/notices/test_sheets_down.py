@@ -214,3 +214,16 @@ def test_a_whole_day_is_counted_by_the_calendar_of_the_place(app, inside):
     assert whole("2026-03-04T00:00+08:00", "2026-03-05T00:00+08:00")
     assert not whole("2026-03-04T00:01+08:00", "2026-03-05T23:59+08:00")
     assert not whole("2026-10-01T00:00+08:00", "2026-10-03T00:00+08:00")  # a holiday
+
+
+@pytest.mark.each_database
+def test_a_workers_own_word_is_disclosed_from_when_a_resident_first_said_something(d1):
+    d1.at("2026-03-03T09:00+08:00")
+    tell(d1, "resident05", "gone")
+    d1.at("2026-03-03T15:00+08:00")
+    tell(d1, "worker1", "damaged")
+    (facts,) = disclosed("notice.down")
+    since = datetime.fromisoformat("2026-03-03T09:00+08:00")
+    assert (facts["damage"], datetime.fromisoformat(facts["since"])) == ("damaged", since)
+    (hung,) = down_queries.hung(d1.notice(d1.code).id)
+    assert (hung.found.what, hung.found.told_at, hung.hints) == ("damaged", since, 0)
