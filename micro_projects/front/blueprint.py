@@ -2,4 +2,7 @@
 
 from flask import Blueprint
 
+from micro_projects.front.place_names import called
+
 bp = Blueprint("front", __name__)
+bp.add_app_template_filter(called)

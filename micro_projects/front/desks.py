@@ -12,6 +12,7 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places import queries as places
 from micro_projects.front import queries
 from micro_projects.front.links import link
+from micro_projects.front.place_names import called
 from micro_projects.front.progress import progress
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -71,7 +72,8 @@ def _line(item: DeskItem, now: datetime) -> dict[str, Any]:
 
 def _filled(msgid: str, item: DeskItem) -> str:
     text = _(msgid)
-    return fill(text, Sentence(msgid, item.facts).kept(), language()) if "%(" in text else text
+    facts = {name: called(value) if name == "place" else value for name, value in item.facts.items()}
+    return fill(text, Sentence(msgid, facts).kept(), language()) if "%(" in text else text
 
 
 def _coming(who: Actor, now: datetime) -> list[Any]:

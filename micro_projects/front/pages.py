@@ -26,6 +26,7 @@ from micro_projects.deliberation.forums.rules import FORMS as FORUM_FORMS
 from micro_projects.front import five, lists, queries, search_queries, search_rules
 from micro_projects.front.links import link
 from micro_projects.front.models import SearchEntry
+from micro_projects.front.place_names import called
 from micro_projects.front.progress import Open, Progress, notice_line, open_to, progress
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
@@ -290,7 +291,7 @@ def _holders(place: Place, now: datetime) -> list[tuple[str, list[str]]]:
     """Who holds which role here or above, by role in the order of the procedure; supervisors are the projects'."""
     by_role: dict[str, dict[tuple[int, str], str]] = {}
     for holder in people.holders(place.path, now):
-        name = holder.name if holder.place == place.name else f"{holder.name}（{holder.place}）"
+        name = holder.name if holder.place == place.name else f"{holder.name}（{called(holder.place)}）"
         by_role.setdefault(holder.role, {})[holder.person_id, name] = name
     return [
         (_(ROLES[r]), list(by_role[r].values()))
