@@ -16,6 +16,7 @@ from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.proposals import late
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.photos import actions as photo_actions
+from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal import actions, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import AppealForm, DraftForm, PlainForm, SecondForm, fill_from
 from micro_projects.proposals.proposal.models import Proposal
@@ -230,6 +231,8 @@ def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
     sheet = page_queries.sheet(proposal.code)
     draft = found(sheet.draft, rules.NO_PROPOSAL)
     near = similar_queries.similar(sheet.place.id, draft.title, draft.problem, but=proposal.id)
+    entry = me().roll_entry(sheet.place.id) if me().person_id == proposal.author_id else None
+    to_second = similar_queries.versions(near, entry) if entry else {}  # not in a helping worker's own name
     shows(draft.words.hash().hex())
     return render_template(
         "proposals/submit.html",
@@ -237,7 +240,8 @@ def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
         p=proposal,
         text=draft,
         similar=similar_showing.lines(near, me()),
-        marks={address(code): mark(version) for code, version in similar_queries.versions(near).items()},
+        marks={address(code): mark(version) for code, version in to_second.items()},
+        photos=[file for _number, file in photo_queries.of(proposal.id)] if sheet.has_photos else [],
         form=PlainForm(),
         extra=list(extra),
         **WORDS,

@@ -31,6 +31,7 @@ from micro_projects.neighbourhood import forgetting
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.neighbourhood.mediation import jobs as confidential
 from micro_projects.proposals.proposal import page_queries as proposals
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.verification.evidence import queries as evidence
 from micro_projects.voting import week
 from micro_projects.voting.codes import actions as letters
@@ -54,6 +55,8 @@ ASKED = {
     "an entry's corrections": lambda: correcting.chain(SimpleNamespace(log_id=1, index=1)),
     "entries of a kind": lambda: page_queries.entries(1, None, 30, "redaction"),
     "the last redaction": evidence.last_redaction,
+    "who of some seconds it": lambda: proposal_queries.seconding(1, [1, 2]),
+    "seconds to carry on": lambda: proposal_queries.seconding_entries(1, 3),
     "a proposal's authors": lambda: proposals.authors(1),
     "a community's notices": lambda: page_queries.listed("QH/FT/FT-LH/", now(), None, 30),
     "what a worker must hang": lambda: desk.at_board(WORKER, now()),

@@ -44,8 +44,8 @@ from micro_projects.proposals.proposal.models import (
     Rerun,
     Screening,
     ScreeningAppeal,
-    Second,
 )
+from micro_projects.proposals.proposal.queries import seconded_by
 from micro_projects.statements import built_once, starts_with
 
 
@@ -227,7 +227,6 @@ def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
     newest = select(func.max(Decision.id)).where(Decision.proposal_id == Proposal.id)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     owed = exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None))
-    seconded = exists().where(Second.proposal_id == Proposal.id, Second.entry_id == entry_id)
     later, its = aliased(Proposal), aliased(SubjectRow)
     continued = select(its.code).join(later, later.id == its.id).where(later.carried_from_id == Proposal.id)
     return (
@@ -247,7 +246,7 @@ def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
             case((copied.kind != "matter", copied.code)),
             d1.correlate(Cycle).scalar_subquery(),
             owed,
-            seconded,
+            seconded_by(entry_id),
             photos.first(Proposal.id).is_not(None),
             case((copied.kind == "matter", copied.code)),
             continued.limit(1).correlate(Proposal).scalar_subquery(),

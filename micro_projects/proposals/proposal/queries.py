@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 
-from sqlalchemy import Executable, Select, exists, func, select
+from sqlalchemy import Executable, Exists, Select, exists, func, select
+from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
@@ -30,7 +31,7 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
     Second,
 )
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 
 
 def by_code(code: str) -> Proposal:
@@ -182,9 +183,25 @@ def _hash_in_notice(proposal_id: int, kind: str) -> Select[bytes]:
 
 
 def has_seconded(proposal_id: int, entry_id: int) -> bool:
-    """Whether a roll entry seconds a proposal already."""
-    query = select(Second.id).where(Second.proposal_id == proposal_id, Second.entry_id == entry_id)
-    return db.session.scalar(query.limit(1)) is not None
+    """Whether the resident of a roll entry seconds a proposal already."""
+    return bool(seconding(proposal_id, [entry_id]))
+
+
+def seconding(proposal_id: int, entries: Collection[int]) -> set[int]:
+    """Those of these entries whose residents second a proposal already."""
+    return set(db.session.scalars(_of_seconders(proposal_id).where(RollEntry.id.in_(entries))))
+
+
+def seconded_by(entry_id: int) -> Exists:
+    """Of a `Proposal` in a query: the resident of this entry seconds it."""
+    return _of_seconders(Proposal.id).where(RollEntry.id == entry_id).correlate(Proposal).exists()
+
+
+def _of_seconders(proposal_id: int | InstrumentedAttribute[int]) -> Select[int]:
+    """Every entry of those who second it: who left a roll and came back has several."""
+    then = another(RollEntry, "seconded_as")
+    query = select(RollEntry.id).join(then, then.person_id == RollEntry.person_id)
+    return query.join(Second, Second.entry_id == then.id).where(Second.proposal_id == proposal_id)
 
 
 def seconders(proposal_id: int) -> set[int]:
@@ -366,7 +383,6 @@ def may_yet_be_carried(proposal: Proposal, now: datetime) -> bool:
 
 
 def seconding_entries(proposal_id: int, place_id: int) -> list[int]:
-    """The entries that second a proposal and are still on the roll."""
-    query = select(Second.entry_id).join(RollEntry, RollEntry.id == Second.entry_id)
-    query = query.where(Second.proposal_id == proposal_id, RollEntry.removed_at.is_(None))
-    return list(db.session.scalars(query.where(RollEntry.place_id == place_id).order_by(Second.id)))
+    """The entries in force on the roll of those who second a proposal."""
+    query = _of_seconders(proposal_id).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
+    return list(dict.fromkeys(db.session.scalars(query.order_by(Second.id))))

@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import select
-
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
@@ -31,8 +29,7 @@ def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], no
     require(entries and here, rules.NOT_LISTED)
     require(all(one.person_id != proposal.author_id for one in entries), rules.OWN_PROPOSAL)
     ids = {one.id for one in entries}
-    before = select(Second.id).where(Second.proposal_id == proposal.id, Second.entry_id.in_(ids)).limit(1)
-    require(len(ids) == len(entries) and db.session.scalar(before) is None, rules.ALREADY_SECONDED)
+    require(len(ids) == len(entries) and not queries.seconding(proposal.id, ids), rules.ALREADY_SECONDED)
     db.session.add_all(Second(proposal_id=proposal.id, entry_id=one.id, at=now) for one in entries)
     for one in entries:
         proposal.seconds += 1

@@ -11,6 +11,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion
+from micro_projects.proposals.proposal.queries import seconded_by
 from micro_projects.proposals.similar import rules
 from micro_projects.proposals.similar.models import SimilarTerm
 
@@ -102,10 +103,10 @@ def _rows(ids: Collection[int]) -> list[tuple[Similar, str]]:
     return [(Similar(*cast(tuple[Any, ...], row)[1:]), row[0]) for row in rows]
 
 
-def versions(found: Collection[Similar]) -> dict[str, int]:
-    """At which version each stands, by its code."""
+def versions(found: Collection[Similar], entry_id: int = 0) -> dict[str, int]:
+    """At which version each stands, by its code; without those that the resident of `entry_id` seconds."""
     codes = {one.id: one.code for one in found}
-    asked = select(Proposal.id, Proposal.version).where(Proposal.id.in_(codes))
+    asked = select(Proposal.id, Proposal.version).where(Proposal.id.in_(codes), ~seconded_by(entry_id))
     return {codes[key]: version for key, version in db.session.execute(asked)} if codes else {}
 
 
