@@ -10,13 +10,17 @@ from sqlalchemy import and_, case, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.activation import queries as slips
-from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.models import RoleHolding, RollEntry
+from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Log, Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
-from micro_projects.proposals.proposal.models import Proposal, Second
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.codes.models import BoothShift
+from micro_projects.voting.rounds.models import Round
+from micro_projects.web.show import ZONE
 
 MOST = 12
 """Of each kind; a page for somebody who waits."""
@@ -51,11 +55,9 @@ class Open(NamedTuple):
 
 def proposals(cycle: Cycle, entry: RollEntry) -> list[Open]:
     """Those that can be seconded, the nearest to enough first; and the drafts that this resident began."""
-    theirs = and_(Second.proposal_id == Proposal.id, Second.entry_id == entry.id)
     query = (
-        select(Proposal, Second.id)
+        select(Proposal, proposal_queries.seconded_by(entry.id))
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .outerjoin(Second, theirs)
         .where(SubjectRow.cycle_id == cycle.id)
         .where(
             or_(
@@ -66,7 +68,7 @@ def proposals(cycle: Cycle, entry: RollEntry) -> list[Open]:
         .order_by(case((Proposal.state == "draft", 0), else_=1), Proposal.seconds.desc(), Proposal.id)
         .limit(3 * MOST)
     )
-    return [Open(row[0], row[1] is not None) for row in db.session.execute(query)]
+    return [Open(row[0], bool(row[1])) for row in db.session.execute(query)]
 
 
 def seeking_seconds(cycle_id: int) -> Sequence[Proposal]:
@@ -76,10 +78,11 @@ def seeking_seconds(cycle_id: int) -> Sequence[Proposal]:
     return db.session.scalars(query.order_by(Proposal.number)).all()
 
 
-def seconding(proposal_id: int, entries: Sequence[int]) -> set[int]:
-    """Which of these entries second a proposal already."""
-    query = select(Second.entry_id).where(Second.proposal_id == proposal_id, Second.entry_id.in_(entries))
-    return set(db.session.scalars(query))
+def offices(person_id: int, now: datetime) -> tuple[str, ...]:
+    """The paths of the places where somebody holds a role, or is about to."""
+    query = select(Place.path).join(RoleHolding, RoleHolding.place_id == Place.id)
+    not_over = or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > now.astimezone(ZONE).date())
+    return tuple(db.session.scalars(query.where(RoleHolding.person_id == person_id, not_over)))
 
 
 def notices(paths: Sequence[str], now: datetime) -> Sequence[Notice]:
@@ -88,15 +91,20 @@ def notices(paths: Sequence[str], now: datetime) -> Sequence[Notice]:
     return db.session.scalars(query.order_by(Notice.ends_at, Notice.id).limit(MOST)).all()
 
 
-def staffed_booths(round_ids: Sequence[int], now: datetime) -> Sequence[BoothShift]:
-    """Where somebody can be checked in now."""
-    query = select(BoothShift).where(
-        BoothShift.round_id.in_(round_ids),
-        BoothShift.closed_at.is_(None),
-        BoothShift.starts_at <= now,
-        BoothShift.ends_at > now,
+def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:
+    """A community's open rounds, newest first, each with the booths where somebody can be checked in now."""
+    staffed = and_(BoothShift.closed_at.is_(None), BoothShift.starts_at <= now, BoothShift.ends_at > now)
+    query = (
+        select(Round, BoothShift.number)
+        .join(SubjectRow, SubjectRow.id == Round.id)
+        .outerjoin(BoothShift, and_(BoothShift.round_id == Round.id, staffed))
+        .where(SubjectRow.place_id == place_id, Round.state == "open", Round.imported.is_(False))
+        .order_by(Round.id.desc(), BoothShift.number)
     )
-    return db.session.scalars(query.order_by(BoothShift.number)).all()
+    booths: dict[Round, list[int]] = {}
+    for round_, number in db.session.execute(query):
+        booths.setdefault(round_, []).extend([number] if number else [])
+    return booths
 
 
 def entry_of_slip(code: str, place_id: int) -> str:

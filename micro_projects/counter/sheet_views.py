@@ -113,7 +113,7 @@ def sheet_post(place: str, code: str) -> Any:
 
 
 def _read(proposal: Proposal, found: Sequence[Found]) -> list[Line]:
-    there = queries.seconding(proposal.id, [hit.entry.id for one in found for hit in one.hits])
+    there = proposals.seconding(proposal.id, [hit.entry.id for one in found for hit in one.hits])
     seen: set[int] = set()
     read = []
     for one in found:

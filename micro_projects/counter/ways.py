@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation import queries as slips
 from micro_projects.community.people.roll.search import Hit
+from micro_projects.community.people.rules import Ties, may_help
 from micro_projects.community.places.models import Place
 from micro_projects.counter import queries
 from micro_projects.disclosure.notices import showing
@@ -20,7 +21,6 @@ from micro_projects.neighbourhood.rules import STATES
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.rounds import pages as round_pages
-from micro_projects.voting.rounds import queries as rounds
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.acting import me
 from micro_projects.web.unchanged import SHOWN, mark
@@ -51,7 +51,7 @@ class Group:
 def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
     """Everything open in the community, for this resident; an administrator sees to account and roll alone."""
     if not is_worker(me(), place.path):
-        return [_account(place, who)]
+        return _account(place, who, now)
     found = [
         _voting(place, who, now),
         *_reported(place, who),
@@ -89,7 +89,7 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
             ],
         )
     )
-    return [*found, _account(place, who)]
+    return [*found, *_account(place, who, now)]
 
 
 def _reported(place: Place, who: Hit) -> Iterator[Group]:
@@ -143,18 +143,16 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
 
 
 def _voting(place: Place, who: Hit, now: datetime) -> Group:
-    running = rounds.of_place(place.id, "open")
-    booths = queries.staffed_booths([one.id for one in running], now) if running else []
     ways: list[Way] = []
     none = _("现在没有投票。")
-    for round_ in running:
+    for round_, booths in queries.open_rounds(place.id, now).items():
         voter = next(iter(codes.voters(round_.id, code=who.entry.code)), None)
         if voter is None:
             none = _("不在这一轮的投票名册上；名册在投票冻结时已经确定。")
         elif voter.channel == "paper":
             none = _("已经交过纸质选票。")
         else:
-            ways += _casting(round_, who, [one.number for one in booths if one.round_id == round_.id])
+            ways += _casting(round_, who, booths)
     return Group(_("投票"), ways, none)
 
 
@@ -173,14 +171,17 @@ def _casting(round_: Round, who: Hit, booths: Sequence[int]) -> Iterator[Way]:
         yield Way(_("印投票信，旧码作废"), url, title, {"entry": entry}, round_.closes_at, file=True)
 
 
-def _account(place: Place, who: Hit) -> Group:
+def _account(place: Place, who: Hit, now: datetime) -> list[Group]:
+    mend = Way(
+        _("更正信息、移出名册"), url_for("people.roll_entry", place=place.code, code=who.entry.code, mend=1)
+    )
+    if not may_help(me(), place.path, Ties(queries.offices(who.entry.person_id, now), place.path)):
+        why = _("这位居民有任职，请找管理员办理。")
+        return [Group(_("账号和名册"), [mend]), Group(_("开通账号、重设密码"), [], why)]
     slip = url_for("people.print_slip", place=place.code, token=who.token)
     label = _("忘记密码：印一张新的开通单") if who.login else _("开通账号：印开通单")
     ways = [Way(label, slip, fields={"seen": "1"}, file=True)]
     if slips.reached_by([who.entry.person_id]):
         url = url_for("people.send_code", place=place.code, token=who.token)
         ways.append(Way(_("把开通码发到登记的手机"), url, fields={"seen": "1"}))
-    mend = Way(
-        _("更正信息、移出名册"), url_for("people.roll_entry", place=place.code, code=who.entry.code, mend=1)
-    )
-    return Group(_("账号和名册"), [*ways, mend])
+    return [Group(_("账号和名册"), [*ways, mend])]

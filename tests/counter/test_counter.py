@@ -253,3 +253,12 @@ def test_in_english_communities_and_notices_have_their_english_names(client, sto
     found = client.get("/search?q=FT-LH-2026-C1").text
     assert 'href="/notices/FT-LH-2026-C1"' in found
     assert "规则包" not in found
+
+
+def test_a_slip_for_somebody_in_office_is_offered_to_the_administrator_alone(client, story):
+    page = f"{COUNTER}/{people.entry_of(story.as_('council01').id).code}"
+    sign_in(client)
+    seen = client.get(page).text
+    assert ("开通单" in seen, "请找管理员" in seen, "更正信息" in seen) == (False, True, True)
+    sign_in(client, "admin")
+    assert "印一张新的开通单" in client.get(page).text
