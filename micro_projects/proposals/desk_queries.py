@@ -60,7 +60,8 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     )
     items: list[DeskItem] = _appeals(actor)
     for proposal, cycle, screening, rerun, appeal, ends_at in rows:
-        if proposal.author_id == actor.person_id:
+        moved_away = proposal.state == "draft" and actor.roll_entry(proposal.place_id) is None
+        if proposal.author_id == actor.person_id and not moved_away:
             items += _own(proposal, rerun, appeal, ends_at, now) or _owed(proposal, lacking.get(proposal.id))
         since, days = {
             "seconded": (proposal.state_since, cycle.pack.screening_days),

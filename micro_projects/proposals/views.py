@@ -145,6 +145,7 @@ def proposal(code: str) -> Any:
         first=showing.held_sentence(sheet, held) or showing.first_sentence(sheet, until, at, life),
         told=showing.told(life),
         open_acts=open_acts,
+        authors_states=(*rules.BEFORE_BALLOT, "screened_out"),
         again=late.again(p, sheet.cycle.year, at) if open_acts.own and showing.unsent(sheet, at) else None,
         life=life,
         appeal_until=queries.appeal_until(p) if sheet.appeal else None,

@@ -129,19 +129,20 @@ def open_acts(sheet: Sheet, actor: Actor | None, until: datetime | None, now: da
     listed = actor.roll_entry(p.place_id) is not None
     worker = can("proposal.prepare_screening")
     own = actor.person_id == p.author_id
+    author = (own and listed) or worker
     decider = {"selected": "proposal.decide", "reconsidering": "proposal.decide_finally"}
     appealing = p.state == "screened_out" and sheet.appeal is None
     return OpenActs(
         second=seconding and listed and not own and not sheet.seconded,
         second_for=seconding and worker,
-        own=own,
-        edit=p.state == "draft" and now < sheet.window_ends and (own or worker),
-        correct=(own or worker) and p.state in version_rules.STATES,
-        photos=(own or worker) and p.state in photo_rules.STATES,
-        point=(own or worker) and point_rules.in_time(p.state, author=not worker) is None,
-        withdraw=(own or worker) and MACHINE.can(p.state, "withdraw"),
-        appeal=appealing and (own or worker) and (sheet.d1_ends is None or now < sheet.d1_ends),
-        carry=p.state in ("deferred", "lapsed") and (own or worker) and _may_carry(sheet, now),
+        own=own and author,
+        edit=p.state == "draft" and now < sheet.window_ends and author,
+        correct=author and p.state in version_rules.STATES,
+        photos=author and p.state in photo_rules.STATES,
+        point=author and point_rules.in_time(p.state, author=not worker) is None,
+        withdraw=author and MACHINE.can(p.state, "withdraw"),
+        appeal=appealing and author and (sheet.d1_ends is None or now < sheet.d1_ends),
+        carry=p.state in ("deferred", "lapsed") and author and _may_carry(sheet, now),
         screening=p.state == "seconded" and can("proposal.screening"),
         conditions=p.state in ("deliberating", "deferred", "advanced") and can("proposal.condition"),
         decision=p.state in decider and can(decider[p.state]),
