@@ -22,6 +22,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange import queries as exchange
 from micro_projects.neighbourhood.exchange.models import Need
+from micro_projects.proposals.proposal.models import Proposal, ProposalDraft
 from micro_projects.supervision.audits.acts.words import WORDS
 
 WRITTEN = {
@@ -96,6 +97,7 @@ def whole(who: Actor, now: datetime) -> dict[str, Any]:
         _("办过的事"): [
             {_("时间"): at.isoformat(), _("事项"): act, _("编号"): code} for at, act, code in _acts(who.id)
         ],
+        _("草稿"): _drafts(who.id),
     } | {_(name): _rows(table, column, who.id) for table, (column, name) in WRITTEN.items()}
 
 
@@ -121,6 +123,12 @@ def _acts(person_id: int, most: int | None = None) -> list[tuple[datetime, str, 
         (at, _(WORDS[act]) if act in WORDS else act, code or "")
         for at, act, code in db.session.execute(query)
     ]
+
+
+def _drafts(person_id: int) -> list[dict[str, Any]]:
+    query = select(ProposalDraft).join(Proposal, Proposal.id == ProposalDraft.proposal_id)
+    rows = db.session.scalars(query.where(Proposal.author_id == person_id).order_by(Proposal.id))
+    return [_plain({**row.words.columns(), "saved_at": row.saved_at}) for row in rows]
 
 
 def _table(name: str) -> Table:
