@@ -67,7 +67,9 @@ def new(place: str, year: int) -> Any:
     if again := request.args.get("again"):
         earlier = queries.by_code(again)
         require_author(me(), earlier)
+        require(earlier.number is None, rules.NO_PROPOSAL)
         fill_from(form, queries.text_of(queries.draft(earlier.id)))
+        form.organisation.data, form.survey_answers.data = earlier.organisation, earlier.survey_answers
     return _draft_page(form, place, year)
 
 

@@ -9,7 +9,9 @@ from io import BytesIO
 import pytest
 from pypdf import PdfReader
 
+from makers import counter
 from makers.cycles import opened
+from makers.pictures import picture
 from makers.proposals import TEXT, Story
 from makers.visits import Visits
 from micro_projects.clockwork import tick
@@ -190,3 +192,43 @@ def test_nothing_is_carried_on_for_an_author_who_left_the_roll(story: Story) -> 
     assert "不在本社区的名册上" in visits.sends("worker1", f"{address}/carry", 422)
     assert f"{address}/carry" not in visits.opens("worker1", address).html
     assert not db.session.scalars(db.select(Letter).filter_by(msgid=letters.TO_CARRY)).all()
+
+
+def test_an_author_who_left_the_roll_is_offered_nothing_that_takes_the_roll(story: Story) -> None:
+    visits, draft, code = Visits(story.app, story.clock), story.draft().code, story.submitted().code
+    counter.remove(visits, counter.person_of("resident01"))
+    ends = ("correct", "photos", "point", "withdraw")
+    assert [
+        end for end in ends if f"{code}/{end}" in visits.opens("resident01", f"/proposals/{code}").html
+    ] == []
+    assert all(f"{code}/{end}" in visits.opens("worker1", f"/proposals/{code}").html for end in ends)
+    assert "请到社区服务窗口代办" in visits.sees("resident01", f"/proposals/{code}")
+    for page in ("/desk", f"/proposals/{draft}"):
+        assert f"{draft}/edit" not in visits.opens("resident01", page).html
+
+
+def test_a_draft_is_taken_up_again_whole_and_a_submitted_text_is_none(story: Story) -> None:
+    visits, new = Visits(story.app, story.clock), "/c/FT-LH/2026/proposals/new"
+    draft = visits.sends(
+        "resident01", new, title="书法班", organisation="老年协会", survey_answers="61", save="1"
+    )
+    form = visits.opens("resident01", f"{new}?again={draft.rpartition('/')[2]}").html
+    assert ('value="老年协会"' in form, 'value="61"' in form) == (True, True)
+    visits.sees("resident01", f"{new}?again={story.submitted().code}", 404)
+
+
+def test_all_that_submitting_makes_public_is_shown_first(story: Story) -> None:
+    visits, new = Visits(story.app, story.clock), "/c/FT-LH/2026/proposals/new"
+    typed = {"title": "书法班", "save": "1"}
+    assert "手机" in visits.sends("resident01", new, 422, organisation="老年协会 13800138000", **typed)
+    draft = visits.sends("resident01", new, organisation="老年协会", **typed)
+    visits.sends("resident01", f"{draft}/photos", photo=(BytesIO(picture()), "a.jpg"), shows="活动室的桌子")
+    shown = visits.opens("resident01", f"{draft}/submit").html.partition("提交后将公开的内容")[2]
+    assert ("老年协会" in shown, 'alt="活动室的桌子"' in shown) == (True, True)
+
+
+def test_the_words_of_drafts_are_in_their_authors_own_data(story: Story) -> None:
+    story.draft()
+    visits = Visits(story.app, story.clock)
+    assert TEXT.problem in visits.browser("resident01").get("/account/data.json").text
+    assert TEXT.problem not in visits.browser("resident02").get("/account/data.json").text

@@ -92,7 +92,7 @@ class DraftForm(WordsForm):
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
         filters=[narrow],
     )
-    organisation = StringField(_l("由单位提出的，写单位名称"), [Optional(), at_most(80)])
+    organisation = StringField(_l("由单位提出的，写单位名称"), [Optional(), at_most(80), public])
     survey_answers = IntegerField(
         _l("需求调查收回几份答卷"),
         [Optional(), NumberRange(0, 100_000, _l("请填写 0 到 100000 的整数。"))],
