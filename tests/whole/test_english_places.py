@@ -22,8 +22,6 @@ MARK = "今名"
 """Before every Chinese name from now on: it shows where a page reads the place itself, not words that were kept."""
 READERS = ("worker1", "resident01", "admin", "finance", "officer", "moderator", "auditor")
 OWN = ("/desk", "/account", "/account/data")
-IN_CHINESE = re.compile(r'<option .*?</option>|<a href="/c/FT-LH/bank">.*?</a>')
-"""Lists to choose a place from, and the way back to a bank account."""
 
 
 def test_no_english_page_reads_a_places_chinese_name(app: Flask) -> None:
@@ -41,7 +39,7 @@ def test_no_english_page_reads_a_places_chinese_name(app: Flask) -> None:
             answer = client.get(path)
             if answer.status_code == 200 and answer.mimetype == "text/html":
                 seen += 1
-                if said := re.findall(f".{{0,40}}{MARK}.{{0,12}}", IN_CHINESE.sub("", answer.text)):
+                if said := re.findall(f".{{0,40}}{MARK}.{{0,12}}", answer.text):
                     found[path] = said[:4]
             if answer.status_code != 403 and path not in OWN:
                 break

@@ -17,20 +17,21 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.show import named
 
 
 def trail(place: Place, year: int) -> list[tuple[str, str]]:
     """The way down to the money of a cycle."""
     home = f"/c/{place.code}"
     money = url_for("funds.money", place=place.code, year=year)
-    return [(place.name, home), (_("%(year)d年周期", year=year), f"{home}/{year}"), (_("资金"), money)]
+    return [(named(place), home), (_("%(year)d年周期", year=year), f"{home}/{year}"), (_("资金"), money)]
 
 
 def titles(cycle_id: int) -> dict[str, str]:
     """A cycle's projects: code → what each is called; two statements."""
     ids = project_ids(cycle_id)
-    named = calls("describe", "project", list(ids.values())) if ids else {}
-    called = {code: named[one].title for code, one in ids.items() if one in named}
+    known = calls("describe", "project", list(ids.values())) if ids else {}
+    called = {code: known[one].title for code, one in ids.items() if one in known}
     return dict(zip(called, told_apart(list(called.values()), list(called)), strict=True))
 
 

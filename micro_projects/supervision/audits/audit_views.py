@@ -31,7 +31,7 @@ from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
-from micro_projects.web.show import ZONE
+from micro_projects.web.show import ZONE, named
 from micro_projects.web.unchanged import require_unchanged, shows
 
 
@@ -60,7 +60,7 @@ def new() -> Any:
 
 def _open_form() -> forms.Open:
     below = queries.places_below(desk_reading.audited(me()))
-    return forms.Open(places=list(places.choices(below).items()))
+    return forms.Open(places=list(places.choices(below, named).items()))
 
 
 def _new(form: forms.Open, refused: Refused | None = None, status: int = 200) -> Any:

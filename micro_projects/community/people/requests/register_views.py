@@ -30,6 +30,7 @@ from micro_projects.web.acting import act, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.handed import hand, handed
 from micro_projects.web.refusals import lines
+from micro_projects.web.show import named
 
 SAID = "said_who"
 """In the session: the token of what was typed, which waits encrypted on the server."""
@@ -104,7 +105,7 @@ def register_address() -> Any:
     every = places.communities()
     form.place.choices = [
         *([SelectChoice("", _("请选择"))] if len(every) > 1 else []),
-        *(SelectChoice(code, name) for code, name in places.choices(every).items()),
+        *(SelectChoice(code, name) for code, name in places.choices(every, named).items()),
     ]
 
     def ask(at: datetime) -> tuple[str, str]:

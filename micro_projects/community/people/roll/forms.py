@@ -12,6 +12,7 @@ from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.people.roll.resident_rules import WHY_NUMBER
 from micro_projects.tables import kinds
 from micro_projects.web.forms import Form, at_most, required
+from micro_projects.web.show import named
 from micro_projects.web.tables import Reads
 
 _OFF = {"autocomplete": "off", "spellcheck": "false"}
@@ -22,7 +23,7 @@ class _Resident(Form):
 
     def choose(self, grids: Any, none: Any) -> None:
         """Offer the community's grids."""
-        self.grid.choices = [SelectChoice("", none), *(SelectChoice(str(g.id), g.name) for g in grids)]
+        self.grid.choices = [SelectChoice("", none), *(SelectChoice(str(g.id), named(g)) for g in grids)]
 
     def details(self) -> Details:
         """What was typed."""

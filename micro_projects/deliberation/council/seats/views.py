@@ -26,6 +26,7 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.numbers import as_typed, whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.show import named
 from micro_projects.web.unchanged import require_unchanged, shows
 
 
@@ -70,7 +71,7 @@ def add_seat(place: str) -> Any:
     community, form = places.community(place), AddSeat()
     require(may(me(), "council.add_seat", community.id, community.path), NOT_ALLOWED)
     grids = {grid.code: grid for grid in places.grids(community.id)}
-    form.grid.choices = [SelectChoice("", ""), *(SelectChoice(code, g.name) for code, g in grids.items())]
+    form.grid.choices = [SelectChoice("", ""), *(SelectChoice(code, named(g)) for code, g in grids.items())]
     grid = grids.get(form.grid.data or "") if form.kind.data == "grid" else None
     values = (form.number.data, form.kind.data, form.name.data, grid, form.from_on.data)
     return handle_form(

@@ -24,6 +24,7 @@ from micro_projects.tables import LARGEST
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import act, me
 from micro_projects.web.downloads import save_as
+from micro_projects.web.show import named
 
 FILES = {
     "xlsx": (as_xlsx, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),
@@ -197,5 +198,5 @@ def call_off(place: str, number: int) -> Any:
         lede=_("只有还没有交给银行的才能作废。作废后，里面的款可以重新列单。"),
         label=_("作废"),
         back=back,
-        above=(_("%(place)s的银行账户", place=here.name), url_for("bank.overview", place=place)),
+        above=(_("%(place)s的银行账户", place=named(here)), url_for("bank.overview", place=place)),
     )

@@ -30,7 +30,7 @@ from micro_projects.web.acting import act, me, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.refusals import lines
-from micro_projects.web.show import ZONE
+from micro_projects.web.show import ZONE, named
 from micro_projects.web.tables import FIRST, Asked, asked, note, told
 
 MOST_FAULTS = 100
@@ -237,5 +237,5 @@ def undo_match(place: str, number: int, line: int) -> Any:
         lede=_("撤销后，这笔流水重新等人核对。"),
         label=_("撤销"),
         back=back,
-        above=(_("%(place)s的银行账户", place=here.name), url_for("bank.overview", place=place)),
+        above=(_("%(place)s的银行账户", place=named(here)), url_for("bank.overview", place=place)),
     )
