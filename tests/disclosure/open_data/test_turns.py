@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
 from disclosure.open_data.test_life import CODE, A, B, Log, record, rows
 
 from micro_projects.disclosure.open_data.producing import PAYING
+from micro_projects.execution.payments.advance_actions import CAME_BACK, CAME_BACK_UNDER
 
 CYCLE, ROUND, RIVAL, THIRD = "FT-LH-2026", "FT-LH-2026-R1", "FT-LH-2026-002", "FT-LH-2026-003"
 CODES = (CODE, RIVAL, THIRD)
@@ -153,3 +155,42 @@ def test_a_rounds_row_stands_without_the_facts_of_its_opening() -> None:
 def test_a_void_that_puts_nothing_back_leaves_each_where_it_is() -> None:
     log = counted().tell("proposal.moved", about=THIRD, of="proposal", became="deferred", was="selected")
     assert stages(log.tell("round.voided", about=ROUND, of="round")) == ["approved", "not_funded", "deferred"]
+
+
+def test_progress_is_that_of_the_firm_in_the_same_row() -> None:
+    log = taken_over()
+    (row,) = rows(log, "projects")
+    assert (row["contractor_name"], row["progress_percent"]) == (A["name"], "")
+    assert replace(log.data, earlier=True).lives[CODE].percent == 50
+    assert (
+        rows(log.tell("project.milestone", milestone=1, percent=40), "projects")[0]["progress_percent"]
+        == "40"
+    )
+
+
+def owing_alike(ending: str) -> Log:
+    """B is replaced, then A's contract ends too: each owes the same advance."""
+    log = Log().proposed().awarded(B, 1).contracted(B, "合1")
+    pay(log, B, 1, "advance", 1_000).move("money.replace", ("contracted", "committed", 8_000))
+    pay(log.awarded(A, 2, 8_000).contracted(A, "合2", 8_000, 0), A, 2, "advance", 1_000)
+    return log.move(ending, ("contracted", "committed", 7_000))
+
+
+@pytest.mark.parametrize(
+    ("ending", "words", "number", "firm"),
+    [
+        ("money.replace", CAME_BACK_UNDER, "合1", B),
+        ("money.replace", CAME_BACK_UNDER, "合2", A),
+        ("money.terminate", CAME_BACK, "", B),
+        ("money.terminate", "预付款已追回。", "", A),
+    ],
+    ids=["first", "second", "replaced", "terminated"],
+)
+def test_of_two_equal_advances_that_one_came_back_which_the_entry_speaks_of(
+    ending: str, words: str, number: str, firm: dict[str, str]
+) -> None:
+    text = words % {"code": CODE, "title": "长椅", "amount": "¥1,000", "number": number}
+    log = owing_alike(ending).move("money.reclaim", ("paid", "pool", 1_000), text=text)
+    assert [row["contractor_name"] for row in rows(log, "firms") if row["paid_cny"] == "0.00"] == [
+        firm["name"]
+    ]

@@ -155,6 +155,8 @@ def _contracted(life: Life, told: Disclosure) -> None:
     life.contracts.append(
         Contract(len(life.contracts) + 1, told, award, firm, facts["amount"], plan, ended=None)
     )
+    if not life.earlier:  # what was verified was the firm's before it
+        life.percent = None
 
 
 def _replaced(life: Life, told: Disclosure) -> None:
@@ -286,13 +288,22 @@ def _terminated(life: Life, told: Disclosure) -> None:
 def _reclaimed(life: Life, told: Disclosure) -> None:
     back = sum(p["fen"] for p in told.facts.get("postings", ()) if p["from"] == "paid")
     ended = [one for one in life.contracts if one.ended is not None and not life.earlier]
-    contract = min(ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
+    named = [one for one in ended if f"{REPLACED}（合同{one.seen.facts['number']}）" in told.text]
+    contract = min(
+        named or ended,
+        key=lambda one: (abs(_unearned(life, one) - back), _was_replaced(one) != (REPLACED in told.text)),
+        default=life.contract,
+    )
     if contract is not None:
         _transact(life, told, contract, contract.firm, -back)
 
 
+def _was_replaced(contract: Contract) -> bool:
+    return contract.ended is not None and contract.ended.kind == "money.replace"
+
+
 def _unearned(life: Life, contract: Contract) -> int:
-    """What of its advance a firm still has beyond its verified work: the entry does not say whose came back."""
+    """What of its advance a firm still has beyond its verified work: not every entry says whose came back."""
     paid = sum(
         p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed
     )
@@ -360,5 +371,7 @@ STAGES = {
     "project.terminated": "terminated",
 }
 """The stage a disclosure brings a project to."""
+REPLACED = "换下的承接单位"  # zh only
+"""How the sentence of `money.reclaim` calls a replaced firm; its contract's number follows, but not in old entries."""
 READ_LATER = ("project.rectified", "project.account_drafted")
 """Kinds that earlier versions passed over."""
