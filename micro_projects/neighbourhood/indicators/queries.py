@@ -19,7 +19,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.rules import SOURCES
-from micro_projects.execution.project.models import Evaluation, Project, Wait
+from micro_projects.execution.project.models import Evaluation, Milestone, Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
@@ -44,6 +44,8 @@ ACCOUNTS = {
 """Which accounts of the ledger an indicator adds up."""
 
 DECIDED = frozenset(PROPOSAL.finals) - {"withdrawn", "merged"}
+ACCEPTED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
+"""A project keeps its day of first use when its acceptance falls: it counts only in these states."""
 
 
 class Year(NamedTuple):
@@ -128,7 +130,7 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
     decided = and_(Notice.cycle_id == Cycle.id, Objection.state.in_(("upheld", "settled")))
     # an urgent one is a project before the council has decided on it
     born = select(Project.id).where(Project.proposal_id == Proposal.id).correlate(Proposal).exists()
-    delivered = and_(Wait.what == "deliver", or_(Wait.met_at.is_not(None), Wait.overdue_at.is_not(None)))
+    done = Milestone.state.in_(("delivered", "inspected", "verified"))
     judged = and_(Evaluation.number == 1, Evaluation.solved.is_not(None))
     reported = and_(_in_year(Matter.reported_at, years_), Matter.joined_id.is_(None))
     rated = _newest_word(years_)
@@ -148,8 +150,8 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
         "objections_upheld": _asked(_objections().where(decided, Objection.state != "settled")),
         "of_objections_upheld": _asked(_objections().where(decided)),
         **{code: _money(kinds) for code, kinds in ACCOUNTS.items()},
-        "milestones_in_time": _of_project(Wait, delivered, Wait.overdue_at.is_(None)),
-        "of_milestones_in_time": _of_project(Wait, delivered),
+        "milestones_in_time": _milestones(done, ~_ever_late()),
+        "of_milestones_in_time": _milestones(done | Wait.overdue_at.is_not(None)),
         "matters_solved": _of_place(Matter, reported, Matter.state.in_(("solved", "closed"))),
         "of_matters_solved": _of_place(Matter, reported),
         "services": _of_place(ServiceRating, rated, ServiceRating.word == "good"),
@@ -175,6 +177,19 @@ def _of_cycle(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
 def _of_project(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     query = select(func.count(model.id)).join(SubjectRow, SubjectRow.id == model.project_id)
     return _asked(query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == "project", *where))
+
+
+def _milestones(*where: ColumnElement[bool]) -> ScalarSelect[Any]:
+    """One that is sent back is waited for again; the wait for one that is dropped ends without it."""
+    query = select(func.count(Wait.ref_id.distinct())).join(SubjectRow, SubjectRow.id == Wait.project_id)
+    query = query.join(Milestone, Milestone.id == Wait.ref_id).where(Wait.what == "deliver", *where)
+    return _asked(query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == "project"))
+
+
+def _ever_late() -> ColumnElement[bool]:
+    other = aliased(Wait)
+    same = and_(other.project_id == Wait.project_id, other.what == Wait.what, other.ref_id == Wait.ref_id)
+    return select(other.id).where(same, other.overdue_at.is_not(None)).correlate(Wait).exists()
 
 
 def _of_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
@@ -222,6 +237,7 @@ def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, datetime | None
         .where(
             SubjectRow.cycle_id.in_(cycle_ids),
             Project.in_use_on.is_not(None),
+            Project.state.in_(ACCEPTED),
             Proposal.submitted_at.is_not(None),
         )
         .order_by(Project.id)

@@ -1,0 +1,56 @@
+"""A year's figures say what happened to projects that did not go smoothly."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.projects import SUPERVISOR, Works
+from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.execution.milestones import actions as milestones
+from micro_projects.execution.project import queries
+from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.neighbourhood.indicators.queries import of_years
+from micro_projects.neighbourhood.indicators.rules import Figures
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def figures(works: Works) -> Figures:
+    (year,) = of_years(Cycle.id == works.cycle_id)
+    return year.figures
+
+
+def in_time(works: Works) -> tuple[int, int]:
+    counts = figures(works).counts
+    return counts["milestones_in_time"], counts["of_milestones_in_time"]
+
+
+def test_a_milestone_that_was_never_done_was_not_done_in_time(works: Works) -> None:
+    assert in_time(works.to_execution().verified(1).replaced()) == (1, 1)
+
+
+@pytest.mark.each_database
+def test_a_milestone_that_is_sent_back_counts_once(works: Works) -> None:
+    works.to_execution().delivered(1)
+    with act() as now:
+        first = queries.milestone(works.project.id, 1)
+        milestones.inspect(works.as_(SUPERVISOR), works.project, first, False, "扶手松动", now)
+    assert in_time(works.verified(1)) == (1, 1)
+
+
+def test_a_project_whose_acceptance_fell_is_not_in_use(works: Works) -> None:
+    works.to_execution().verified(1, 2).accepted()
+    with act() as now:
+        db.session.get_one(Proposal, works.project.proposal_id).submitted_at = now
+    assert len(figures(works).days) == 1
+    with act() as now:
+        found = notices.newest(works.project.id, "E3")
+        assert found is not None
+        calls(
+            "objection_upheld", "project", works.project.id, found[0], "substance", works.as_("officer2"), now
+        )
+    assert not figures(works).days
