@@ -44,6 +44,7 @@ def _bar() -> dict[str, Any]:
             "stands": moving.stands(home),
             "stations": STATIONS,
             "moving": moving.played(home),
+            "can_move": moving.can_move(current_app),
         }
     }
 

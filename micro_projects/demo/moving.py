@@ -19,11 +19,17 @@ from micro_projects.disclosure.periods.uptime_models import Heartbeat
 from micro_projects.extensions import db
 from micro_projects.kernel import kept_file
 from micro_projects.kernel.clock import KeptClock
+from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.acting import act
 
 log = logging.getLogger(__name__)
 STANDS, PROGRESS, STUCK = "demo_stands.json", "demo_progress", "demo_stuck"
 """Files in HOME: where the communities stand · what is being played · what was played last when it got stuck."""
+CLOCK_SET = Refusal(
+    "demo_clock_set",
+    N_("演示的时间是启动时指定的，不能往前拨。"),
+    N_("去掉 MICRO_PROJECTS_CLOCK，再启动一次。"),
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,8 +75,14 @@ def stuck(home: Path) -> list[str]:
     return (home / STUCK).read_text(encoding="utf-8").splitlines() if (home / STUCK).exists() else []
 
 
+def can_move(app: Flask) -> bool:
+    """Whether the demo's time can be moved on: not where CLOCK sets it."""
+    return isinstance(app.extensions["clock"], KeptClock)
+
+
 def begin(app: Flask, place: str) -> bool:
     """Play a community to its next station, beside whatever else is served; False while another one is played."""
+    require(can_move(app), CLOCK_SET)
     home: Path = app.extensions["settings"].home
     try:
         (home / PROGRESS).open("x", encoding="utf-8").close()

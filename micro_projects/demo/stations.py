@@ -58,7 +58,7 @@ def standing(app: Flask, of: Cast, year: int) -> str:
         return "in_use" if works <= _BUILT else "building"
     if found:
         return "decided" if "adopted" in found else "counted" if "counted" in found else "voting"
-    if live or states & {"advanced", "not_advanced"}:
+    if live or states & {"advanced", "not_advanced", "on_ballot"}:  # on no ballot: its round is void
         return "council"
     return "talking" if "deliberating" in states else "proposing"
 
@@ -66,6 +66,14 @@ def standing(app: Flask, of: Cast, year: int) -> str:
 def _approved(cycle_id: int) -> list[str]:
     """The codes of a cycle's approved proposals, which are its projects'."""
     return [one.code for one in proposals.of_cycle(cycle_id) if one.state == "approved"]
+
+
+def _round(app: Flask, of: Cast, year: int) -> str:
+    """The code of the round that counts; while there is none, of the one to come."""
+    with app.app_context():
+        every = rounds.of_cycle(cycles.cycle(of.code, year).id)
+        counting = (one.code for one in reversed(every) if one.state != "void")
+        return next(counting, f"{of.code}-{year}-R{len(every) + 1}")
 
 
 def _live_session(place_id: int) -> str:
@@ -120,11 +128,12 @@ def to_vote(year: Year) -> None:
         meeting.go_on(stage, live, lambda text: (13, 2, 1))
     elif year.in_state("deliberating"):
         live = meeting.hold(stage, stage.cast.code, lambda text: (13, 2, 1))
-    stage.step("P8", "议事会逐项表决", f"/sessions/{live}")
-    proposing.see_through(stage, f"{year.code}-D2")
+    if not year.in_state("on_ballot"):  # else the vote is held again
+        stage.step("P8", "议事会逐项表决", f"/sessions/{live}")
+        proposing.see_through(stage, f"{year.code}-D2")
     for code in year.in_state("advanced"):
         deliberating.meet_conditions(stage, code)
-    code = f"{year.code}-R1"
+    code = _round(stage.app, stage.cast, year.year)
     stage.until(lambda: resolving.state_of(stage, code) == "open", PATIENCE, f"round {code} opens")
     stage.step("P10", "投票开始", f"/rounds/{code}")
 
@@ -132,7 +141,7 @@ def to_vote(year: Year) -> None:
 def to_count(year: Year) -> None:
     """P11: the neighbours vote, the box is read, the ballots are counted."""
     liked = {code: year.codes[code] for code in year.in_state("on_ballot")}
-    resolving.vote(year.stage, f"{year.code}-R1", liked, voters=40)
+    resolving.vote(year.stage, _round(year.stage.app, year.stage.cast, year.year), liked, voters=40)
 
 
 def to_approval(year: Year) -> None:
@@ -202,7 +211,7 @@ def _newest(app: Flask, of: Cast) -> int:
 
 def _page(app: Flask, of: Cast, year: int, station: str) -> str:
     """Where a visitor can do what the station offers."""
-    base, round_ = f"/c/{of.code}/{year}", f"/rounds/{of.code}-{year}-R1"
+    base, round_ = f"/c/{of.code}/{year}", f"/rounds/{_round(app, of, year)}"
     if station == "council":
         with app.app_context():
             live = _live_session(places.place(of.code).id)

@@ -8,7 +8,16 @@ import pytest
 from flask import Flask
 
 from micro_projects import doctor
+from micro_projects.community.people import queries as people
 from micro_projects.demo import moving
+from micro_projects.demo.browsing import browser
+from micro_projects.demo.visitor import Visitor
+from micro_projects.kernel.clock import SystemClock
+from micro_projects.kernel.refusal import Refused
+from micro_projects.voting.results import actions as results
+from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds.rules import GROUNDS
+from micro_projects.web.acting import act
 
 
 @pytest.mark.slow
@@ -23,3 +32,31 @@ def test_the_council_ends_its_session_and_the_vote_opens(app: Flask) -> None:
     assert {one.place: one.station for one in moving.stands(home)}["FT-ML"] == "voting"
     with app.app_context():
         assert [str(finding) for finding in doctor.examine(app)] == []
+
+
+@pytest.mark.slow
+def test_after_a_void_round_the_next_station_is_the_vote_held_again(app: Flask) -> None:
+    home = app.extensions["settings"].home
+    code = next(one.url for one in moving.stands(home) if one.place == "FT-GY").split("/")[2]
+    with app.app_context(), act() as now:
+        account = people.account("gy-moderator")
+        assert account is not None
+        results.void(
+            people.actor(account.person_id, now), rounds.round_or_404(code), next(iter(GROUNDS)), now
+        )
+    assert moving.begin(app, "FT-GY")
+    next(one for one in threading.enumerate() if one.name == "demo FT-GY").join(600)
+    assert not (home / moving.STUCK).exists()
+    (stand,) = (one for one in moving.stands(home) if one.place == "FT-GY")
+    assert (stand.station, stand.url) == ("voting", f"/rounds/{code.removesuffix('1')}2/vote")
+
+
+def test_with_a_clock_that_was_set_nobody_is_offered_the_next_station(app: Flask) -> None:
+    visitor = Visitor(browser(app), "")
+    page = visitor.get("/demo")
+    assert "/demo/FT-ML/next" in page.html
+    app.extensions["clock"] = SystemClock(app.extensions["clock"].offset)
+    assert "/demo/FT-ML/next" not in visitor.get("/demo").html
+    with pytest.raises(Refused, match="demo_clock_set"):
+        moving.begin(app, "FT-ML")
+    assert moving.played(app.extensions["settings"].home) is None
