@@ -127,3 +127,13 @@ def test_where_somebody_lived_and_their_account_go_with_the_name(visits: Visits)
     assert queries.entry_of(stays).household
     assert not queries.login_taken("resident05")  # it may have been a name or a telephone
     assert queries.account(db.session.get_one(Account, person).login) is None  # nobody opens it again
+
+
+def test_who_was_never_on_a_roll_is_promised_no_erasure(visits: Visits) -> None:
+    assert "从没上过名册的人，姓名和账号不会自动销毁" in visits.sees("officer", "/account/data")
+
+
+def test_who_left_the_roll_is_not_told_that_they_can_still_vote(visits: Visits) -> None:
+    assert "您还在名册上" in visits.sees("resident05", "/account/data")
+    counter.remove(visits, counter.person_of("resident05"))
+    assert "您还在名册上" not in visits.sees("resident05", "/account/data")
