@@ -194,3 +194,9 @@ def test_of_two_equal_advances_that_one_came_back_which_the_entry_speaks_of(
     assert [row["contractor_name"] for row in rows(log, "firms") if row["paid_cny"] == "0.00"] == [
         firm["name"]
     ]
+
+
+def test_what_waited_for_a_round_that_is_not_held_is_not_funded() -> None:
+    log = counted().tell("round.voided", about=ROUND, of="round")
+    log.tell("round.not_repeated", about=ROUND, of="round")
+    assert stages(log) == ["approved", "not_funded", "not_funded"]

@@ -32,6 +32,11 @@ def _news(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> list[tupl
         return within(_not_advanced(told), "deliberating", "deferred")
     if told.kind == "round.voided":
         return within(_voided(data, told, rows), "selected", "not_funded")
+    if told.kind == "round.not_repeated":
+        unfunded = {"stage": "not_funded", "funded": False}
+        return within(
+            ((c, unfunded) for c, row in rows.items() if row.get("round") == told.about), "on_ballot"
+        )
     if told.kind == "notice.D3":
         return within(_resolved(told), "on_ballot", "selected", "not_funded")
     if told.kind == "notice.D2":
