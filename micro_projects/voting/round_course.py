@@ -13,6 +13,7 @@ from sqlalchemy import Select, and_, exists, select
 
 from micro_projects.extensions import db
 from micro_projects.statements import built_once
+from micro_projects.voting.freezing.queries import lacks_money
 from micro_projects.voting.opening import progress
 from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -81,7 +82,7 @@ def after_void(round_: Round) -> tuple[list[str], bool]:
         return [], True
     every = queries.proposals_of(round_.id)
     stay = [one.title for one in every if one.state == "approved" and one.state_since <= round_.state_since]
-    return stay, any(one.state == "on_ballot" for one in every)
+    return stay, any(one.state == "on_ballot" for one in every) and not lacks_money(round_)
 
 
 def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: datetime) -> list[Step]:

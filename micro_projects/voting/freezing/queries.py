@@ -83,6 +83,13 @@ def waits_for_review(cycle: Cycle) -> bool:
     return budget_of(cycle) < (cheapest or Money(1))
 
 
+def lacks_money(void: Round) -> bool:
+    """Whether no round can be promised after this one: it waits for a review, or nothing is left."""
+    assert void.cycle_id is not None
+    cycle = db.session.get_one(Cycle, void.cycle_id)
+    return waits_for_review(cycle) or not budget_of(cycle)
+
+
 class Candidate(NamedTuple):
     """A proposal that is, or may still come, before the residents."""
 

@@ -18,9 +18,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
-from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
-from micro_projects.voting.freezing.queries import roll_until
+from micro_projects.voting.freezing.queries import lacks_money, roll_until
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -41,6 +40,10 @@ VOIDED = N_("%(round)s作废：%(ground)s。有关提案回到待投票状态，
 VOIDED_IN_PART = N_(
     "%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，被它们排除的互斥提案不再表决；"
     "其余提案回到待投票状态，30天内重新投票。"
+)
+VOIDED_IN_DOUBT = N_(
+    "%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，被它们排除的互斥提案不再表决；"
+    "剩下的钱不够办其余提案中的任何一件，是否重新表决，另行公开。"
 )
 VOIDED_FOR_GOOD = N_("%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，没有提案回到待投票状态。")
 VOID_ROOTS = N_("%(round)s作废前收到的选票和名册登记的指纹已公布；选票不开启，随即销毁。")
@@ -154,15 +157,14 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     round_.void_ground = ground
     if few:
         drop_sealed(round_)
-    proposals = queries.proposals_of(round_.id)
-    again = _put_back(by, round_, proposals, now)
-    telling.voided(round_, again > 0, now)
+    words = _put_back(by, round_, now)
+    telling.voided(round_, words in (VOIDED, VOIDED_IN_PART), now)
     if until := roll_until(round_):
         letters.put_roll_right(round_, until, now)
     disclose_step(
         round_,
         "round.voided",
-        VOIDED if again == len(proposals) else VOIDED_IN_PART if again else VOIDED_FOR_GOOD,
+        words,
         now,
         {"ground": ground} | (roots(round_) if round_.sealed_root else {}),
         ground=rules.GROUNDS.get(ground, ground),
@@ -170,18 +172,23 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     calls.emit("round_voided", "round", round_, by, now)
 
 
-def _put_back(by: Actor, round_: Round, proposals: Sequence[Proposal], now: datetime) -> int:
-    """On the ballot again, and their authors told; how many are."""
+def _put_back(by: Actor, round_: Round, now: datetime) -> str:
+    """Its proposals are on the ballot again, and their authors told; the words in which that is disclosed."""
+    proposals = queries.proposals_of(round_.id)
     excluded = group_queries.excluded([one.id for one in proposals if one.state == "not_funded"])
     counted = [one for one in proposals if PROPOSAL.can(one.state, "void") and one.id not in excluded]
     with together():
         take_each(counted, "void", by=by, at=now, round=round_.code)
+        again = sum(one.state == "on_ballot" for one in proposals)
+        in_doubt = again > 0 and lacks_money(round_)
         for proposal in proposals:
             if proposal.state == "on_ballot":
-                letters.again(proposal, round_, now)
+                letters.again(proposal, round_, now, in_doubt=in_doubt)
             elif proposal.id in excluded:
                 letters.excluded(proposal, now)
-    return sum(one.state == "on_ballot" for one in proposals)
+    if in_doubt:
+        return VOIDED_IN_DOUBT
+    return VOIDED if again == len(proposals) else VOIDED_IN_PART if again else VOIDED_FOR_GOOD
 
 
 def lacks_roots(round_: Round) -> bool:

@@ -36,6 +36,7 @@ EXCLUDED = N_(
     "您的提案“%(title)s”不参加重新表决：和它互斥的另一件提案已经立项，或者还可能经复议立项，两件只能办一件。"
     "下一周期可以重新提出。"
 )
+IN_DOUBT = N_("%(round)s作废，剩下的钱不够办您的提案“%(title)s”；是否重新表决，定了以后再告诉您。")
 NO_MONEY = N_("资金池里已经没有钱，不再重新表决，您的提案“%(title)s”本周期办不了。下一周期可以再提。")
 ROLL = N_("%(round)s因名册有错作废。请在%(until)s前把名册改正；过了这个时间，下一轮就按那时的名册冻结。")
 
@@ -101,9 +102,9 @@ def resolved(proposal: Proposal, round_: Round, now: datetime) -> None:
     )
 
 
-def again(proposal: Proposal, round_: Round, now: datetime) -> None:
-    """To the author, when the round is voided."""
-    text = say(_as_resolved(AGAIN, round_), round=round_.code, title=proposal.title)
+def again(proposal: Proposal, round_: Round, now: datetime, *, in_doubt: bool = False) -> None:
+    """To the author, when the round is voided; `in_doubt`: there may be no money for another."""
+    text = say(IN_DOUBT if in_doubt else _as_resolved(AGAIN, round_), round=round_.code, title=proposal.title)
     send([proposal.author_id], text, _url(round_), now)
 
 

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import pytest
+from sqlalchemy import select
 
 from makers.objecting import Objecting
 from makers.visits import Visits
+from micro_projects.community.delivery.models import Announcement
+from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.funds import actions, answers, checks, queries
 from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.top_ups import actions as top_ups
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
@@ -241,3 +245,27 @@ def test_nobody_is_asked_to_vote_over_no_money(year: Story, with_district: bool)
     assert visits.sees("", "/log/QH/entries").count("还在等表决的提案本周期办不了") == 1
     assert "资金池里已经没有钱" in visits.sees("", f"/proposals/{c}")
     assert "会重新投票" not in visits.sees("", f"/rounds/{year.round.code}")
+
+
+@pytest.mark.parametrize("with_district", [True, False])
+def test_no_new_vote_is_promised_while_the_money_for_one_is_in_doubt(
+    year: Story, with_district: bool
+) -> None:
+    *_, objection = overshot(year, with_district=with_district)
+    voids.uphold(year, objection)
+    visits = Visits(year.app, year.clock)
+    assert "会重新投票" not in visits.sees("", f"/rounds/{year.round.code}")
+    log = visits.sees("", "/log/QH/entries")
+    assert ("30天内重新投票" in log, "是否重新表决，另行公开" in log) == (False, True)
+    year.pass_days(1)
+    told = " ".join(db.session.scalars(select(Letter.msgid).union(select(Announcement.msgid))))
+    assert "是否重新表决，定了以后再告诉您" in told
+    assert "会重新交由居民投票" not in told
+    assert "重新投票开始时" not in told
+
+
+def test_a_new_vote_is_promised_where_the_money_for_one_is_there(year: Story) -> None:
+    voided(year)
+    visits = Visits(year.app, year.clock)
+    assert "会重新投票" in visits.sees("", f"/rounds/{year.round.code}")
+    assert "30天内重新投票" in visits.sees("", "/log/QH/entries")
