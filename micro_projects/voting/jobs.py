@@ -40,14 +40,16 @@ def to_freeze(now: datetime) -> Iterator[Due]:
     found = freezing_queries.candidates([due.cycle_id for due in waiting])
     for due in waiting:
         cycle = cycles.by_id(due.cycle_id)
-        if not freeze_actions.may_freeze(cycle, found.get(cycle.id, []), now):
+        candidates = found.get(cycle.id, [])
+        if not freeze_actions.may_freeze(cycle, candidates, now):
             continue
         if due.number > 1 and freeze_actions.waits_after_void(cycle, now):
             continue
         if due.number == 1 or budget_of(cycle):
             yield Due(f"{cycle.id}:{due.number}", now)
         else:  # the number stays free: money and proposals may still come
-            yield Due(f"{cycle.id}:{UNFUNDED}:{now.isoformat()}", now)
+            since = max(one.proposal.state_since for one in candidates)
+            yield Due(f"{cycle.id}:{UNFUNDED}:{since.isoformat()}", now)
 
 
 def freeze(due: Due, now: datetime) -> None:

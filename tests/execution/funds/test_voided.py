@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 from sqlalchemy import select
 
@@ -19,6 +21,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
+from micro_projects.voting import jobs
 from micro_projects.voting.results import actions as results
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
@@ -269,3 +272,10 @@ def test_a_new_vote_is_promised_where_the_money_for_one_is_there(year: Story) ->
     visits = Visits(year.app, year.clock)
     assert "会重新投票" in visits.sees("", f"/rounds/{year.round.code}")
     assert "30天内重新投票" in visits.sees("", "/log/QH/entries")
+
+
+def test_that_no_round_follows_is_one_piece_of_work_whenever_the_clock_asks(year: Story) -> None:
+    *_, objection = overshot(year, with_district=False)
+    voids.uphold(year, objection)
+    [first], [second] = (list(jobs.to_freeze(year.clock.now() + timedelta(seconds=n))) for n in (0, 1))
+    assert first.key == second.key
