@@ -14,6 +14,7 @@ from sqlalchemy import Select, and_, exists, select
 from micro_projects.extensions import db
 from micro_projects.statements import built_once
 from micro_projects.voting.freezing.queries import lacks_money
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.opening import progress
 from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -92,7 +93,7 @@ def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: 
     if round_.resolve_by == "council":
         return _by_council(round_)
     if round_.state == "void":
-        closed = [_vote(round_, "done")] if round_.closes_at <= round_.state_since else []
+        closed = [_vote(round_, "done", now)] if round_.closes_at <= round_.state_since else []
         return [*closed, Step(_("本轮作废"), "done", at=round_.state_since)]
     going = AT[round_.state]
     until, waits = None, False
@@ -110,7 +111,7 @@ def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: 
         ends=until if waits else None,
     )
     begun = [
-        _vote(round_, state["vote"]),
+        _vote(round_, state["vote"], now),
         *([entering] if "paper" in round_.channels.split() else []),
     ]
     if waiting.held:
@@ -125,13 +126,13 @@ def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: 
     ]
 
 
-def _vote(round_: Round, state: str) -> Step:
+def _vote(round_: Round, state: str, now: datetime) -> Step:
     text = ""
     if state != "done" and round_.unit == "household":
         text = _("名册上有 %(roll)s 户，每户一张选票。", roll=round_.roll_size)
     elif state != "done":
         text = _("名册上的 %(roll)s 人都可以投。", roll=round_.roll_size)
-    return Step(_("居民投票"), state, text, ends=round_.closes_at)
+    return Step(_("居民投票"), state, text, ends=closing(round_, now))
 
 
 def _reconcile(round_: Round, state: str) -> Step:

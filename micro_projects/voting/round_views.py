@@ -13,6 +13,7 @@ from micro_projects.voting.ballots import map as ballot_map
 from micro_projects.voting.ballots.forms import VoidForm
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.freezing.queries import roll_until
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.paper import specimen as printing
 from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.results import actions as result_actions
@@ -37,6 +38,7 @@ def index(place: str, year: int) -> Any:
         place=community,
         year=year,
         rounds=rounds,
+        closes={one.id: closing(one, now()) for one in rounds},
         pages=pages,
         may_group=may(me_or_none(), "ballot.group", community.id, community.path),
         may_simulate=may(me_or_none(), "round.simulate", community.id, community.path),
@@ -64,6 +66,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         round=round_,
         pages=pages,
         at=now(),
+        closes=closing(round_, now()),
         crumbs=pages.breadcrumbs(round_),
         lines=lines,
         map=ballot_map.on_page(lines),

@@ -14,6 +14,7 @@ from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.keepers import printing as keeper_printing
 from micro_projects.voting.keepers.forms import ConfirmForm, ReturnForm
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import paper
@@ -42,6 +43,7 @@ def _page(round_: Round, refused: Refused | None, **forms: Any) -> Any:
         "voting/keeper.html",
         round=round_,
         page=page,
+        closes=closing(round_, now()),
         refused=words(refused.refusal, refused.facts) if refused else (),
         **shown,
     )

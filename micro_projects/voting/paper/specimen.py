@@ -5,13 +5,17 @@ from __future__ import annotations
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.paper import printing as paper_printing
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import paper
+from micro_projects.web.acting import now
 from micro_projects.web.paper import Document
 from micro_projects.web.show import last_minute, moment
 
+DAYS = N_("%(rule)s%(opens)s起投票，%(closes)s截止。")
+PUT_OFF = N_("%(rule)s开始时间推迟，最早%(closes)s截止。")
 NO_SPECIMEN = Refusal(
     "no_specimen",
     N_("这一轮没有居民选票。"),
@@ -26,6 +30,7 @@ def specimen(round_: Round) -> Document:
     place = queries.place_of(round_)
     lines = [line for line in queries.projects(round_.id) if not line.withdrawn]
     facts = {"most": round_.most, "budget": round_.budget, "points": round_.points}
+    closes = closing(round_, now())
     columns = [
         (_(paper_printing.MARK[round_.form]), "text"),
         (_("项目"), "text"),
@@ -37,10 +42,10 @@ def specimen(round_: Round) -> Document:
         paper.table("", columns, [["□", x.title, x.code, x.cost] for x in lines], by_hand=True),
         paper.prose(
             _(
-                "%(rule)s%(opens)s起投票，%(closes)s截止。",
+                PUT_OFF if closes > round_.closes_at else DAYS,
                 rule=_(paper_printing.MORE[round_.form], **facts),
                 opens=moment(round_.opens_at),
-                closes=last_minute(round_.closes_at),
+                closes=last_minute(closes),
             )
         ),
         paper.prose(

@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import require
 from micro_projects.voting.blueprint import bp
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import pages, queries, rules
@@ -36,6 +37,7 @@ def result(code: str) -> Any:
         counted=counted,
         amount=result_pages.amount(round_),
         at=now(),
+        closes=closing(round_, now()),
         shown=result_pages.shown(round_) if counted else None,
         by_channel=by_channel,
         voted=sum(by_channel.values()),

@@ -1,0 +1,29 @@
+"""While a round waits for its keepers, nothing names the closing that is put off."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pypdfium2
+
+from micro_projects.web.show import last_minute
+from support.keepers import confirm, frozen, take
+from support.voting import Story
+
+
+def test_pages_and_sheets_name_the_earliest_closing_that_is_left(story: Story, client, sign_in) -> None:
+    kept = frozen(story)
+    here, was = f"/rounds/{kept.round.code}", kept.round.closes_at
+    kept.to(kept.round.opens_at + timedelta(hours=36))
+    sign_in("moderator")
+    share = take(kept, "moderator")
+    said = []
+    for made in (client.get(f"{here}/ballot.pdf"), client.post(f"{here}/key/moderator/sheet")):
+        said.append(
+            "".join(page.get_textpage().get_text_range() for page in pypdfium2.PdfDocument(made.data))
+        )
+    confirm(kept, "moderator", share)
+    said += [client.get(at).text for at in (here, f"{here}/key", f"{here}/result", "/c/FT-LH/2026/rounds")]
+    old, new = ("".join(last_minute(at).split()) for at in (was, was + timedelta(days=2)))
+    found = [(old in words, new in words) for words in ("".join(one.split()) for one in said)]
+    assert found == [(False, True)] * 6
