@@ -13,6 +13,7 @@ from sqlalchemy.exc import DatabaseError
 
 from makers import conditions
 from makers.proposals import OTHER, TEXT, Story
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places import queries as places
@@ -292,6 +293,8 @@ def test_an_officers_own_proposal_is_not_on_their_desk_to_be_judged(story: Story
         return [what in [item.what for item in one] for one in desks]
 
     assert asked(desk_queries.desk, desk_queries.SCREEN) == [False, True]
+    page = f"/proposals/{proposal.code}/screening"
+    assert "应当回避" in Visits(story.app, story.clock).sees("resident01", page, 403)
     with act() as now:
         screening_actions.screen(story.as_("officer"), proposal, True, None, "符合", now)
     story.pass_until(proposal, "deliberating")
@@ -316,6 +319,9 @@ def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> 
     refused("own_interest", lambda now: decision_actions.decide(story.as_("resident02"), proposal, YES, now))
     desks = (desk_queries.desk(story.as_(who), story.now) for who in ("resident02", "officer"))
     assert [desk_queries.DECIDE in [item.what for item in desk] for desk in desks] == [False, True]
+    visits, page = Visits(story.app, story.clock), f"/proposals/{proposal.code}/decision"
+    assert "应当回避" in visits.sees("resident02", page, 403)
+    assert "公布决定" in visits.sees("officer", page)
     with act() as now:
         decision_actions.decide(story.as_("officer"), proposal, YES, now)
 

@@ -131,8 +131,13 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
     return chain
 
 
-def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
+def require_no_interest(by: Actor, proposal: Proposal) -> None:
+    """Refuse whoever wrote it or what was merged into it, or entered it."""
     require(by.person_id not in (*page_queries.authors(proposal.id), proposal.entered_by), rules.OWN_INTEREST)
+
+
+def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
+    require_no_interest(by, proposal)
     require(ruling.meeting_number.strip(), rules.MEETING_NEEDED)
     require(ruling.approved or ruling.ground in LEGAL_GROUNDS, rules.GROUND_NEEDED)
     require(ruling.approved or ruling.reason.strip(), rules.REASON_NEEDED)

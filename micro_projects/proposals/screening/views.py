@@ -76,14 +76,17 @@ def _screening_page(code: str, preparing: Any, deciding: Any, extra: Any = ()) -
     sheet = page_queries.sheet(code)
     p = sheet.proposal
     require(may(me(), "proposal.screening", p.place_id, p.path), NOT_ALLOWED)
+    prepares = may(me(), "proposal.prepare_screening", p.place_id, p.path)
+    aside = me().person_id in (p.author_id, p.entered_by)
+    require(prepares or not aside, rules.OWN_INTEREST)
     shows(p.version)
     return render_template(
         "proposals/screening.html",
         sheet=sheet,
         p=p,
         text=sheet.version,
-        preparing=preparing if may(me(), "proposal.prepare_screening", p.place_id, p.path) else None,
-        deciding=deciding if may(me(), "proposal.screen", p.place_id, p.path) else None,
+        preparing=preparing if prepares else None,
+        deciding=deciding if may(me(), "proposal.screen", p.place_id, p.path) and not aside else None,
         until=showing.deadline(sheet),
         extra=list(extra),
         **WORDS,
@@ -139,6 +142,7 @@ def _decision_page(code: str, form: Any, extra: Any = ()) -> str:
     p = sheet.proposal
     act_name = "proposal.decide_finally" if p.state == "reconsidering" else "proposal.decide"
     require(may(me(), act_name, p.place_id, p.path), NOT_ALLOWED)
+    decision_actions.require_no_interest(me(), p)
     return render_template(
         "proposals/decision.html",
         sheet=sheet,
