@@ -72,11 +72,9 @@ def _visits(actor: Actor, now: datetime) -> list[DeskItem]:
 def _opinions(actor: Actor, now: datetime) -> list[DeskItem]:
     working_days = calendar()
     items = []
-    awaited = opinion_queries.awaited_below(actor.paths("officer", "moderator"))
-    awaited += opinion_queries.awaited_of_counsel(actor.paths("counsel"))
+    awaited = opinion_queries.awaited_below(actor.paths("officer", "moderator"), actor.id)
+    awaited += opinion_queries.awaited_of_counsel(actor.paths("counsel"), actor.id)
     for proposal, since, cycle, lacking in {one.proposal.id: one for one in awaited}.values():
-        if actor.person_id in (proposal.author_id, proposal.entered_by):
-            continue
         until = add_working_days(since, cycle.pack.opinion_days, working_days)
         counsels = "legality" in lacking and actor.holds(frozenset({"counsel"}), proposal.path)
         if counsels or actor.holds(frozenset({"officer"}), proposal.path):

@@ -12,8 +12,11 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
 from makers import conditions
-from makers.proposals import TEXT, Story
+from makers.proposals import OTHER, TEXT, Story
+from makers.visits import Visits
+from micro_projects.community.people.actions import give_role
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.places import queries as places
 from micro_projects.deliberation.discussion import desk_queries
 from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -28,6 +31,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal.moving import take
 from micro_projects.web.acting import act
 from support.client import Client
 from support.founded import PASSWORD
@@ -144,6 +148,24 @@ def test_nobody_opines_on_what_is_theirs(story: Story) -> None:
     with pytest.raises(DatabaseError, match="opinion_not_own"):
         db.session.execute(_opinion(proposal.id, author.id))
     db.session.rollback()
+    assert (asked(story, "officer"), asked(story, "officer2")) == (False, True)
+    form = f"/proposals/{proposal.code}/opinion/price"
+    assert "应当回避" in Visits(story.app, story.clock).sees("officer", form, 403)
+
+
+def asked(story: Story, who: str) -> bool:
+    return desk_queries.GIVE in [item.what for item in desk_queries.desk(story.as_(who), story.now)]
+
+
+@pytest.mark.each_database
+def test_the_author_of_what_was_merged_into_it_is_not_asked_for_an_opinion(story: Story) -> None:
+    part = story.screened(True, OTHER, "resident02")
+    whole = story.deliberating()
+    with act() as now:
+        part.merged_into_id = whole.id
+        take(part, "merge", by=story.as_("resident02"), at=now, into=whole.code)
+        give_role(story.as_("admin"), places.place("FT"), part.author_id, "officer", now.date(), None, now)
+    assert (asked(story, "resident02"), asked(story, "officer")) == (False, True)
 
 
 def test_a_new_text_needs_all_three_anew(story: Story) -> None:

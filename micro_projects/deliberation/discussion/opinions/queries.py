@@ -8,12 +8,12 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Exists, Select, and_, exists, select
+from sqlalchemy import Exists, Select, and_, exists, literal, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people.models import Person
+from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion import rules
@@ -26,7 +26,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.due_queries import round_over
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
-from micro_projects.statements import built_once, in_or_below
+from micro_projects.statements import another, built_once, in_or_below
 
 
 @dataclass(frozen=True, slots=True)
@@ -211,17 +211,36 @@ def awaited() -> list[Awaited]:
     return _awaited(unassessed())
 
 
-def awaited_below(paths: Sequence[str]) -> list[Awaited]:
-    """The same below some places, for an officer's and a moderator's desk."""
-    return _awaited(unassessed().where(in_or_below(SubjectRow.path, paths))) if paths else []
+def awaited_below(paths: Sequence[str], person_id: int | None = None) -> list[Awaited]:
+    """The same below some places, for an officer's and a moderator's desk; not what that person stands aside from."""
+    return _awaited(_to_judge(paths, person_id)) if paths else []
 
 
-def awaited_of_counsel(paths: Sequence[str]) -> list[Awaited]:
+def awaited_of_counsel(paths: Sequence[str], person_id: int | None = None) -> list[Awaited]:
     """Those that lack the opinion on legality, longest waiting first: a counsel may serve a whole district."""
     if not paths:
         return []
-    query = unassessed().where(in_or_below(SubjectRow.path, paths), ~_given("legality"))
+    query = _to_judge(paths, person_id).where(~_given("legality"))
     return _awaited(query.order_by(None).order_by(Proposal.state_since, Proposal.id).limit(MOST))
+
+
+def _to_judge(paths: Sequence[str], person_id: int | None) -> Select[Proposal, datetime, Cycle]:
+    """Without those in which somebody is `interested` (``proposals.conditions``)."""
+    query = unassessed().where(in_or_below(SubjectRow.path, paths))
+    if person_id is None:
+        return query
+    mine, theirs, part = another(RollEntry, "mine"), another(RollEntry, "theirs"), another(Proposal, "part")
+    household = (
+        select(theirs.person_id)
+        .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))
+        .where(mine.person_id == person_id, mine.household != "")
+        .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
+    )
+    parts = select(part.id, part.merged_into_id)
+    written = parts.where(part.author_id.in_(household.union(select(literal(person_id)))))
+    own = written.cte("own", recursive=True)
+    own = own.union(parts.where(part.id == own.c.merged_into_id))
+    return query.where(Proposal.id.not_in(select(own.c.id)), Proposal.entered_by.is_distinct_from(person_id))
 
 
 def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:

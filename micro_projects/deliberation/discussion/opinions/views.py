@@ -19,6 +19,7 @@ from micro_projects.deliberation.discussion.opinions.actions import Given
 from micro_projects.deliberation.discussion.opinions.forms import FORMS, QuotationForm
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
+from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
@@ -176,6 +177,7 @@ def _office_page(act_name: str, template: str, code: str, form: Any, extra: Any,
     p = sheet.proposal
     require(may(me(), act_name, p.place_id, p.path), NOT_ALLOWED)
     require(sheet.version is not None, proposal_rules.NO_PROPOSAL)
+    require(not condition_queries.interested(p, me().id), proposal_rules.OWN_INTEREST)
     shows(p.version)
     return render_template(
         template,
