@@ -11,6 +11,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.viewpoints import actions, queries, rules
 from micro_projects.deliberation.viewpoints.blueprint import bp
 from micro_projects.deliberation.viewpoints.forms import CounterForm, StatementForm
+from micro_projects.deliberation.viewpoints.models import Statement
 from micro_projects.deliberation.viewpoints.rules import Heard
 from micro_projects.deliberation.viewpoints.views import listed, standing
 from micro_projects.kernel.refusal import require
@@ -39,14 +40,14 @@ def answering(code: str) -> Any:
     waiting = [s for s in statements if s.id not in mine.answered]
     heard = [Heard(s.number, s.agree, s.disagree, s.passed) for s in waiting]
     following = rules.next_statement(heard, skipped)
-    number = wanted or (following.number if following else None)
+    by_number: dict[int | None, Statement] = {s.number: s for s in statements}
     written = queries.written_by(c.id, me().id)
     return render_template(
         "deliberation/viewpoints/answer.html",
         sheet=sheet,
         c=c,
         state=standing(c, now()),
-        statement=next((s for s in statements if s.number == number), None),
+        statement=by_number.get(wanted) or by_number.get(following.number if following else None),
         skipped=skipped,
         done=len(statements) - len(waiting),
         total=len(statements),

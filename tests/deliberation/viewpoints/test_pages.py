@@ -49,6 +49,9 @@ def test_opened_answered_added_to(talk: Talk, client: Client) -> None:
     assert first.text.count('name="answer"') == 3
     assert ">种</h1>" in first.text
     assert ">不种</h1>" in client.get(f"{here}/answer?skip=1").text
+    assert (
+        ">种</h1>" in client.get(f"{here}/answer?statement=9").text
+    )  # none to be seen, as when it is hidden
     assert client.post(f"{here}/answer", data={"statement": "1", "answer": "love"}).status_code == 422
     after = client.post(f"{here}/answer", data={"statement": "1", "answer": "agree", "skip": "2"})
     assert after.status_code == 303
