@@ -34,8 +34,9 @@ SIGNED = N_(
 
 
 def award_stands(project: Project, now: datetime) -> None:
-    """E1 let go: the contract is awaited."""
+    """E1 let go: the contract is awaited, anew where an earlier release went on waiting through a correction."""
     days = pack_of(project).contract_days
+    waiting.meet(project, "contract", now)
     waiting.begin(project, "contract", "officer", now, due=places.due_after(now, days))
     award = queries.award(project.id)
     if award is not None:

@@ -152,6 +152,7 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     if outcome == "fact":
         quoted = queries.quotations(invitation.id)
         ties = note_ties(project, invitation, [firm for _, firm in quoted], now)
+        waiting.meet(project, "contract", now)
         _post_award(by, project, made, quoted, ties, now, notice)
         return
     if outcome == "procedure":

@@ -16,7 +16,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.firms import queries as firms
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import queries, waiting
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
@@ -173,3 +173,20 @@ def test_an_award_does_not_fall_from_under_its_contract(works: Works, pages: Pro
         calls("objection_upheld", "project", works.project.id, first, "substance", works.as_("officer2"), now)
     assert queries.award(works.project.id) is not None
     assert "award" not in pages.waits()
+
+
+@pytest.mark.parametrize("waited", [False, True])
+def test_the_contract_is_signed_once_a_notice_corrected_late_lets_go(
+    works: Works, pages: ProjectPages, waited: bool
+) -> None:
+    """An earlier release `waited` for the contract all the while."""
+    works.born().registered().procuring().quoted().awarded()
+    people = Objecting(works)
+    people.decides(people.takes_up(people.letter(newest(works.project, "E1"), "procedure")), "fact")
+    assert pages.waits() == []
+    if waited:
+        with act() as now:
+            waiting.begin(works.project, "contract", "officer", now)
+    works.pass_days(14)
+    assert pages.waits() == ["contract"]
+    pages.press("officer", "/contract")
