@@ -15,11 +15,13 @@ from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import (
     AdvanceOwed,
+    BidderTie,
     Contract,
     Contractor,
     Mending,
     Milestone,
     PaymentRequest,
+    Procurement,
     Project,
     Reversal,
     Wait,
@@ -159,3 +161,14 @@ def has_claim(project: Project, person_id: int, today: date, now: datetime | Non
 def had_a_hand(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:
     """Whether somebody said that the payment came back, paid it or was paid: another one decides."""
     return person_id in (made.proposed_by, request.released_by, request.requested_by)
+
+
+def is_tied(person_id: int, contract: Contract) -> bool:
+    """Whether somebody was found tied to a contract's firm in its project."""
+    query = select(BidderTie.id).join(Procurement, Procurement.id == BidderTie.procurement_id)
+    query = query.where(
+        Procurement.project_id == contract.project_id,
+        BidderTie.contractor_id == contract.contractor_id,
+        BidderTie.person_id == person_id,
+    )
+    return db.session.scalar(query.limit(1)) is not None

@@ -13,9 +13,11 @@ from makers.warranty import firm
 from micro_projects.community.people import actions as people_actions
 from micro_projects.execution import desk_queries
 from micro_projects.execution.acceptance import impression_actions
+from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.models import BidderTie
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
 
@@ -149,3 +151,17 @@ def test_nor_finds_on_the_desk_what_would_be_refused(works: Works) -> None:
     assert (desk("worker1"), desk("worker2")) == ({"start", "verify_payment"}, {"start"})
     works.executing().verified(1, 2).asked_to_accept().looked_at()
     assert (desk("officer"), desk("officer2")) == ({"accept"}, set())
+
+
+def test_nor_pays_it_once_it_was_replaced(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1)
+    tied(works, "worker2")
+    works.replaced().requested("advance", 1_200)
+    request = queries.payment(works.project.id, 1)
+    with pytest.raises(Refused, match="has_interest"), act() as now:
+        payment_actions.verify_payment(works.as_("worker2"), works.project, request, now)
+    tied(works, "finance")
+    with act() as now:
+        payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
+    with pytest.raises(Refused, match="has_interest"), act() as now:
+        payment_actions.release_payment(works.as_("finance"), works.project, request, now)
