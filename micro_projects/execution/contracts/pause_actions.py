@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from micro_projects.community.journal.actions import move
-from micro_projects.execution.project import queries, refusals, waiting
+from micro_projects.execution.project import parties, queries, refusals, waiting
 from micro_projects.execution.project.disclosing import disclose, on
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Pause, Project
@@ -25,6 +25,7 @@ RESUMED = N_(
 def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime) -> Pause:
     """The officer stops the work. While it stands still, nothing is asked of the contractor."""
     permit(by, "project.suspend", project.place_id, project.path)
+    parties.require_apart(by, project)  # the days it stands still are the firm's
     require(reason.strip(), refusals.REASON_NEEDED)
     require(until > now.astimezone(ZONE).date(), refusals.RESUMES_TOO_SOON)
     made = Pause(

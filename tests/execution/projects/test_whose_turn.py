@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import timedelta
 
 import pytest
 
@@ -151,6 +152,14 @@ def test_nor_finds_on_the_desk_what_would_be_refused(works: Works) -> None:
     assert (desk("worker1"), desk("worker2")) == ({"start", "verify_payment"}, {"start"})
     works.executing().verified(1, 2).asked_to_accept().looked_at()
     assert (desk("officer"), desk("officer2")) == ({"accept"}, set())
+
+
+def test_nor_gives_it_days_by_a_pause(works: Works, pages: ProjectPages) -> None:
+    tied(works.to_execution(), "officer2")
+    said = {"reason": "连日下雨", "until_on": (works.today() + timedelta(days=9)).isoformat()}
+    assert "有利害关系" in pages.press("officer2", "/suspend", 403, **said)
+    pages.press("officer", "/suspend", **said)
+    pages.press("officer2", "/resume", reason="雨停了")
 
 
 def test_nor_pays_it_once_it_was_replaced(works: Works, pages: ProjectPages) -> None:
