@@ -7,12 +7,17 @@ from datetime import date, datetime, timedelta
 
 from sqlalchemy import select, update
 
+from micro_projects.community.letters import actions as inbox
+from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import queries, rules
+from micro_projects.execution.project.letters import ALL_APART, url
 from micro_projects.execution.project.models import Project, Wait
 from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import midnight
+from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
 
 LIMITS = {
@@ -33,6 +38,9 @@ OF_RUNNING = ("award", "vary_council", "vary_officer")
 """What an objection or a motion begins, and nobody can do in a terminated project."""
 WORK = ("deliver", "request_acceptance")
 """What the contractor is to do by the contract's dates."""
+OF_OFFICES = "contract verify vary_officer replace_finance verify_payment release_payment accept".split()
+APART = (*OF_OFFICES, "inspect", "cosign", "reinspect", "answer_account", "decide_account")
+"""What is refused to whoever has an interest (`parties.require_apart`)."""
 
 
 def end_of(day: date) -> datetime:
@@ -67,6 +75,18 @@ def begin(
         )
     )
     db.session.flush()
+    ask_for_another(project, what, holder, now)
+
+
+def ask_for_another(project: Project, what: str, holder: str, now: datetime) -> None:
+    """Where a whole office stands aside, the step is on no desk: they, the officers and the administrator hear it."""
+    if what not in OF_OFFICES:
+        return
+    held = people.holders(project.path, now, (holder, "officer", "admin"))
+    office = {one.person_id for one in held if one.role == holder}
+    if office and office <= calls("interested", "project", project.id):
+        words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
+        inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)
 
 
 def is_open(project: Project, what: str, ref_id: int = 0) -> bool:

@@ -12,6 +12,8 @@ from makers.projects import SUPERVISOR, Works
 from makers.visits import Visits
 from makers.warranty import firm
 from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import Account
 from micro_projects.execution import desk_queries
 from micro_projects.execution.acceptance import impression_actions
 from micro_projects.execution.payments import actions as payment_actions
@@ -174,3 +176,15 @@ def test_nor_pays_it_once_it_was_replaced(works: Works, pages: ProjectPages) -> 
         payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
     with pytest.raises(Refused, match="has_interest"), act() as now:
         payment_actions.release_payment(works.as_("finance"), works.project, request, now)
+
+
+@pytest.mark.each_database
+def test_where_a_whole_office_stands_aside_another_is_asked_for(works: Works, pages: ProjectPages) -> None:
+    tied(works.to_execution(), "worker2")
+    works.verified(1)
+    assert "再登记一位" not in pages.letters("admin")
+    for one in people_queries.holders(works.project.path, works.now, ("worker",)):
+        tied(works, db.session.scalars(db.select(Account.login).filter_by(person_id=one.person_id)).one())
+    works.delivered(2).inspected(2)
+    for login in ("worker1", "officer", "admin"):
+        assert "社区工作者都是提案人或与承接单位有关联" in pages.letters(login)
