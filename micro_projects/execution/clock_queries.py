@@ -10,6 +10,8 @@ from sqlalchemy import Select, Text, cast, exists, or_, select
 
 from micro_projects.community.journal.models import DueWork
 from micro_projects.community.journal.waiting import Day, Moment
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.ending.retention_queries import ASKED_WITHIN
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.months import months_over
@@ -87,3 +89,14 @@ def overdue(now: datetime) -> Sequence[tuple[int, datetime]]:
     )
     rows = db.session.execute(query.order_by(Wait.due_at, Wait.id))
     return [(row[0], row[1]) for row in rows if row[1] is not None]
+
+
+def objections_to(project_id: int, kind: str) -> Sequence[Objection]:
+    """To a project's notices of a kind, open or not."""
+    query = (
+        select(Objection)
+        .join(Notice, Notice.id == Objection.notice_id)
+        .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
+        .where(NoticeSubject.subject_id == project_id, Notice.kind == kind)
+    )
+    return db.session.scalars(query).all()

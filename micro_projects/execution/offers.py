@@ -50,6 +50,15 @@ class Seen:
     """Whether the reader's firm may ask for money though it is not the contractor now."""
     quoted: bool = False
     """Whether the reader's firm has a sealed quotation."""
+    objected: frozenset[int] = frozenset()
+    """Notices with an open objection."""
+
+    def gate(self, kind: str, now: datetime, running: str) -> tuple[str, ...]:
+        """What blocks the step behind a notice: that it is `running`, or an objection."""
+        if not self.released(kind, now):
+            return (running,)
+        held = any(one.kind == kind and one.id in self.objected for one in self.notices)
+        return (_("还有异议没有了结。"),) if held else ()
 
     def released(self, kind: str, now: datetime) -> bool:
         """Whether the newest notice of a kind is past its period."""
@@ -295,8 +304,8 @@ def _finance(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         if one.state == "verified"
     ]
     if whole.project.state == "settling":
-        blocked = (_("还有%(n)d笔请款没有办完。", n=len(seen.payments)),) if seen.payments else ()
-        blocked = blocked if seen.released("E3", now) else (_("验收公示还没有结束。"),)
+        paying = (_("还有%(n)d笔请款没有办完。", n=len(seen.payments)),) if seen.payments else ()
+        blocked = seen.gate("E3", now, _("验收公示还没有结束。")) or paying
         made.append(Offer(_("办理决算"), _at(seen, "settle"), blocked))
     ending = whole.termination
     if ending and ending.contract_id and ending.closed_at is None:

@@ -52,6 +52,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         and "contractor" in actor.roles
         and payment_queries.has_claim(project, actor.id, today, now),
         procurement_queries.of_bidder(actor, whole.procurement) is not None,
+        frozenset(one.notice_id for one in held.objections),
     )
     milestones = [line.milestone for line in lines]
     done = rules.progress([(m.weight, m.state) for m in milestones])

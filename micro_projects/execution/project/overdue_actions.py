@@ -7,7 +7,11 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
+from micro_projects.community.places import queries as places
+from micro_projects.disclosure.objections.rules import OPEN
+from micro_projects.execution import clock_queries
 from micro_projects.execution.project import parties, queries, rules, waiting
+from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import OVERDUE, STILL_YOURS, url
 from micro_projects.execution.project.models import (
@@ -19,6 +23,7 @@ from micro_projects.execution.project.models import (
     Wait,
 )
 from micro_projects.execution.settlement import claims
+from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -41,6 +46,8 @@ ABOVE = {
 """Whom an overdue step is told to."""
 OFFICES = {"council": ("moderator",)}
 """Who is spoken to where the holder is not one role: whoever convenes the council."""
+BEHIND = {"contract": ("E1", "contract_days"), "settle": ("E3", "settle_days")}
+"""Steps that a letter found late still holds: behind which notice, and the rule pack's days for them."""
 
 
 def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
@@ -50,6 +57,9 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
         return
     if wait.what in waiting.ASKS:
         _leave_open(by, project, wait, now)
+        return
+    if (later := _limit_once_free(project, wait, now)) and later > now:
+        wait.due_at = later
         return
     wait.overdue_at = now
     db.session.flush()
@@ -66,6 +76,22 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     words = say(LATE, code=project.code, title=project.title, what=what, holder=holder, due=wait.due_at)
     facts = {"due_at": wait.due_at.isoformat(), "holder": held_by, "what": wait.what}
     disclose(project, "overdue", words, now, facts)
+
+
+def _limit_once_free(project: Project, wait: Wait, now: datetime) -> datetime | None:
+    """Whom an objection or a disputed account kept from their step has the whole time from when that ended."""
+    if wait.what not in BEHIND:
+        return None
+    kind, days = BEHIND[wait.what]
+    ends = [
+        now if one.state in OPEN else one.state_since for one in clock_queries.objections_to(project.id, kind)
+    ]
+    draft = settlement_queries.draft(project.id) if wait.what == "settle" else None
+    if draft is not None and draft.state in ("disputed", "insisted"):
+        ends.append(now)
+    elif draft is not None and draft.answered_by is not None:
+        ends.append(draft.due_at if draft.state == "answered" else draft.state_since)
+    return places.due_after(max(ends), getattr(pack_of(project), days)) if ends else None
 
 
 def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:

@@ -21,6 +21,7 @@ from micro_projects.execution.firms import records
 from micro_projects.execution.funds import checks as ledger_checks
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.project import queries
+from micro_projects.execution.project.models import Wait
 from micro_projects.execution.settlement import reply_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -151,3 +152,25 @@ def test_nobody_is_to_be_drawn_for_a_project_terminated_meanwhile(works: Works, 
     assert "项目已经终止，不再评价" in page
     assert "等公开号码" not in page
     assert "/evaluation" not in pages.opens("").html
+
+
+@pytest.mark.each_database
+def test_nor_while_an_objection_holds_the_account(works: Works, pages: ProjectPages) -> None:
+    def settling() -> Wait:
+        (wait,) = queries.waits(works.project.id)
+        return wait
+
+    drafted(works)
+    pages.press("contractor1", "/account/agree")
+    works.pass_days((settling().due_at - works.now).days - 1)
+    people = Objecting(works)
+    at = people.takes_up(people.letter(newest(works.project, "E3"), "procedure"))
+    works.pass_days(3)
+    assert settling().overdue_at is None
+    assert "还不能办：还有异议没有了结" in pages.read("finance")
+    people.decides(at, "rejected")
+    works.pass_days(14)
+    assert settling().overdue_at is None
+    assert "还不能办" not in pages.read("finance")
+    works.pass_days(45)
+    assert settling().overdue_at is not None

@@ -188,3 +188,15 @@ def test_where_a_whole_office_stands_aside_another_is_asked_for(works: Works, pa
     works.delivered(2).inspected(2)
     for login in ("worker1", "officer", "admin"):
         assert "社区工作者都是提案人或与承接单位有关联" in pages.letters(login)
+
+
+def test_finance_is_not_late_while_the_account_is_disputed(works: Works, pages: ProjectPages) -> None:
+    def is_late() -> bool:
+        return any(wait.what == "settle" and wait.overdue_at for wait in queries.waits(works.project.id))
+
+    disputed(works, pages)
+    works.pass_days(40)
+    assert not is_late()
+    pages.press("officer", "/account/answer", work="没有少算")
+    works.pass_days(90)
+    assert is_late()
