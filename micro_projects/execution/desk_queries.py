@@ -26,9 +26,8 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
+from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import (
-    Award,
-    BidderTie,
     Contract,
     Contractor,
     Mending,
@@ -40,6 +39,7 @@ from micro_projects.execution.project.models import (
     SettlementDraft,
     Wait,
 )
+from micro_projects.execution.project.waiting import APART
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -47,9 +47,6 @@ from micro_projects.kernel.desk import MOST
 from micro_projects.statements import built_once, in_or_below, starts_with
 
 OFFICES = frozenset({"worker", "officer", "finance"})
-APART = """contract inspect verify vary_officer replace_finance verify_payment release_payment
-cosign reinspect accept answer_account decide_account""".split()
-"""What is refused to whoever has an interest (`parties.require_apart`)."""
 
 
 class Row(NamedTuple):
@@ -99,7 +96,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
             or_(Wait.what != "request_acceptance", ~unfinished),
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
             or_(Wait.what != "decide_account", ~_took_part(actor.id)),
-            or_(Wait.what.not_in(APART), ~_has_interest(actor.id)),
+            or_(Wait.what.not_in(APART), ~has_interest(actor.id)),
         )
     )
     if "finance" not in actor.roles:
@@ -149,19 +146,6 @@ def _took_part(person_id: int) -> ColumnElement[bool]:
         JournalEntry.subject_kind == "project",
     )
     return or_(answered, did)
-
-
-def _has_interest(person_id: int) -> ColumnElement[bool]:
-    """Whether somebody proposed the project, or was found tied to its firm."""
-    tied = exists().where(
-        Award.project_id == Wait.project_id,
-        Award.cancelled_at.is_(None),
-        Procurement.project_id == Wait.project_id,
-        BidderTie.procurement_id == Procurement.id,
-        BidderTie.contractor_id == Award.contractor_id,
-        BidderTie.person_id == person_id,
-    )
-    return or_(Project.author_id == person_id, tied)
 
 
 def _of_firm(person_id: int) -> ColumnElement[bool]:

@@ -33,6 +33,8 @@ class Offer:
     blocked: tuple[str, ...] = ()
     optional: bool = False
     """Nobody waits for it: open to the reader should it be needed."""
+    apart: bool = False
+    """Refused to whoever has an interest in the project."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +82,8 @@ def offers(seen: Seen, by: Actor | None, now: datetime) -> list[Offer]:
         found += rule(seen, by, now, can)
     known: dict[str, Offer] = {}
     for offer in found:
-        known.setdefault(offer.url, offer)
+        if not (offer.apart and seen.whole.stands_aside):
+            known.setdefault(offer.url, offer)
     return list(known.values())
 
 
@@ -108,8 +111,8 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "funded":
         made.append(Offer(_("邀请报价"), _at(seen, "procure")))
     if state == "procuring" and whole.award:
-        over = seen.released("E1", now)
-        made.append(Offer(_("签订合同"), _at(seen, "contract"), () if over else (_("中选公示还没有结束。"),)))
+        held = seen.gate("E1", now, _("中选公示还没有结束。"))
+        made.append(Offer(_("签订合同"), _at(seen, "contract"), held, apart=True))
     elif state == "procuring":
         changing = (_("内容或金额正在调整。"),) if seen.variation else ()
         made.append(
@@ -124,7 +127,7 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     variation = seen.variation
     if variation and variation.state != "noticed" and state != "terminated":
         blocked = (_("要先由议事会表决。"),) if variation.waits_for_council else ()
-        made.append(Offer(_("确认变更"), _at(seen, "decide_variation"), blocked))
+        made.append(Offer(_("确认变更"), _at(seen, "decide_variation"), blocked, apart=True))
     ending = whole.termination
     if ending and ending.closed_at is None and ending.contract_id is None:
         blocked = () if ending.carried else (_("要先由议事会表决。"),)
@@ -141,12 +144,12 @@ def _to_accept(seen: Seen) -> Offer:
     blocked = [] if acceptance and acceptance.cosigned_at else [_("监督员还没有会签。")]
     if ending and ending.closed_at is None:
         blocked.append(_("已有一项终止提议正在办理。"))
-    return Offer(_("确认验收"), _at(seen, "accept"), tuple(blocked[:1]))
+    return Offer(_("确认验收"), _at(seen, "accept"), tuple(blocked[:1]), apart=True)
 
 
 def _to_stop(seen: Seen) -> list[Offer]:
     """While work is done: a pause, and another firm unless an end is proposed already."""
-    return [Offer(_("暂停实施"), _at(seen, "suspend"), optional=True), *_to_replace(seen)]
+    return [Offer(_("暂停实施"), _at(seen, "suspend"), optional=True, apart=True), *_to_replace(seen)]
 
 
 def _to_replace(seen: Seen) -> list[Offer]:
@@ -219,7 +222,7 @@ def _not_chosen(seen: Seen, now: datetime) -> list[Offer]:
 
 def _supervisor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     project = seen.whole.project
-    if not can("project.inspect") or by.id not in parties.supervisors(project):
+    if seen.whole.stands_aside or not can("project.inspect") or by.id not in parties.supervisors(project):
         return []
     made = [
         Offer(
@@ -257,7 +260,7 @@ def _to_confirm(seen: Seen, by: Actor, can: Can) -> list[Offer]:
 
 def _to_verify(seen: Seen) -> list[Offer]:
     return [
-        Offer(_("核对第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number))
+        Offer(_("核对第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number), apart=True)
         for one in seen.payments
         if one.state == "requested"
     ]
@@ -271,6 +274,7 @@ def _worker(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         Offer(
             _("核实节点“%(title)s”", title=line.milestone.title),
             _at(seen, "verify", number=line.milestone.number),
+            apart=True,
         )
         for line in seen.milestones
         if line.milestone.state == "inspected"
@@ -299,7 +303,7 @@ def _finance(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         return []
     whole = seen.whole
     made = [
-        Offer(_("拨付第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number))
+        Offer(_("拨付第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number), apart=True)
         for one in seen.payments
         if one.state == "verified"
     ]
@@ -311,7 +315,7 @@ def _finance(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if ending and ending.contract_id and ending.closed_at is None:
         hearing = ending.heard_at is None and ending.hear_until and now < ending.hear_until
         blocked = (_("承接单位还可以说明情况。"),) if hearing else ()
-        made.append(Offer(_("决定要不要更换承接单位"), _at(seen, "replace"), blocked))
+        made.append(Offer(_("决定要不要更换承接单位"), _at(seen, "replace"), blocked, apart=True))
     if whole.owed or (ending and ending.reclaim and ending.reclaimed_at is None):
         made.append(Offer(_("登记收回的预付款"), _at(seen, "record_reclaim")))
     return made + _to_confirm(seen, by, can)

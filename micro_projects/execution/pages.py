@@ -37,9 +37,9 @@ FEW = 5
 
 def project_page(code: str, now: datetime) -> dict[str, Any]:
     """All that the page shows: seven statements, and oversight's one."""
-    whole = page_queries.whole(code)
-    project, contract = whole.project, whole.contract
     actor, today = me_or_none(), now.astimezone(ZONE).date()
+    whole = page_queries.whole(code, actor.id if actor else 0)
+    project, contract = whole.project, whole.contract
     held = objection_holds.of_subject(project.id)
     lines = list(page_queries.milestones(contract.id if contract else None))
     seen = Seen(

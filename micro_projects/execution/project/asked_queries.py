@@ -39,7 +39,7 @@ from micro_projects.execution.project.waiting import ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import ProposalVersion
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 from micro_projects.voting.rounds.models import RoundProject
 
 
@@ -78,6 +78,20 @@ def _interested(project_id: int) -> CompoundSelect[int]:
         )
     )
     return union(author, firms, signed, mends, tied)
+
+
+def has_interest(person_id: int) -> ColumnElement[bool]:
+    """Whether somebody proposed the project of a row, or was found tied to its firm."""
+    won, invited = another(Award, "won"), another(Procurement, "invited")
+    tied = exists().where(
+        won.project_id == Project.id,
+        won.cancelled_at.is_(None),
+        invited.project_id == Project.id,
+        BidderTie.procurement_id == invited.id,
+        BidderTie.contractor_id == won.contractor_id,
+        BidderTie.person_id == person_id,
+    )
+    return or_(Project.author_id == person_id, tied)
 
 
 def firms(project_id: int) -> set[str]:

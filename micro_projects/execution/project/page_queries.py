@@ -18,6 +18,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.queries import contributed
+from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import (
     Acceptance,
     AdvanceOwed,
@@ -76,6 +77,10 @@ class Whole:
     """What variations added."""
     frozen: bool
     """Whether a court or an audit stopped its money."""
+    result: Evaluation | None = None
+    """The newest evaluation that is counted."""
+    stands_aside: bool = False
+    """Whether the reader has an interest in it."""
 
     @property
     def held(self) -> dict[str, Money]:
@@ -108,11 +113,11 @@ class Whole:
         return self.had - self.balances["committed"] - self.contracted_now
 
 
-def _newest(model: Any, key: str = "id") -> Any:
+def _newest(model: Any, key: str = "id", having: str = "") -> Any:
     other = aliased(model)
     return (
         select(func.max(getattr(other, key)))
-        .where(other.project_id == Project.id)
+        .where(other.project_id == Project.id, *([getattr(other, having).is_not(None)] if having else []))
         .correlate(Project)
         .scalar_subquery()
     )
@@ -148,18 +153,19 @@ def _supplements() -> Any:
 KINDS = ("committed", "contracted", "retention", "paid")
 
 
-def whole(code: str) -> Whole:
+def whole(code: str, reader_id: int = 0) -> Whole:
     """Everything a project's page needs of single things; refused (404) when there is no such project."""
-    row: Any = found(db.session.execute(*_whole(code)).first(), NO_PROJECT)
+    row: Any = found(db.session.execute(*_whole(code, reader_id)).first(), NO_PROJECT)
     balances = {kind: _money(value) for kind, value in zip(KINDS, row[14:], strict=False)}
     singles: dict[str, Any] = dict(zip([f.name for f in fields(Whole)], row[:14], strict=False))
     sums: dict[str, Any] = {n: _money(getattr(row, n)) for n in ("contributed", "owed", "supplements")}
+    singles |= {"result": row.result, "stands_aside": bool(row.stands_aside)}
     return Whole(**singles, **sums, balances=balances, frozen=bool(row.frozen))
 
 
 @built_once
-def _whole(code: str) -> Select[*tuple[Any, ...]]:
-    before, after = aliased(File), aliased(File)
+def _whole(code: str, reader_id: int) -> Select[*tuple[Any, ...]]:
+    before, after, result = aliased(File), aliased(File), aliased(Evaluation, name="result")
     return (
         select(
             Project,
@@ -181,6 +187,8 @@ def _whole(code: str) -> Select[*tuple[Any, ...]]:
             _owed().label("owed"),
             _supplements().label("supplements"),
             frozen(Project.id, SubjectRow.cycle_id).label("frozen"),
+            result,
+            has_interest(reader_id).label("stands_aside"),
         )
         .select_from(Project)
         .join(SubjectRow, SubjectRow.id == Project.id)
@@ -194,6 +202,7 @@ def _whole(code: str) -> Select[*tuple[Any, ...]]:
         .outerjoin(after, after.id == Acceptance.after_file_id)
         .outerjoin(Settlement, Settlement.project_id == Project.id)
         .outerjoin(Evaluation, Evaluation.id == _newest(Evaluation))
+        .outerjoin(result, result.id == _newest(Evaluation, having="closed_at"))
         .outerjoin(Termination, Termination.id == _newest(Termination))
         .outerjoin(Procurement, Procurement.id == _newest(Procurement))
         .outerjoin(Pause, (Pause.project_id == Project.id) & Pause.resumed_at.is_(None))

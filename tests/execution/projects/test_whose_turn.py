@@ -156,6 +156,25 @@ def test_nor_finds_on_the_desk_what_would_be_refused(works: Works) -> None:
     assert (desk("officer"), desk("officer2")) == ({"accept"}, set())
 
 
+def test_nor_on_the_projects_page(works: Works, pages: ProjectPages) -> None:
+    def offered(login: str, *tails: str) -> list[bool]:
+        page = pages.opens(login).html
+        return [f'href="/projects/{works.code}{tail}"' in page for tail in tails]
+
+    works.born().registered().procuring().quoted().awarded()
+    for login in ("officer2", "worker2"):
+        tied(works, login)
+    assert offered("officer", "/contract") + offered("officer2", "/contract") == [True, False]
+    works.contracted().requested("advance", 4_000)
+    assert offered("worker1", "/start", "/payments/1") == [True, True]
+    assert offered("worker2", "/start", "/payments/1") == [True, False]
+    works.executing().delivered(1)
+    assert offered("officer", "/suspend") + offered("officer2", "/suspend") == [True, False]
+    assert "查验节点“第1步”</a>" in pages.opens(SUPERVISOR).html
+    tied(works, SUPERVISOR)
+    assert "查验节点“第1步”</a>" not in pages.opens(SUPERVISOR).html
+
+
 def test_nor_gives_it_days_by_a_pause(works: Works, pages: ProjectPages) -> None:
     tied(works.to_execution(), "officer2")
     said = {"reason": "连日下雨", "until_on": (works.today() + timedelta(days=9)).isoformat()}

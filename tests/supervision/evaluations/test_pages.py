@@ -157,3 +157,14 @@ def test_a_number_typed_with_a_chinese_keyboard_finds_its_resident(works: Works)
     wide = "".join(chr(ord(digit) + 0xFEE0) for digit in phone or "")
     worker = Visits(works.app, works.clock).browser("worker1")
     assert worker.post(at, data={"who": wide, "solved": "yes", "satisfaction": "5"}).status_code == 303
+
+
+@pytest.mark.each_database
+def test_the_first_result_stays_on_the_projects_page_during_the_second_asking(
+    works: Works, client: Client
+) -> None:
+    works.evaluating().answered(10).pass_days(316)
+    works.evaluating()
+    assert "10人回答，平均满意度4.0分" in text(client, f"/projects/{works.code}")
+    works.answered(11).pass_days(16)
+    assert "11人回答，平均满意度4.0分" in text(client, f"/projects/{works.code}")
