@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from io import BytesIO
 
 import pytest
+from execution.projects.test_whose_turn import tied
 
 from makers.oversight import Watched
 from makers.pictures import picture
@@ -228,3 +229,12 @@ def test_the_database_keeps_what_came_from_phones(watched: Watched, client, stat
     assert send(client, f"/supervise/{watched.code}/visit", entry(watched)).status_code == 200
     with pytest.raises(Exception, match=r"refused|(?i:unique)"), act():
         db.session.execute(db.text(statement))
+
+
+@pytest.mark.each_database
+def test_who_is_tied_to_the_firm_is_not_sent_to_inspect(watched: Watched, client) -> None:
+    watched.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
+    first, second = watched.seated()
+    tied(watched, first)
+    assert "查验节点" not in text(signed_in(client, first).get("/supervise"))
+    assert "查验节点" in text(signed_in(client, second).get("/supervise"))

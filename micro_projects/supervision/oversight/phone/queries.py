@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import Select, and_, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import Milestone, MilestoneCheck, Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
@@ -108,12 +109,14 @@ class Turn(NamedTuple):
     evidence: str | None
 
 
-def turns(project_ids: Sequence[int]) -> Sequence[Turn]:
-    """What these projects wait for from their supervisors, most urgent first."""
+def turns(project_ids: Sequence[int], person_id: int = 0) -> Sequence[Turn]:
+    """What these projects wait for from their supervisors, most urgent first; nothing where somebody stands aside."""
     query = (
         select(Wait.project_id, Wait.what, Wait.title, Wait.due_at, Milestone.number, Milestone.evidence)
+        .join(Project, Project.id == Wait.project_id)
         .outerjoin(Milestone, (Milestone.id == Wait.ref_id) & (Wait.what == "inspect"))
         .where(Wait.project_id.in_(project_ids), Wait.holder == "supervisor", Wait.met_at.is_(None))
+        .where(~has_interest(person_id))
         .order_by(Wait.due_at, Wait.id)
     )
     return [Turn(*row) for row in db.session.execute(query)]

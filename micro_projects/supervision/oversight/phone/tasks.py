@@ -38,7 +38,7 @@ class Task(NamedTuple):
 def today(person_id: int, projects: Sequence[Own]) -> list[Task]:
     """All of it: two statements."""
     serving = {one.seat.project_id: one for one in projects if one.seat.state == "serving"}
-    found = [*_turns(serving), *_reviews(person_id)]
+    found = [*_turns(person_id, serving), *_reviews(person_id)]
     found += [_visit(one) for one in serving.values() if one.project_state in REPORTED]
     found += [_report(one) for one in projects if one.seat.asked_at is not None]
     return in_order(found)
@@ -50,10 +50,10 @@ def in_order(found: Sequence[Task]) -> list[Task]:
     return [found[n] for _soft, _due, n in sorted(dated)] + [task for task in found if task.due_at is None]
 
 
-def _turns(serving: Mapping[int, Own]) -> list[Task]:
+def _turns(person_id: int, serving: Mapping[int, Own]) -> list[Task]:
     if not serving:
         return []
-    return [_turn(serving[turn.project_id], turn) for turn in phone_queries.turns(list(serving))]
+    return [_turn(serving[turn.project_id], turn) for turn in phone_queries.turns(list(serving), person_id)]
 
 
 def _turn(about: Own, turn: Turn) -> Task:
