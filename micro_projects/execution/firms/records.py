@@ -16,9 +16,10 @@ from micro_projects.execution.project.models import (
     Evaluation,
     Milestone,
     MilestoneCheck,
+    Project,
     Wait,
 )
-from micro_projects.execution.project.waiting import ASKS
+from micro_projects.execution.project.waiting import ASKS, WORK
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
@@ -79,18 +80,25 @@ def _during(at: Any) -> Any:
 
 
 def _steps() -> Select[Any]:
-    """Dated steps that were the firm's; what it left undone and overdue when another took over is one of them."""
+    """Dated steps that were the firm's; of those left undone when its work ended early, the overdue ones."""
     left = (Wait.met_at == Contract.ended_at) & (Wait.due_at < Wait.met_at)
+    dropped = (
+        (Project.state == "terminated")
+        & (Wait.met_at == Project.state_since)
+        & Wait.what.in_((*WORK, "rectify"))
+    )
     return (
         select(func.count())
         .select_from(Wait)
         .join(Contract, Contract.project_id == Wait.project_id)
+        .join(Project, Project.id == Wait.project_id)
         .where(
             Wait.holder == "contractor",
             Wait.what.not_in((*ASKS, "mend")),  # another firm mends
             or_(Wait.what != "reclaim", Wait.ref_id == 0),  # a replaced firm pays back
             Wait.due_at.is_not(None),
             or_(_during(Wait.met_at), left),
+            or_(~dropped, Wait.due_at < Wait.met_at),
         )
     )
 

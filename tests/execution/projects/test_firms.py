@@ -12,6 +12,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections.actions import Said
+from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import records as firm_records
@@ -147,3 +148,13 @@ def test_the_database_keeps_a_suspension(works: Works) -> None:
         sealed=b"x",
         at=f"{works.now:%Y-%m-%d %H:%M:%S.%f}",
     )
+
+
+@pytest.mark.each_database
+def test_what_a_terminated_project_left_undone_was_not_done_in_time(works: Works) -> None:
+    works.to_execution().terminating().pass_days(12)
+    with act() as now:
+        termination_actions.terminate(works.as_("officer"), works.project, now)
+    firm = queries.contractor(credit(1))
+    record = firm_records.records([firm.id])[firm.id]
+    assert (record.steps, record.late) == (2, 1)  # it said its side; the first milestone was overdue
