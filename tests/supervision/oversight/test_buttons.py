@@ -68,3 +68,17 @@ def test_supervisors_resign_until_a_new_lot_is_due(works: Watched, monkeypatch: 
     assert "现在没有在任的居民监督员" in page.text
     assert "项目已经结束" not in page.text
     assert "准备监督员抽签" in visits.sees("worker1", at)
+
+
+def test_who_held_payments_twice_is_not_offered_a_third_hold(works: Watched) -> None:
+    works.drawn()
+    *held, third = (f"/findings/{works.found(text=f'第{n}处').code}" for n in range(3))
+    visits, (first, second) = Visits(works.app, works.clock), works.seated()
+    new = f"/findings/new/project/{works.code}"
+    stale = visits.opens(first, new)
+    for at in held:
+        visits.presses(first, at, "/hold")
+    for login, offered in ((first, False), (second, True)):
+        assert ("/hold" in visits.opens(login, third).html) is offered
+        assert ('name="hold"' in visits.opens(login, new).html) is offered
+    visits.presses(first, stale, works.code, 409, severity="defect", text="第四处", hold="y")

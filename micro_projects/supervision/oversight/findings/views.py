@@ -45,7 +45,13 @@ def _raise_form(about: SubjectRow) -> forms.Raise:
         return forms.Raise(severities=("note", "defect", "serious"), holds=False)
     if who.holds(frozenset({"affairs"}), about.path):
         return forms.Raise(severities=("question", "note", "defect", "serious"), holds=False)
-    return forms.Raise(severities=("note", "defect", "serious"), holds=about.kind == "project")
+    # ticked on an older page, it is refused and not dropped
+    holds = about.kind == "project" and ("hold" in request.form or _has_hold_left(about.id))
+    return forms.Raise(severities=("note", "defect", "serious"), holds=holds)
+
+
+def _has_hold_left(project_id: int) -> bool:
+    return findings.holds_of(me().id, project_id) < rules.HOLDS_EACH
 
 
 def _raise_page(about: SubjectRow, form: forms.Raise, refused: Refused | None = None) -> str:
@@ -105,6 +111,7 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
     review = one.state != "closed" and actions.may_review(who, one, now())
     own = who is not None and who.id == one.raised_by
     serves = who is not None and one.about_kind == "project" and who.id in queries.serving(one.about_id)
+    holds = serves and one.state != "closed" and not (one.unreviewed or rules.hold_ends(one.answers))
     return render_template(
         "supervision/oversight/finding.html",
         finding=one,
@@ -118,7 +125,7 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
         drop_form=_own(form, forms.Drop)
         if review and own and one.state == "raised" and not one.answers
         else None,
-        may_hold=serves and one.state != "closed" and not (one.unreviewed or rules.hold_ends(one.answers)),
+        may_hold=holds and _has_hold_left(one.about_id),
         reviewer=review_queries.turn(one, now()) if one.state == "answered" else "",
         extra=lines(refused),
         now=now(),
