@@ -19,6 +19,8 @@ from micro_projects.extensions import db
 from micro_projects.supervision.evaluations.rules import RATED_FROM
 
 FIRST, AGAIN = 1, 2
+MOST = 200
+"""Lines that the page shows."""
 
 
 class Rate(NamedTuple):
@@ -52,7 +54,7 @@ GROUPS: dict[str, tuple[Any, Any]] = {
 }
 
 
-def rates(by: str, limit: int = 200) -> list[Rate]:
+def rates(by: str, limit: int | None = MOST) -> list[Rate]:
     """The lines of one grouping, most projects first: one statement."""
     key, name = GROUPS[by]
     first, again = Evaluation.number == FIRST, Evaluation.number == AGAIN

@@ -37,14 +37,15 @@ def rates() -> Any:
     """Of how many projects residents say that they solved it, grouped one way."""
     by = request.args.get("by", "")
     by = by if by in BY else "kind"
-    rows = rate_queries.rates(by)
+    rows = rate_queries.rates(by, None)
     if by == "kind":
         rows = [row._replace(name=_(KINDS[row.key])) for row in rows]
     return render_template(
         "supervision/evaluations/rates.html",
         by=by,
         groups=BY,
-        rows=rows,
+        rows=rows[: rate_queries.MOST],
+        is_cut=len(rows) > rate_queries.MOST,
         asked=sum(row.asked for row in rows),
         solved=sum(row.solved for row in rows),
     )

@@ -16,9 +16,10 @@ from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.execution.project import queries as projects
-from micro_projects.extensions import db
+from micro_projects.extensions import Base, db
 from micro_projects.supervision.evaluations import queries, rate_queries
 from support.founded import PASSWORD
+from support.old_rows import old_rows
 from support.statements import counted
 
 if TYPE_CHECKING:
@@ -168,3 +169,24 @@ def test_the_first_result_stays_on_the_projects_page_during_the_second_asking(
     assert "10人回答，平均满意度4.0分" in text(client, f"/projects/{works.code}")
     works.answered(11).pass_days(16)
     assert "11人回答，平均满意度4.0分" in text(client, f"/projects/{works.code}")
+
+
+def test_the_headline_counts_the_projects_of_firms_beyond_the_table(works: Works, client: Client) -> None:
+    works.evaluating().answered(10).pass_days(16)
+    one = works.project.id
+    db.session.rollback()
+    with old_rows(db.engine) as rows:
+        for name, key, own in (
+            ("subject", "id", ("id", "code")),
+            ("project", "id", ("id", "proposal_id")),
+            ("contract", "project_id", ("id", "project_id", "contractor_id", "award_id")),
+            ("evaluation", "project_id", ("id", "project_id")),
+            ("contractor", "", ("id", "person_id", "credit_code")),
+        ):
+            table = Base.metadata.tables[name]
+            row = rows.connection.execute(table.select().where(table.c[key] == one if key else True)).first()
+            copies = [{**row._mapping, **dict.fromkeys(own, n)} for n in range(9_000, 9_200)]
+            rows.connection.execute(table.insert(), copies)
+    page = text(client, "/solved?by=contractor")
+    assert "居民评价过201个项目，其中201个解决了问题" in page
+    assert "只列出项目最多的200行" in page
