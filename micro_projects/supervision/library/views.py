@@ -80,6 +80,7 @@ def _past(code: str, refused: Refused | None = None) -> Any:
         quantity=quantity(one.past.quantity) if one.past.quantity else "",
         each=rules.each(one.past.spent, one.past.quantity),
         writes=may(by, "library.write_lesson", one.past.place_id, one.past.path),
+        signed_in=by is not None,
         copies=by is not None and bool(by.rolls),
         refused=lines(refused),
     )

@@ -136,3 +136,9 @@ def test_the_guidance_repeats_the_number_as_it_was_typed(works: Works, client: C
         actions.write_lesson(works.as_("worker1"), works.project, "先量好", Measure("座椅", "米", 4_000), now)
     typed = {"title": TEXT.title, "wish": f"{TEXT.wish}每张长2.05米。", "kind": "goods"}
     assert "您写了2.05米" in client.get("/c/FT-LH/costs", query_string=typed).get_data(as_text=True)
+
+
+def test_who_is_on_no_roll_is_not_asked_to_sign_in_again(works: Works, client: Client) -> None:
+    assert "登录后照着写" in text(client, f"/library/{works.code}")
+    sign_in(client, "finance")
+    assert "照着写" not in text(client, f"/library/{works.code}")
