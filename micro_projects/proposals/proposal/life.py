@@ -27,7 +27,7 @@ STEPS = {
     "proposal.ballot": N_("列入居民投票"),
     "proposal.select": N_("居民投票入选"),
     "proposal.not_fund": N_("居民投票未入选"),
-    "proposal.void": N_("投票作废，重新投票"),
+    "proposal.void": N_("投票作废，回到待投票"),
     "proposal.approve": N_("审定立项"),
     "proposal.refuse": N_("不予审定"),
     "proposal.ask_district": N_("议事会提请区里复议"),

@@ -246,7 +246,8 @@ def test_nobody_is_asked_to_vote_over_no_money(year: Story, with_district: bool)
     assert (year.round.number, proposals.by_code(c).state) == (1, "not_funded")
     visits = Visits(year.app, year.clock)
     assert visits.sees("", "/log/QH/entries").count("还在等表决的提案本周期办不了") == 1
-    assert "资金池里已经没有钱" in visits.sees("", f"/proposals/{c}")
+    page = visits.sees("", f"/proposals/{c}")
+    assert [words in page for words in ("资金池里已经没有钱", "看项目办得怎么样")] == [True, False]
     assert "会重新投票" not in visits.sees("", f"/rounds/{year.round.code}")
 
 

@@ -142,3 +142,10 @@ def test_who_is_on_no_roll_is_not_asked_to_sign_in_again(works: Works, client: C
     assert "登录后照着写" in text(client, f"/library/{works.code}")
     sign_in(client, "finance")
     assert "照着写" not in text(client, f"/library/{works.code}")
+
+
+def test_work_done_before_its_planned_start_took_no_days_below_zero(works: Works, client: Client) -> None:
+    one = queries.past(works.code).past
+    assert one.in_use_on < one.started_on
+    page = text(client, f"/library/{works.code}")
+    assert [words in page for words in ("从开工到启用", "<dt>启用</dt>")] == [False, True]
