@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from micro_projects.verification.verifying import unsigned
 from micro_projects.verification.verifying.case import Case, Log
 from micro_projects.verification.verifying.checks.consistency import consistency
 from micro_projects.verification.verifying.checks.content import withheld
@@ -57,14 +56,15 @@ def examine(case: Case, progress: Progress) -> Report:
     """Check everything; Unreadable where there is nothing to check."""
     report = Report()
     report.add("files", files(case, progress))
-    case.logs = {log: Log(log) for log in case.record.logs()}
+    in_turn = sorted(case.record.logs(), key=lambda log: (len(log), log))  # QH-10 comes after QH-9
+    case.logs = {log: Log(log) for log in in_turn}
     report.add("signature", read_heads(case))
     report.add("signature", signature(case))
     report.add("root", root(case, progress))
     load(case, report, progress)
     case.doubted = {fault.where for _, fault in report.faults}
     for name, check in CHECKS:
-        report.add(name, unsigned.excused(case, check(case)))
+        report.add(name, check(case))
     for log in case.logs.values():
         if log.head is not None:
             report.logs[log.id] = {

@@ -236,6 +236,15 @@ def test_rotation_signs_with_both(ask: Ask) -> None:
     assert (status, report["checked"]["signature"]) == (0, 2)
 
 
+def test_an_earlier_note_holds_while_a_key_is_replaced_and_after(ask: Ask, tmp_path: Path) -> None:
+    (tmp_path / "note").write_text(story().note(9), encoding="utf-8")
+    for signers, proved in (((SIGNER, OTHER), True), ((OTHER,), False)):
+        bench = story(signers=signers)
+        bench.add("log.key_added", {"key_line": OTHER.line}, "place:QH", "2026-12-02T09:00:00+08:00")
+        status, report = ask(bench.files(), "--at-least", str(tmp_path / "note"))
+        assert (status, ("consistency", "key_unproved") not in found(report, "cannot")) == (0, proved)
+
+
 def test_cosignatures_beside_the_bundle(tmp_path: Path) -> None:
     bench = story()
     path = zipped(bench.files(), tmp_path / "b.zip")

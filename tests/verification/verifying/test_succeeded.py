@@ -1,9 +1,10 @@
-"""Entries that a log never signed: the next log names their leaves; where it does not, that is said."""
+"""Entries that a log never signed: the next log names their leaves; where it does not, that excuses nothing."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from typing import Any
 
 import pytest
 from verification.verifying.bench import SIGNER, Bench, Edit, with_manifest
@@ -14,11 +15,31 @@ from verification.verifying.test_tampered import put
 from micro_projects.kernel.tlog import note
 
 AT = "2026-12-02T09:00:00+08:00"
+Edits = Mapping[tuple[str, int], Edit]
 
 
-def succeeded(
-    *, named: bool, edits: Mapping[tuple[str, int], Edit] | None = None, year: int = 2026, cut: int = 0
-) -> dict[str, bytes]:
+def going_on(
+    before: Bench, name: str = "QH-2", *, leaves: bytes = b"", late: bool = False, **facts: Any
+) -> Bench:
+    """A log that says it goes on from `before`; `late`: not in its first entry."""
+    made, size = Bench(name, (note.Signer(f"example.org/log/{name}", SIGNER.private),)), len(before.entries)
+    said = {"why": "lost_key", "predecessor": before.log, "predecessor_origin": before.signers[0].name}
+    signed = {"signed_size": size, "signed_root": before.tree.root(size).hex(), "held_size": size}
+    if late:
+        made.add("session.called", {}, f"cycle:{CYCLE}", AT)
+    parts = {"leaves": ("application/octet-stream", leaves)} if leaves else None
+    made.add("log.begun", said | signed | facts, "place:QH", AT, parts=parts)
+    return made
+
+
+def together(*benches: Bench) -> dict[str, bytes]:
+    """One bundle of several logs."""
+    files = {path: body for one in benches for path, body in one.files().items() if path.startswith("logs/")}
+    logs = {one.log: {"size": one.tree.size, "root": one.tree.root(one.tree.size).hex()} for one in benches}
+    return with_manifest(files, CYCLE, logs)
+
+
+def succeeded(*, named: bool, edits: Edits | None = None, cut: int = 0, **facts: Any) -> dict[str, bytes]:
     """The story, whose key was lost before its supplement; its final account stands in the next log.
 
     `cut`: so many signed entries are left out too.
@@ -28,24 +49,16 @@ def succeeded(
     signed, held = kinds.index("money.supplement"), kinds.index("notice.E4")
     first = Bench(entries=whole.entries[: signed - cut], told=whole.told[: signed - cut])
     first.attached = {key: body for key, body in whole.attached.items() if key[0] < signed}
-    second = Bench("QH-2", (note.Signer("example.org/log/QH-2", SIGNER.private),))
-    facts = {"log": "QH-2", "predecessor": "QH", "predecessor_origin": SIGNER.name, "held_size": held}
-    facts |= {"signed_size": signed, "signed_root": whole.tree.root(signed).hex()}
-    leaves = {"leaves": ("application/octet-stream", whole.tree.levels[0][32 * signed : 32 * held])}
-    second.add("log.begun", facts, "place:QH", f"{year}{AT[4:]}", parts=leaves if named else None)
+    said = {"signed_size": signed, "signed_root": whole.tree.root(signed).hex(), "held_size": held}
+    leaves = whole.tree.levels[0][32 * signed : 32 * held] if named else b""
+    second = going_on(first, leaves=leaves, **(said | facts))
     account = whole.told[held]
     subject = json.loads(account["entry"])["subject"]
     second.add("notice.E4", json.loads(account["parts"]["facts"]["text"]), subject, AT)
-    files = {
-        path: body for path, body in (first.files() | second.files()).items() if path.startswith("logs/")
-    }
+    files = together(first, second)
     for told in whole.told[signed:held] if named and not cut else ():
         files[f"logs/QH/disclosures/{told['index']}.json"] = json.dumps(told).encode()
-    logs = {
-        bench.log: {"size": len(bench.entries), "root": bench.tree.root(len(bench.entries)).hex()}
-        for bench in (first, second)
-    }
-    return with_manifest(files, CYCLE, logs)
+    return with_manifest(files)
 
 
 def test_entries_that_the_next_log_names_are_checked_like_all_others(ask: Ask) -> None:
@@ -67,21 +80,55 @@ def test_an_older_head_of_the_log_before_is_a_fault(ask: Ask) -> None:
     assert ("consistency", "older") in found(ask(succeeded(named=True, cut=1))[1])
 
 
-def test_what_rests_on_entries_that_no_log_signed_cannot_be_told(ask: Ask) -> None:
-    status, report = ask(succeeded(named=False))
-    assert status == 0
-    assert {("consistency", "unsigned_missing"), ("ledger", "rests_unsigned")} <= found(report, "cannot")
+def test_entries_that_no_log_signed_or_names_are_said_to_be_missing(ask: Ask) -> None:
+    report = ask(succeeded(named=False))[1]
+    assert ("consistency", "unsigned_missing") in found(report, "cannot")
+    assert found(report) == {("ledger", "final_postings")}
 
 
-@pytest.mark.parametrize(
-    ("edits", "year", "wrong"),
-    [
-        ({("notice.E4", 0): put(1, "paid")}, 2026, ("ledger", "sum_other")),
-        ({("objection.settled", 0): put("upheld", "state")}, 2026, ("gate", "held")),
-        ({}, 2024, ("ledger", "final_postings")),
-    ],
-)
-def test_they_excuse_nothing_before_them_in_a_later_cycle_or_wrong_in_itself(
-    ask: Ask, edits: Mapping[tuple[str, int], Edit], year: int, wrong: tuple[str, str]
-) -> None:
-    assert found(ask(succeeded(named=False, edits=edits, year=year))[1]) == {wrong}
+@pytest.mark.parametrize("facts", [{"held_size": 46}, {"predecessor": "QH-0", "signed_size": 0}])
+def test_saying_that_entries_are_missing_excuses_nothing(ask: Ask, facts: dict[str, Any]) -> None:
+    first = story()
+    paid = next(told for told in first.told if json.loads(told["entry"])["kind"] == "money.pay")
+    first.withhold(paid["index"], "text")
+    second = going_on(first, **facts)
+    again = json.loads(paid["parts"]["facts"]["text"])
+    again["postings"][0]["number"] = 14
+    second.add("money.pay", again, json.loads(paid["entry"])["subject"], AT)
+    status, report = ask(together(first, second))
+    assert status == 1
+    assert found(report) == {("content", "part_gone"), ("payment", "invoice_twice"), ("payment", "overpaid")}
+
+
+def test_only_the_first_entry_of_the_next_log_can_name_entries(ask: Ask) -> None:
+    first = story()
+    more: dict[str, Any] = {"leaves": bytes(32), "held_size": len(first.entries) + 1}
+    assert ask(together(first, going_on(first, **more)))[0] == 0
+    for later in (
+        [going_on(first, late=True, **more)],
+        [going_on(first), going_on(first, "QH-3", **more)],
+        [going_on(first, "QA", **more)],
+    ):
+        assert found(ask(together(first, *later))[1]) == {("consistency", "begun_elsewhere")}
+
+
+def test_named_entries_do_not_pass_for_others_that_were_signed_in_their_place(ask: Ask) -> None:
+    true = story()
+    size = [json.loads(raw)["kind"] for raw in true.entries].index("notice.E4")
+    signed: dict[str, Any] = {"signed_size": size, "signed_root": true.tree.root(size).hex()}
+    edits = {("money.pay", 1): put("009", "invoice", "number")}
+    assert found(ask(succeeded(named=True, edits=edits, **signed))[1]) == {
+        ("consistency", "predecessor_root")
+    }
+    status, report = ask(succeeded(named=True, edits=edits, why="differs", **signed))
+    assert (status, ("consistency", "signed_lost") in found(report, "cannot")) == (0, True)
+    status, report = ask(succeeded(named=True, **signed))
+    assert (status, ("consistency", "signed_lost") in found(report, "cannot")) == (0, False)
+
+
+def test_the_tenth_log_comes_after_the_ninth(ask: Ask) -> None:
+    logs = [story()]
+    for number in range(2, 11):
+        logs.append(going_on(logs[-1], f"QH-{number}"))
+    status, report = ask(together(*logs))
+    assert (status, list(report["logs"])) == (0, [one.log for one in logs])

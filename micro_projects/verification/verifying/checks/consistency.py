@@ -67,14 +67,20 @@ def _fingerprint(key: bytes) -> str:
 
 def _goes_on(case: Case, entry: Entry) -> Iterator[Line]:
     """A log begun after a loss names the last signed root of the one before: if that one is here, it has it."""
-    before = case.logs.get(shape.text(entry.facts, "predecessor"))
-    size = shape.number(entry.facts, "signed_size")
+    name, size = shape.text(entry.facts, "predecessor"), shape.number(entry.facts, "signed_size")
+    before = case.logs.get(name)
+    if entry.index or (before and case.place(entry)[0] != list(case.logs).index(name) + 1):
+        yield fault(entry.where, "begun_elsewhere", log=name[:64])
     if before is None or before.head is None or before.tree is None:
-        yield cannot(entry.where, "predecessor_missing", log=shape.text(entry.facts, "predecessor")[:64])
-    elif size and size <= before.head.size:
-        if before.tree.root(size) != shape.digest(entry.facts, "signed_root"):
+        yield cannot(entry.where, "predecessor_missing", log=name[:64])
+    elif size:
+        here = size <= before.size
+        if here and before.tree.root(size) == shape.digest(entry.facts, "signed_root"):
+            yield Checked(1)
+        elif size <= before.head.size or (here and shape.text(entry.facts, "why") == "lost_key"):
             yield fault(entry.where, "predecessor_root", size=size)
-        yield Checked(1)
+        else:
+            yield cannot(entry.where, "signed_lost", log=name[:64], first=before.head.size, last=size - 1)
     yield from unsigned.told(case, entry)
 
 
