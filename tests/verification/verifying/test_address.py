@@ -12,6 +12,7 @@ import pytest
 from verification.verifying.bench import Bench, zipped
 from verification.verifying.conftest import asked, found
 from verification.verifying.story import story
+from verification.verifying.test_succeeded import AT, going_on
 
 from micro_projects.kernel.tlog import tiles
 from micro_projects.verification.verifying.reading import server as reading
@@ -96,6 +97,26 @@ def test_a_house_is_checked_whole(serve: Serve) -> None:
         ("content", "part_redacted"),
         ("consistency", "key_unproved"),
     }
+
+
+def test_the_address_of_one_log_is_checked_with_those_before_and_after_it(serve: Serve) -> None:
+    first = story(without=frozenset({"redaction"}))
+    second, redaction = going_on(first), json.loads(story().told[-1]["parts"]["facts"]["text"])
+    second.add("redaction", redaction, "project:FT-LH-2026-001", AT)
+    listed = json.dumps([{"id": "QH"}, {"id": "QH-2"}]).encode()
+    address = serve(addresses(first) | addresses(second) | {"/log": listed})
+    for log in ("QH", "QH-2"):
+        status, report = asked(f"{address}/log/{log}")
+        assert (status, list(report["logs"])) == (0, ["QH", "QH-2"])
+    assert asked(f"{address}/log/QH-3")[0] == 2
+
+
+def test_a_log_that_ended_before_it_was_ever_signed_lacks_no_checkpoint(serve: Serve) -> None:
+    first = story()
+    third = going_on(going_on(first), "QH-3", signed_size=0, signed_root=None)
+    listed = json.dumps([{"id": "QH"}, {"id": "QH-2", "size": 0, "successor": "QH-3"}, {"id": "QH-3"}])
+    status, report = asked(serve(addresses(first) | addresses(third) | {"/log": listed.encode()}))
+    assert (status, ("consistency", "unsigned_missing") in found(report, "cannot")) == (0, True)
 
 
 def test_a_house_that_shows_something_else_than_it_signed(serve: Serve) -> None:

@@ -37,7 +37,7 @@ _LOCAL = {"127.0.0.1", "::1", "localhost"}
 
 
 def open_address(address: str) -> Record:
-    """An application, one of its logs (``/log/<log>``), or a bundle to be fetched (``….zip``)."""
+    """An application, also by one of its logs (``/log/<log>``), or a bundle to be fetched (``….zip``)."""
     try:
         parts = urlsplit(address)
         if parts.port == 0:  # asking for the port is what refuses a wrong one
@@ -106,7 +106,10 @@ class Site:
 
 
 class Server:
-    """A record out of an application's addresses (docs/log.md)."""
+    """A record out of an application's addresses (docs/log.md).
+
+    Every log is read, for each rests on the others; `only` is one that has to be among them.
+    """
 
     files = None
 
@@ -117,12 +120,16 @@ class Server:
         try:
             raw = site.get("/log", MOST_DISCLOSURE, "application/json")
             told = shape.load(raw)
-            logs = [shape.text(one, "id") for one in (told if isinstance(told, list) else [])]
+            listed = [shape.mapping(one) for one in (told if isinstance(told, list) else [])]
+            # one that ended before it was ever signed has no checkpoint; the next one says so
+            logs = {
+                shape.text(one, "id") for one in listed if one.get("size") != 0 or not one.get("successor")
+            }
         except Broken as broken:
             raise Unreadable(site.base + "/log", broken.fault.code, **broken.fault.facts) from None
         except shape.Malformed as wrong:
             raise Unreadable(site.base + "/log", "malformed", key=wrong.key) from None
-        self._logs = sorted({log for log in logs if not only or log == only})
+        self._logs = sorted(logs) if not only or only in logs else []
         if not 0 < len(self._logs) <= MOST_LOGS or not all(LOG_NAME.fullmatch(log) for log in self._logs):
             raise Unreadable(site.base + "/log", "no_logs", most=MOST_LOGS)
 
