@@ -104,9 +104,8 @@ def look(
         log = memory.log(origin)
         new = log is None
         if log is None:
-            log = Log(origin, told, None, memory.folder)
-            opened(raw, log)  # signed by what it says is its key, before anything is kept
-            log = memory.begin(told, origin)
+            signing = opened(raw, Log(origin, told, None, memory.folder))[2].keys
+            log = memory.begin([one for one in told if one in signing], origin)  # anybody can list another
         head, _text_signed, read = opened(raw, log)
         memory.learn(log, read, told)
         proof = _proof(fetcher, code, log, head.size)

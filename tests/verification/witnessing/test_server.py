@@ -165,3 +165,12 @@ def test_a_key_that_never_signed_beside_the_given_one_is_not_trusted(memory: Mem
                 look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=way)
             book.signers = [old]
             assert look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=way).size == 5
+
+
+def test_a_key_listed_beside_the_one_that_signed_is_not_trusted(inside: Flask, memory: Memory) -> None:
+    disclose(inside)
+    line = inside.test_client().get("/log/QH/key").get_data(as_text=True)
+    signing = note.parse_key(line.strip())
+    listed = note.Signer(signing.name, bytes(32)).line
+    seen = looked(inside, memory, changes={"/log/QH/key": f"{listed}\n{line}".encode()})
+    assert seen.trusted == [note.fingerprint(signing.public)]
