@@ -33,6 +33,7 @@ def disclosure(log: str, index: int) -> Any:
     facts = page_queries.facts_of(parts)
     chain = correcting.chain(leaf.entry)
     before = next((one for one in chain if one.index == leaf.entry.supersedes), None)
+    signed = log_queries.covering(leaf.log.id, index)
     return render_template(
         "disclosure/disclosure.html",
         **leaf._asdict(),
@@ -57,7 +58,8 @@ def disclosure(log: str, index: int) -> Any:
         rules=redaction_rules,
         part_name=part_name,
         at=now(),
-        signed=log_queries.covering(leaf.log.id, index),
+        signed=signed,
+        ended=signed is None and log_queries.has_ended(leaf.log.id),
         showing=showing,
     )
 

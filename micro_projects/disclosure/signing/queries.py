@@ -133,6 +133,11 @@ def by_id(log_id: int) -> Log:
     return db.session.get_one(Log, log_id)
 
 
+def has_ended(log_id: int) -> bool:
+    """Whether another log goes on from one: it is never signed again."""
+    return db.session.scalar(select(Log.id).where(Log.id > log_id).limit(1)) is not None
+
+
 def last_signed(head: Head) -> Checkpoint | None:
     """The newest signed head of a log, as the database has it."""
     if not head.signed:

@@ -18,6 +18,11 @@ KEY_NOT_WITNESSED = Refusal(
     N_("请等至少一位见证人作证之后，再停用旧钥匙。"),
 )
 KEY_IS_HERE = Refusal("key_is_here", N_("签名钥匙还在，日志不必换。"), N_("要换钥匙请用 log rotate。"))
+NO_KEY_YET = Refusal(
+    "no_key_yet",
+    N_("这本日志还没有签过名，没有钥匙可丢。"),
+    N_("请先让签名程序运行起来，它会生成第一把钥匙。"),
+)
 NOTHING_LOST = Refusal(
     "nothing_lost", N_("签过名的内容都还在，日志不必换。"), N_("请运行 doctor 查看签名停下来的原因。")
 )

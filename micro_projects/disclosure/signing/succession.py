@@ -30,10 +30,11 @@ def after_restore(folder: Path, base_url: str) -> Log | None:
 
 
 def after_loss(folder: Path, base_url: str) -> Log:
-    """The log that goes on from one that nobody can sign any more; refused while its keys are here."""
+    """The log that goes on from one that nobody can sign any more; refused while its keys are here, or not made yet."""
     with log_keys.alone(folder):
         head = found(log_queries.head(), refusals.NO_LOG_YET)
         require(not signing.can_sign(head, folder), refusals.KEY_IS_HERE)
+        require(head.signed or head.alarm is not None, refusals.NO_KEY_YET)
         last = signing.memory(head, folder) or log_queries.last_signed(head)
         return _begin(head, "lost_key", last, base_url)
 

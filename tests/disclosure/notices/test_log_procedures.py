@@ -236,6 +236,30 @@ def test_a_lost_key_is_followed_by_a_new_log(application: Flask, run: Any, folde
     db.session.rollback()
 
 
+def test_the_command_given_twice_begins_one_log(application: Flask, run: Any, folder: Path) -> None:
+    shutil.rmtree(folder)
+    assert [run("log", "succeed", "--lost-key").exit_code for _twice in range(2)] == [0, 1]
+    grow(application)
+    assert (newest_log(), findings()) == ("QH-2", [])
+
+
+def test_no_signature_is_promised_in_a_log_that_has_ended(
+    application: Flask, run: Any, folder: Path, client: Any
+) -> None:
+    shutil.rmtree(folder)
+    grow(application)
+    unsigned = f"/disclosures/QH/{head().size}"
+    assert "就会签好" in client.get(unsigned).get_data(as_text=True)
+    assert run("log", "succeed", "--lost-key").exit_code == 0
+    folder.chmod(0o755)  # others may read it: the new log is never signed
+    grow(application)
+    folder.chmod(0o700)
+    assert run("log", "succeed", "--lost-key").exit_code == 0
+    for address in (unsigned, "/log/QH-2"):
+        said = client.get(address).get_data(as_text=True)
+        assert ("就会签好" in said, "不会再签" in said) == (False, True)
+
+
 def test_a_second_loss_counts_on(application: Flask, run: Any, folder: Path) -> None:
     for code in ("QH-2", "QH-3"):
         shutil.rmtree(folder)
