@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from verification.verifying.bench import Bench
 
 from micro_projects.disclosure.checking import printed as checking
 from micro_projects.kernel.tlog import cosignature, merkle, note, tiles
@@ -675,6 +676,54 @@ def test_an_entry_that_its_log_never_signed_is_not_promised_a_signature(page: Pa
     tamper(page, {"/log": lambda _: logs, "/log/QH/checkpoint": lambda _: old})
     assert checked(page, f"/v/QH/{world.old}")[0] == "undecided"
     assert "不会再签" in page.inner_text("[data-step=leaf]")
+
+
+def test_the_sheet_of_an_entry_that_its_log_never_signed_is_no_forgery(page: Page, world: World) -> None:
+    last = world.get(f"/log/QH/checkpoint?size={world.printed}")
+    address = f"/v/QH/{world.printed}#{world.paper(world.printed)}"
+    logs = json.dumps([{"id": "QH", "successor": "QH-2"}]).encode()
+    tamper(page, {"/log": lambda _: logs, "/log/QH/checkpoint": lambda _: last})
+    verdict, states = checked(page, address)
+    assert (verdict, states["paper_content"], states["paper_log"]) == ("undecided", "good", "good")
+    tamper(page, {})
+    assert wrong(checked(page, address)[1]) == {"paper_log"}
+
+
+def test_a_redaction_in_another_log_is_not_proved_by_the_papers_key(world: World, saved: Saved) -> None:
+    """Anybody can begin another log with a key of their own."""
+    other = Bench("QH-2", (note.Signer("example.org/log/QH-2", bytes(32)),))
+    name = f"logs/QH/disclosures/{world.picked}.json"
+    facts = REDACTION | {"index": world.picked, "parts": ["text"]}
+    other.add("redaction", facts, "place:QH", "2026-12-02T09:00:00+08:00")
+    files = {path: body.decode() for path, body in other.files().items() if "/tile/" not in path}
+    more = added(saved, {path: text for path, text in files.items() if path.startswith("logs/")})
+    form = json.dumps(world.form | {"parts": world.form["parts"] | {"text": None}}).encode()
+    verdict, states = saved.given(replaced(more, saved.folder / "forged.zip", name, form), saved.paper)
+    assert (verdict, wrong(states)) == ("undecided", set())
+    assert "公开日志QH-2第0条" in (saved.page.text_content("[data-step=parts]") or "")
+
+
+def test_a_witness_of_the_servers_does_not_pass_for_one_named_with_the_same_id(
+    page: Page, world: World, elsewhere: str, live_server: str
+) -> None:
+    """An id has four bytes: names can be tried until it fits."""
+    seed = bytes(32)
+    named = cosignature.Verifier("witness.example/1644", note.public_of(bytes(31) + b"\x01"))
+    told = cosignature.Verifier("server.example/8655", note.public_of(seed))
+    assert named.key_hash == told.key_hash
+    signed = world.get("/log/QH/checkpoint").decode()
+    line = cosignature.sign(note.split(signed)[0], told.name, seed, 1_800_000_000)
+    answers: Answers = {
+        "/log/QH/checkpoint": lambda _: (signed + line).encode(),
+        "/log/QH/witnesses": lambda _: told.line.encode(),
+    }
+    tamper(page, answers)
+    page.goto(elsewhere)
+    page.fill("#address", f"{live_server}/v/QH/{world.picked}#{world.paper()}")
+    page.fill("#witnesses", named.line)
+    page.click("form button[type=submit]")
+    verdict, states = done(page)
+    assert (verdict, states["witnessed"]) == ("same", "open")
 
 
 def flipped(packed: Path, made: Path, name: str) -> Path:

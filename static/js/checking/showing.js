@@ -48,7 +48,7 @@ export class Showing {
     const line = make("div", { class: `check-part check-${state}` },
       make("p", { class: "check-head" }, this.badge(state), make("code", {}, name)),
       make("p", {}, this.say(`is_${word}`, values)));
-    if (word === "partWithheld") line.append(make("p", {}, this.redaction(values)));
+    if (word.startsWith("partWithheld")) line.append(make("p", {}, this.redaction(values)));
     line.append(this.values(shown));
     return line;
   }

@@ -179,7 +179,8 @@ const WORK = {
     const values = { then: paper.size, now: checkpoint.size };
     const shown = [["paperSize", String(paper.size)], ["paperRoot", hex(paper.root)],
       ["size", String(checkpoint.size)], ["root", hex(checkpoint.root)]];
-    if (paper.size <= seen.index) return bad("paperTooEarly", values, shown);
+    const neverSigned = async () => checkpoint.size <= seen.index && seen.source.successor().catch(() => null);
+    if (paper.size <= seen.index && !(await neverSigned())) return bad("paperTooEarly", values, shown);
     if (checkpoint.size < paper.size) return bad("logShorter", values, shown);
     const holds = checkpoint.size === paper.size
       ? same(checkpoint.root, paper.root)
@@ -195,7 +196,7 @@ const WORK = {
     const found = await cosignatures(checkpoint, [...named, ...told], await seen.keys());
     const when = (one) => new Date(one.seconds * 1000).toISOString().replace(".000", "");
     const shown = found.map((one) => [one.valid === null ? "witnessUnknown" : "witness", `${one.name}  ${when(one)}`]);
-    const trusted = found.filter((one) => one.valid && named.some((key) => key.id === one.id));
+    const trusted = found.filter((one) => one.valid && named.some((key) => key.name === one.name && key.id === one.id));
     const values = { n: found.length, known: trusted.length, told: found.filter((one) => one.valid).length };
     if (found.some((one) => one.valid === false)) return bad("witnessWrong", values, shown);
     if (values.known) return good("isWitnessed", values, shown);
@@ -249,7 +250,10 @@ async function withheldPart(seen, line) {
   if (!names || !facts.parts?.includes(line.name)) return bad("partGone", {}, shown);
   shown.push(["ground", [`ground_${facts.ground}`, String(facts.reference)]]);
   shown.push(["offices", [facts.offices].flat().map((office) => `office_${office}`)]);
-  return open("partWithheld", { redaction: at.index, log: at.log }, shown);
+  const values = { redaction: at.index, log: at.log };
+  // anybody can begin another log with a key of their own
+  if (seen.paper && at.log !== log) return open("partWithheldElsewhere", values, shown);
+  return open("partWithheld", values, shown);
 }
 
 /** What an entry says, once it was shown to be in the signed log: a form alone can be made up. */
