@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, case, exists, func, or_, select, true
 
 from micro_projects.community.files.models import PHOTO, File
-from micro_projects.disclosure.log.models import ContentPart, Notice
+from micro_projects.disclosure.log.models import ContentPart, Log, Notice
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.sheets.models import FORMS, NoticeSheet
 from micro_projects.disclosure.sheets.rules import NOT_SIGNED_YET
@@ -45,8 +45,8 @@ def edition(notice_id: int) -> int:
 
 
 def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, str, bool]]:
-    """Notices after an id that lack a sheet, or with `now` one that names the end that holds: id, code, and whether a
-    signed head covers them; oldest first."""
+    """Notices after an id that lack a sheet, or with `now` one that names the end that holds: id, code, and whether
+    there is a signed head for them (`newest_head`); oldest first."""
     longer = (
         select(func.count())
         .select_from(NoticeExtension)
@@ -67,16 +67,22 @@ def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, s
         .correlate(Notice)
         .scalar_subquery()
     )
+    ready = (head > Notice.log_index) | (head.is_not(None) & (Notice.log_id < _current()))
     query = (
-        select(Notice.id, Notice.code, func.coalesce(head > Notice.log_index, False))
+        select(Notice.id, Notice.code, func.coalesce(ready, False))
         .where(Notice.id > after, made < len(FORMS))
         .order_by(Notice.id)
     )
     return [(row[0], row[1], bool(row[2])) for row in db.session.execute(query)]
 
 
+def _current() -> ColumnElement[int]:
+    """The id of the log that is written to; those before it are never signed again."""
+    return select(func.max(Log.id)).scalar_subquery()
+
+
 def newest_head(log_id: int, index: int) -> Signed:
-    """The newest signed head, when it covers the entry; refused else."""
+    """The newest signed head, when it covers the entry or its log has ended; refused else."""
     return _head(log_id, index, newest=True)
 
 
@@ -86,6 +92,7 @@ def first_head(log_id: int, index: int) -> Signed:
 
 
 def _head(log_id: int, index: int, *, newest: bool) -> Signed:
+    covers = LogCheckpoint.size > index
     query = (
         select(LogCheckpoint.size, LogCheckpoint.root, LogKey.public)
         .join(
@@ -94,7 +101,7 @@ def _head(log_id: int, index: int, *, newest: bool) -> Signed:
             & (LogKey.from_size < LogCheckpoint.size)
             & or_(LogKey.until_size.is_(None), LogKey.until_size >= LogCheckpoint.size),
         )
-        .where(LogCheckpoint.log_id == log_id, LogCheckpoint.size > index)
+        .where(LogCheckpoint.log_id == log_id, covers | (_current() > log_id) if newest else covers)
         .order_by(LogCheckpoint.size.desc() if newest else LogCheckpoint.size, LogKey.number.desc())
         .limit(1)
     )

@@ -23,6 +23,8 @@ from micro_projects.disclosure.sheets import actions as sheet_actions
 from micro_projects.disclosure.sheets import queries as sheet_queries
 from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.sheets.models import FORMS, NoticeSheet
+from micro_projects.disclosure.signing import keys as log_keys
+from micro_projects.disclosure.signing import succession
 from micro_projects.disclosure.signing.models import LogKey
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
@@ -121,6 +123,19 @@ def test_sheets_are_made_once_after_signing(story, client) -> None:
     assert make_due(story.app) == 0
     acts = db.session.scalars(select(JournalEntry.act).where(JournalEntry.act == "notice.make_sheet")).all()
     assert len(acts) == 3
+
+
+@pytest.mark.each_database
+def test_a_notice_posted_while_the_key_was_lost_gets_its_sheets_once_a_new_log_goes_on(story) -> None:
+    settings = story.app.extensions["settings"]
+    print_all(story)
+    log_keys.destroy(settings.keys, "QH", 1)
+    code = story.post("D1", story.subjects(1), **facts(1))
+    assert print_all(story) == 0
+    succession.after_loss(settings.keys, settings.base_url)
+    assert print_all(story) == 1
+    assert stored(code)["a4"].log_size <= story.notice(code).log_index, "the last head that its log signed"
+    assert sheet_queries.incomplete(0) == []
 
 
 def test_two_processes_at_once_and_somebody_else(story) -> None:
