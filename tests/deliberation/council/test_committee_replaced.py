@@ -32,3 +32,5 @@ def test_its_running_vote_decides_nothing(
     assert (council.item().state, council.motion().state) == ("put_off", "lapsed")
     assert council.close()
     assert "已由新一届取代" in council.app.test_client().get(f"/sessions/{sitting}/minutes").text
+    page = council.app.test_client().get(f"/sessions/{sitting}").text
+    assert ("已由新一届取代" in page, "这件事有了变化" in page) == (True, False)
