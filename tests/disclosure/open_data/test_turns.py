@@ -200,3 +200,9 @@ def test_what_waited_for_a_round_that_is_not_held_is_not_funded() -> None:
     log = counted().tell("round.voided", about=ROUND, of="round")
     log.tell("round.not_repeated", about=ROUND, of="round")
     assert stages(log) == ["approved", "not_funded", "not_funded"]
+
+
+def test_of_two_equal_advances_an_earlier_bundle_gave_back_the_older() -> None:
+    log = owing_alike("money.terminate").move("money.reclaim", ("paid", "pool", 1_000))
+    for data, firm in ((log.data, A), (replace(log.data, firms_mixed=True), B)):
+        assert data.lives[CODE].transactions[-1].firm == firm

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import csv
+import io
 from collections.abc import Callable
 from datetime import timedelta
 from pathlib import Path
@@ -12,6 +14,7 @@ import pytest
 from verification.verifying.bench import with_manifest, zipped
 from verification.verifying.conftest import asked, found
 
+from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.disclosure.log import queries as log
 from micro_projects.disclosure.log.models import LogEntry
@@ -119,6 +122,26 @@ def test_tables_as_an_earlier_version_misread_them_are_named_and_no_forgery(
         ended, report = asked(zipped(with_manifest(files | {"data/projects.csv": table}), tmp_path / "b.zip"))
         assert ended == status
         assert ("readable", code) in found(report) | found(report, "cannot")
+
+
+def test_nor_is_a_table_that_misread_only_a_new_firms_progress(
+    works: Works, verify: Verify, tmp_path: Path
+) -> None:
+    works.to_execution().verified(1, 2).accepted().pass_days(14)
+    works.born(who="resident02", title="东门路灯").procuring().quoted().awarded().contracted().executing()
+    ProjectPages(works.verified(1).replaced()).next_firm("contractor2", 11_000)
+    assert verify(YEAR)["findings"] == []
+    with ZipFile(tmp_path / "bundle.zip") as opened:
+        files = {name: opened.read(name) for name in opened.namelist()}
+    rows = list(csv.reader(io.StringIO(files["data/projects.csv"].decode(), newline="")))
+    for percent, status, code in (("30", 0, "table_earlier"), ("31", 1, "table_other")):
+        rows[-1][rows[0].index("progress_percent")] = percent
+        table = io.StringIO()
+        csv.writer(table).writerows(rows)
+        changed = with_manifest(files | {"data/projects.csv": table.getvalue().encode()})
+        ended, report = asked(zipped(changed, tmp_path / "b.zip"))
+        assert ("readable", code) in found(report) | found(report, "cannot")
+        assert ended == status
 
 
 def test_what_was_disclosed_while_the_key_was_lost_is_in_the_bundle(

@@ -23,6 +23,8 @@ class Dataset:
     """A project's code when the files are about that project alone."""
     earlier: bool = field(default=False, kw_only=True)
     """Read as earlier versions read the log, mistakes included: only to compare their bundles."""
+    firms_mixed: bool = field(default=False, kw_only=True)
+    """As the versions after those: a new firm had the progress of the one before, and advances were told by size."""
 
     @cached_property
     def newest(self) -> datetime:
@@ -59,7 +61,8 @@ class Dataset:
         """A project before anything is known of it but what was proposed."""
         text = self.texts.get(code, {})
         title = text.get("title") or self._titles.get(code, "")
-        return Life(code, title, text.get("kind", ""), text.get("location", ""), earlier=self.earlier)
+        kind, location = text.get("kind", ""), text.get("location", "")
+        return Life(code, title, kind, location, earlier=self.earlier, firms_mixed=self.firms_mixed)
 
     @cached_property
     def _titles(self) -> dict[str, str]:

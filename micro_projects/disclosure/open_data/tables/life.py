@@ -51,6 +51,8 @@ class Life:
     seen: list[Disclosure] = field(default_factory=list)
     earlier: bool = field(default=False, kw_only=True)
     """As `Dataset.earlier`."""
+    firms_mixed: bool = field(default=False, kw_only=True)
+    """As `Dataset.firms_mixed`."""
 
     @property
     def award(self) -> Award | None:
@@ -155,7 +157,7 @@ def _contracted(life: Life, told: Disclosure) -> None:
     life.contracts.append(
         Contract(len(life.contracts) + 1, told, award, firm, facts["amount"], plan, ended=None)
     )
-    if not life.earlier:  # what was verified was the firm's before it
+    if not (life.earlier or life.firms_mixed):  # what was verified was the firm's before it
         life.percent = None
 
 
@@ -289,11 +291,9 @@ def _reclaimed(life: Life, told: Disclosure) -> None:
     back = sum(p["fen"] for p in told.facts.get("postings", ()) if p["from"] == "paid")
     ended = [one for one in life.contracts if one.ended is not None and not life.earlier]
     named = [one for one in ended if f"{REPLACED}（合同{one.seen.facts['number']}）" in told.text]
-    contract = min(
-        named or ended,
-        key=lambda one: (abs(_unearned(life, one) - back), _was_replaced(one) != (REPLACED in told.text)),
-        default=life.contract,
-    )
+    if not life.firms_mixed:  # of two that owe as much, the one that ended as the sentence says
+        ended.sort(key=lambda one: _was_replaced(one) != (REPLACED in told.text))
+    contract = min(named or ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
     if contract is not None:
         _transact(life, told, contract, contract.firm, -back)
 

@@ -55,15 +55,15 @@ def tables(case: Case) -> Iterator[Line]:
         except Broken as broken:
             yield broken.fault
     data = _dataset(case, given)
-    earlier = replace(data, earlier=True) if data else None
+    earlier = (replace(data, firms_mixed=True), replace(data, earlier=True)) if data else ()
     for name, body in sorted(given.items()):
         line = _compared(FOLDER + name, body, _made(data, name))
-        if isinstance(line, Fault) and _is_of(earlier, name, body):
+        if isinstance(line, Fault) and any(_is_of(one, name, body) for one in earlier):
             line = cannot(FOLDER + name, "table_earlier")
         yield line
 
 
-def _is_of(data: Dataset | None, name: str, body: bytes) -> bool:
+def _is_of(data: Dataset, name: str, body: bytes) -> bool:
     made = _made(data, name)
     return made is not None and not isinstance(_compared(FOLDER + name, body, made), Fault)
 
