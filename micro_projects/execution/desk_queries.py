@@ -26,8 +26,10 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
+from micro_projects.execution.payments.queries import select_tied_to_payee
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import (
+    BidderTie,
     Contract,
     Contractor,
     Mending,
@@ -39,7 +41,7 @@ from micro_projects.execution.project.models import (
     SettlementDraft,
     Wait,
 )
-from micro_projects.execution.project.waiting import APART
+from micro_projects.execution.project.waiting import APART, PAYING
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -85,6 +87,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
         work.met_at.is_(None),
         work.what.in_(("deliver", "inspect", "verify")),
     )
+    tied = select_tied_to_payee(Wait.ref_id).where(BidderTie.person_id == actor.id).exists()
     waits = (
         select(Wait.what, Wait.title, Wait.due_at, SubjectRow.code, Project.title)
         .join(Project, Project.id == Wait.project_id)
@@ -97,6 +100,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
             or_(Wait.what != "decide_account", ~_took_part(actor.id)),
             or_(Wait.what.not_in(APART), ~has_interest(actor.id)),
+            or_(Wait.what.not_in(PAYING), ~tied),
         )
     )
     if "finance" not in actor.roles:

@@ -54,6 +54,8 @@ class Seen:
     """Whether the reader's firm has a sealed quotation."""
     objected: frozenset[int] = frozenset()
     """Notices with an open objection."""
+    tied: frozenset[int] = frozenset()
+    """Payments to a replaced firm that the reader is tied to."""
 
     def gate(self, kind: str, now: datetime, running: str) -> tuple[str, ...]:
         """What blocks the step behind a notice: that it is `running`, or an objection."""
@@ -262,7 +264,7 @@ def _to_verify(seen: Seen) -> list[Offer]:
     return [
         Offer(_("核对第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number), apart=True)
         for one in seen.payments
-        if one.state == "requested"
+        if one.state == "requested" and one.id not in seen.tied
     ]
 
 
@@ -305,7 +307,7 @@ def _finance(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     made = [
         Offer(_("拨付第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number), apart=True)
         for one in seen.payments
-        if one.state == "verified"
+        if one.state == "verified" and one.id not in seen.tied
     ]
     if whole.project.state == "settling":
         paying = (_("还有%(n)d笔请款没有办完。", n=len(seen.payments)),) if seen.payments else ()

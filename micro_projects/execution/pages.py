@@ -42,10 +42,13 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
     project, contract = whole.project, whole.contract
     held = objection_holds.of_subject(project.id)
     lines = list(page_queries.milestones(contract.id if contract else None))
+    payments = list(page_queries.open_payments(project.id))
+    running = contract.id if contract and not contract.ended_at else None
+    replaced = [one.id for one in payments if one.contract_id != running]
     seen = Seen(
         whole,
         lines,
-        list(page_queries.open_payments(project.id)),
+        payments,
         queries.open_variation(project.id),
         list(held.notices),
         actor is not None
@@ -53,6 +56,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         and payment_queries.has_claim(project, actor.id, today, now),
         procurement_queries.of_bidder(actor, whole.procurement) is not None,
         frozenset(one.notice_id for one in held.objections),
+        frozenset(one for one in replaced if actor and actor.id in payment_queries.tied_to_payee(one)),
     )
     milestones = [line.milestone for line in lines]
     done = rules.progress([(m.weight, m.state) for m in milestones])

@@ -185,8 +185,8 @@ def _require_apart_from_payee(by: Actor, project: Project, request: PaymentReque
     if request.mending_id is not None:
         ties = tie_queries.with_overseers(project, queries.contractor(request.invoice_issuer), now)
         require(by.id not in {tie.person for tie in ties}, refusals.TIED_TO_MENDER)
-    elif (contract := db.session.get_one(Contract, request.contract_id)).ended_at:
-        require(not payment_queries.is_tied(by.id, contract), refusals.HAS_INTEREST)
+    elif db.session.get_one(Contract, request.contract_id).ended_at:
+        require(by.id not in payment_queries.tied_to_payee(request.id), refusals.HAS_INTEREST)
 
 
 def release_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date, datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import Select, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.ending import retention_queries
@@ -163,12 +163,23 @@ def had_a_hand(person_id: int | None, request: PaymentRequest, made: Reversal) -
     return person_id in (made.proposed_by, request.released_by, request.requested_by)
 
 
-def is_tied(person_id: int, contract: Contract) -> bool:
-    """Whether somebody was found tied to a contract's firm in its project."""
-    query = select(BidderTie.id).join(Procurement, Procurement.id == BidderTie.procurement_id)
-    query = query.where(
-        Procurement.project_id == contract.project_id,
-        BidderTie.contractor_id == contract.contractor_id,
-        BidderTie.person_id == person_id,
+def tied_to_payee(request_id: int) -> set[int]:
+    """Who was found tied to the firm that asks, where that was replaced; else nobody."""
+    return set(db.session.scalars(select_tied_to_payee(request_id)))
+
+
+def select_tied_to_payee(request_id: Any) -> Select[Any]:
+    """`tied_to_payee`, of an id or of a column."""
+    return (
+        select(BidderTie.person_id)
+        .select_from(PaymentRequest)
+        .join(Contract, Contract.id == PaymentRequest.contract_id)
+        .join(Procurement, Procurement.project_id == Contract.project_id)
+        .join(BidderTie, BidderTie.procurement_id == Procurement.id)
+        .where(
+            PaymentRequest.id == request_id,
+            PaymentRequest.mending_id.is_(None),
+            Contract.ended_at.is_not(None),
+        )
+        .where(BidderTie.contractor_id == Contract.contractor_id, BidderTie.person_id.is_not(None))
     )
-    return db.session.scalar(query.limit(1)) is not None

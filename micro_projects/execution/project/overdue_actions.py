@@ -69,7 +69,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     told = {h.person_id for h in people.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))}
     told |= _holders(project, wait, now)
     inbox.send(told, say(OVERDUE, title=project.title, holder=holder), url(project), now)
-    waiting.ask_for_another(project, wait.what, wait.holder, now)
+    waiting.ask_for_another(project, wait.what, wait.holder, now, wait.ref_id)
     what = fill(rules.WAITS[wait.what], {"title": wait.title}, "zh")
     if wait.holder == "supervisor":
         calls.emit("supervisor_silent", "project", project.id, wait.what, by, now)

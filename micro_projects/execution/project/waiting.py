@@ -11,6 +11,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.execution.payments.queries import tied_to_payee
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.project.letters import ALL_APART, url
 from micro_projects.execution.project.models import Project, Wait
@@ -38,7 +39,9 @@ OF_RUNNING = ("award", "vary_council", "vary_officer")
 """What an objection or a motion begins, and nobody can do in a terminated project."""
 WORK = ("deliver", "request_acceptance")
 """What the contractor is to do by the contract's dates."""
-OF_OFFICES = "contract verify vary_officer replace_finance verify_payment release_payment accept".split()
+PAYING = ("verify_payment", "release_payment")
+"""What is refused as well to whoever is tied to a replaced firm that is paid."""
+OF_OFFICES = ("contract", "verify", "vary_officer", "replace_finance", "accept", *PAYING)
 APART = (*OF_OFFICES, "inspect", "cosign", "reinspect", "answer_account", "decide_account")
 """What is refused to whoever has an interest (`parties.require_apart`)."""
 
@@ -75,16 +78,17 @@ def begin(
         )
     )
     db.session.flush()
-    ask_for_another(project, what, holder, now)
+    ask_for_another(project, what, holder, now, ref_id)
 
 
-def ask_for_another(project: Project, what: str, holder: str, now: datetime) -> None:
+def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref_id: int) -> None:
     """Where a whole office stands aside, the step is on no desk: they, the officers and the administrator hear it."""
     if what not in OF_OFFICES:
         return
     held = people.holders(project.path, now, (holder, "officer", "admin"))
     office = {one.person_id for one in held if one.role == holder}
-    if office and office <= calls("interested", "project", project.id):
+    apart = calls("interested", "project", project.id) | (tied_to_payee(ref_id) if what in PAYING else set())
+    if office and office <= apart:
         words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
         inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)
 

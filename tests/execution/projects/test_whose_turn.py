@@ -198,6 +198,26 @@ def test_nor_pays_it_once_it_was_replaced(works: Works, pages: ProjectPages) -> 
 
 
 @pytest.mark.each_database
+def test_nor_is_asked_to_and_another_is_asked_for(works: Works, pages: ProjectPages) -> None:
+    def is_asked(login: str) -> tuple[bool, bool]:
+        desk = any(row.what.endswith("_payment") for row in desk_queries.waiting_for(works.as_(login)))
+        return desk, f'href="/projects/{works.code}/payments/1"' in pages.opens(login).html
+
+    tied(works.to_execution().verified(1), "worker2")
+    works.replaced().requested("advance", 1_200)
+    assert (is_asked("worker1"), is_asked("worker2")) == ((True, True), (False, False))
+    for one in people_queries.holders(works.project.path, works.now, ("finance",)):
+        tied(works, db.session.scalars(db.select(Account.login).filter_by(person_id=one.person_id)).one())
+    assert "再登记一位" not in pages.letters("admin")
+    with act() as now:
+        payment_actions.verify_payment(
+            works.as_("worker1"), works.project, queries.payment(works.project.id, 1), now
+        )
+    assert is_asked("finance") == (False, False)
+    assert "再登记一位" in pages.letters("admin")
+
+
+@pytest.mark.each_database
 def test_where_a_whole_office_stands_aside_another_is_asked_for(works: Works, pages: ProjectPages) -> None:
     tied(works.to_execution(), "worker2")
     works.verified(1)
