@@ -58,8 +58,9 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     if wait.what in waiting.ASKS:
         _leave_open(by, project, wait, now)
         return
-    if (later := _limit_once_free(project, wait, now)) and later > now:
-        wait.due_at = later
+    if (later := _limit_once_free(project, wait, now)) and later > wait.due_at:
+        wait.due_at = later  # where that has passed too, it is due again at once
+        journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
         return
     wait.overdue_at = now
     db.session.flush()

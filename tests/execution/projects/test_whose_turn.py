@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from datetime import timedelta
 
@@ -11,9 +12,11 @@ from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
 from makers.visits import Visits
 from makers.warranty import firm
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
+from micro_projects.disclosure.log import queries as log
 from micro_projects.execution import desk_queries
 from micro_projects.execution.acceptance import impression_actions
 from micro_projects.execution.payments import actions as payment_actions
@@ -239,3 +242,18 @@ def test_finance_is_not_late_while_the_account_is_disputed(works: Works, pages: 
     pages.press("officer", "/account/answer", work="没有少算")
     works.pass_days(90)
     assert is_late()
+
+
+def test_a_limit_that_begins_anew_is_in_the_journal_and_the_one_that_is_disclosed(
+    works: Works, pages: ProjectPages
+) -> None:
+    disputed(works, pages)
+    (first,) = (wait.due_at for wait in queries.waits(works.project.id) if wait.what == "settle")
+    pages.press("officer", "/account/answer", work="没有少算")
+    works.pass_days(120)
+    (wait,) = (wait for wait in queries.waits(works.project.id) if wait.what == "settle")
+    assert wait.due_at > first
+    late = [one for one in log.entries_of(works.project.ref) if one.kind == "project.overdue"]
+    told = [json.loads(part.body) for one in late for part in log.parts(one) if part.name == "facts"]
+    assert [one["due_at"] for one in told if one["what"] == "settle"] == [wait.due_at.isoformat()]
+    assert len(db.session.scalars(db.select(JournalEntry).filter_by(act="project.limit_anew")).all()) == 1
