@@ -56,11 +56,16 @@ _TOTAL = re.compile(
     r"(?:本[页月年日]|全[年月]|当[年月日])?(?:合\s*计|总\s*计|小\s*计|累\s*计|共\s*计|共\s*\d+|total\b)",  # zh only
     re.IGNORECASE,
 )
-_FOOT = re.compile(
+_SURE_FOOT = re.compile(
     rf"{_TOTAL.pattern}|(?:制表|填表|填报|经办|审核|复核)人(?!员)|备注|以上|[（(]?以下空白|注\s*\d"  # zh only
     rf"|(?:统计|录入|打印)(?:{_WHOSE}+{_ENDS}|\s*[:：])"  # zh only
     r"|(?:制表|填表|填报|经办|审核|复核|负责|审批|[（(]?[公盖]章|签[字名章]|说明|注[意释]?)"  # zh only
     rf"{_WHOSE}*{_ENDS}",
+    re.IGNORECASE,
+)
+_FOOT = re.compile(
+    rf"{_SURE_FOOT.pattern}|制表|填表|填报|经办|审核|复核|负责|审批|统计|录入|打印"  # zh only
+    r"|[（(]?[公盖]章|签[字名章]|说明|注",  # zh only
     re.IGNORECASE,
 )
 _ERRORS = frozenset("#N/A #REF! #VALUE! #DIV/0! #NAME? #NUM! #NULL!".split())
@@ -165,7 +170,8 @@ class _Reader:
                 facts = {"column": written.heading, **no.facts}
                 wrong.append(Fault(number + 1, no.why, facts))
         counts = any(place in self.counted and is_foot(row[place]) for place in range(min(2, len(row))))
-        if counts or (wrong and self._is_beside_the_point(number, row, filled)):
+        slip = len(wrong) == 1 and sum(map(bool, cells.values())) >= 3
+        if counts or (wrong and self._is_beside_the_point(number, row, filled, slip)):
             self.passed.append(number)
             return
         beside = list(self._beside(number, row, filled))
@@ -175,10 +181,13 @@ class _Reader:
         self.before = {key: value != "" for key, value in cells.items()}
         self.rows.append(Row(number + 1, cells))
 
-    def _is_beside_the_point(self, number: int, row: Sequence[Value], filled: Sequence[int]) -> bool:
-        """A total, a signature, a remark, or a title over several columns."""
-        first = next(cell for cell in row if cell != "")
-        if is_foot(first) or is_foot(row[filled[0]]):
+    def _is_beside_the_point(
+        self, number: int, row: Sequence[Value], filled: Sequence[int], slip: bool
+    ) -> bool:
+        """A total, a signature, a remark, or a title over several columns; `slip`: it is a row but for one cell."""
+        starts = (next(cell for cell in row if cell != ""), row[filled[0]])
+        foot = _SURE_FOOT if slip and not any(is_foot(row[place]) for place in filled[1:]) else _FOOT
+        if any(foot.match(str(cell).strip()) for cell in starts):
             return True
         return len(filled) == 1 and number in self.bands
 
@@ -242,7 +251,7 @@ def _few(numbers: Sequence[int]) -> str:
 
 
 def is_foot(cell: Value) -> bool:
-    """Whether a row that begins so is a total, a signature or a remark."""
+    """Whether a line that begins so, and does not read as a row, is a total, a signature or a remark."""
     return _FOOT.match(str(cell).strip()) is not None
 
 

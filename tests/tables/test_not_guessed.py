@@ -6,10 +6,11 @@ from datetime import date
 
 import pytest
 
+from micro_projects.community.people.roll.table import ROLL
 from micro_projects.deliberation.discussion.opinions.price_rows import read_prices
 from micro_projects.kernel.money import Money
 from micro_projects.tables import Column, Table, kinds, read, read_workbook
-from micro_projects.tables.reading import SHARED, is_foot
+from micro_projects.tables.reading import PASSED, SHARED, is_foot
 from micro_projects.tables.workbook import pasted
 
 
@@ -26,8 +27,8 @@ def why(kind, cell: str) -> str:
 def test_a_row_that_begins_like_a_signature_is_a_row(name):
     found = read_prices(pasted(f"扶手，米，12，380\n{name}，台，2，3400\n制表人：王一\n"))
     assert [row.cells["item"] for row in found.rows] == ["扶手", name]
-    spoilt = read_prices(pasted(f"名称,单位,数量,单价\n扶手,米,12,380\n{name},台,两,3400\n"))
-    assert [fault.line for fault in spoilt.faults] == [3]
+    spoilt = read_prices(pasted(f"名称,单位,数量,单价\n扶手,米,12,380\n{name},台,两,3400\n{name},台,2,\n"))
+    assert [fault.line for fault in spoilt.faults] == [3, 4]
 
 
 @pytest.mark.parametrize(
@@ -134,3 +135,39 @@ def test_a_cell_over_two_rows_of_a_web_page_holds_for_both(data):
     assert [row.cells["household"] for row in found.rows] == ["1-101", "1-101", "1-102"]
     assert [row.cells["phone"] for row in found.rows] == ["80000001", "80000002", "80000003"]
     assert [note.why for note in found.notes] == [SHARED]
+
+
+FEET = [
+    "负责人张三",
+    "统计截止日期：2026年3月2日",
+    "签字确认",
+    "说明如下：",
+    "注意事项请逐条核对",
+    "审核通过",
+]
+
+
+@pytest.mark.parametrize(
+    "foot",
+    [
+        *FEET,
+        "统计截止日期：,2026-03-02",
+        "负责人张三,,13800000001",
+        "负责人张三,审核人李四,,制表人王五,2026年3月",
+    ],
+)
+def test_a_roll_is_read_whatever_follows_the_first_word_of_its_foot(foot):
+    found = read(pasted(f"姓名,证件号码,电话,户号,网格\n张莲,,,1-101,\n{foot}\n"), ROLL)
+    assert ([row.cells["name"] for row in found.rows], found.faults) == (["张莲"], [])
+    assert [(note.why, note.facts) for note in found.notes] == [(PASSED, {"rows": "3"})]
+
+
+def test_a_foot_may_begin_in_the_column_that_counts_the_rows():
+    found = read(pasted("序号,姓名,证件号码,户号\n1,张莲,,1-101\n负责人张三,李禾,,三月\n"), ROLL)
+    assert ([row.line for row in found.rows], found.faults) == ([2], [])
+
+
+@pytest.mark.parametrize("rows", ["扶手，米，12，380", "名称,单位,数量,单价\n扶手,米,12,380"])
+def test_a_price_is_read_with_the_same_feet(rows):
+    found = read_prices(pasted("\n".join([rows, *FEET])))
+    assert ([row.cells["item"] for row in found.rows], found.faults) == (["扶手"], [])
