@@ -36,7 +36,7 @@ def sheets(text: str) -> tuple[Sheet, ...]:
     reader = _Tables()
     reader.feed(text)
     reader.close()
-    found = [(rows, merged) for rows, merged in reader.tables if any(any(row) for row in rows)]
+    found = [(rows, merged) for rows, merged, _ in reader.tables if any(any(row) for row in rows)]
     require(found, NO_TABLE)
     return tuple(Sheet(str(n) if len(found) > 1 else "", *table) for n, table in enumerate(found, 1))
 
@@ -44,6 +44,8 @@ def sheets(text: str) -> tuple[Sheet, ...]:
 class _Table(NamedTuple):
     rows: list[list[Value]]
     merged: list[Merged]
+    spanned: dict[int, int]
+    """Column → the last row that a cell above reaches into."""
 
 
 class _Tables(HTMLParser):
@@ -53,8 +55,6 @@ class _Tables(HTMLParser):
         super().__init__(convert_charrefs=True)
         self.tables: list[_Table] = []
         self._open: list[_Table] = []
-        self._spanned: dict[int, int] = {}
-        """Column → the last row that a cell above reaches into."""
         self._cell: list[str] | None = None
         self._span = 1
         self._count = 0
@@ -63,8 +63,7 @@ class _Tables(HTMLParser):
         said = dict(attrs)
         if tag in ("table", "ss:table"):
             self._end_cell()
-            self._open.append(_Table([], []))
-            self._spanned = {}
+            self._open.append(_Table([], [], {}))
         elif not self._open:
             return
         elif tag in _ROWS:
@@ -80,20 +79,19 @@ class _Tables(HTMLParser):
         rows = self._open[-1].rows
         while at and len(rows) < at - 1 and len(rows) < MOST_CELLS:
             rows.append([])
-        self._spanned = {column: last for column, last in self._spanned.items() if last >= len(rows)}
         rows.append([])
 
     def _begin_cell(self, said: dict[str, str | None]) -> None:
-        rows, merged = self._open[-1]
+        rows, merged, spanned = self._open[-1]
         row, top = rows[-1], len(rows) - 1
         at = min(_number(said.get("ss:index"), 0), WIDEST)
-        while len(row) in self._spanned or len(row) < at - 1:
+        while spanned.get(len(row), -1) >= top or len(row) < at - 1:
             row.append("")
         down = _number(said.get("rowspan"), 1 + _number(said.get("ss:mergedown"), 0)) or 1
         across = _number(said.get("colspan"), 1 + _number(said.get("ss:mergeacross"), 0)) or 1
         self._span, bottom = min(across, WIDEST), top + down - 1
         if down > 1:
-            self._spanned |= {len(row) + n: bottom for n in range(self._span)}
+            spanned |= {len(row) + n: bottom for n in range(self._span)}
         if down > 1 or across > 1:
             merged.append(((top, len(row)), (bottom, len(row) + self._span - 1)))
         self._cell = []

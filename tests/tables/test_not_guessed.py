@@ -137,6 +137,17 @@ def test_a_cell_over_two_rows_of_a_web_page_holds_for_both(data):
     assert [note.why for note in found.notes] == [SHARED]
 
 
+def test_a_cell_over_rows_of_an_inner_table_moves_nothing_in_the_outer_one():
+    title = "<table><tr><td rowspan=3>莲花社区<td>名册<tr><td>一<tr><td>二</table>"
+    rows = "<tr><td>姓名<td>户号<tr><td>张莲<td>1-101<tr><td>李禾<td>1-102"
+    page = f"<table><tr><td>{title}{rows}</table>"
+    found = read(read_workbook(page.encode()), HOMES)
+    assert [(row.cells["name"], row.cells["household"]) for row in found.rows] == [
+        ("张莲", "1-101"),
+        ("李禾", "1-102"),
+    ]
+
+
 FEET = [
     "负责人张三",
     "统计截止日期：2026年3月2日",
