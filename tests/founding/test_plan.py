@@ -285,6 +285,14 @@ def test_a_place_that_is_there_is_known_by_its_usual_name(founded_as: tuple[str,
     assert [office.place for office in again.offices] == [community] * 2
 
 
+@pytest.mark.parametrize("typed", ["福田坊", "福田坊办事处", "福田坊街道办事处"])
+def test_a_sub_district_founded_under_its_offices_short_name_is_not_made_again(typed: str) -> None:
+    street = ("青禾区", "福田坊街道办")
+    rows = [("街道", "社区"), (typed, "莲花社区")]
+    again = plan(workbook({"辖区": rows}), {street[:1]: "QH", street: "FTF"})
+    assert [place.key for place in again.places] == [(*street, "莲花社区")]
+
+
 def _places(rows: Sequence[Any], *there: str) -> list[tuple[str, ...]]:
     """What a list of places adds to a sub-district that has these communities."""
     street = ("青禾区", "莲花街道")

@@ -38,8 +38,8 @@ def usual(level: str, name: str) -> str:
 def _also(level: str, name: str) -> set[str]:
     """What else a place is called: without the word for its level or its office, or with one where it has none."""
     plain = _without_office(name) or name
-    short = bare(level, plain)
-    return {short, plain, *(plain + word for word in _USUAL[level].split() if plain == short)}
+    short, office = bare(level, plain), re.sub("(?<=街道)办$", "", plain)  # zh only
+    return {short, plain, office, *(plain + word for word in _USUAL[level].split() if plain == short)}
 
 
 def found(typed: str, known: Mapping[Key, str], under: Key = ()) -> Sequence[Key]:
