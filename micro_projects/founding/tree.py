@@ -101,9 +101,8 @@ class Tree:
                 )
         self.new = [_reached(one, grids[one.key]) if one.key in grids else one for one in self.new]
         every = Counter[Key](key[:3] for key in self.codes if len(key) == 4)
-        whole = {
-            key: rows for key, rows in grids.items() if len(rows) == every[key]
-        }  # some speak for no community
+        # only all of its grids together speak for a community
+        whole = {key: rows for key, rows in grids.items() if len(rows) == every[key]}
         self.contacts = [_reached(one, whole.get(key, ())) for key, one in there.items()]
 
     def _meant(self, key: Key, below: Iterable[str]) -> Key:
