@@ -186,8 +186,8 @@ class _Reader:
     ) -> bool:
         """A total, a signature, a remark, or a title over several columns; `slip`: it is a row but for one cell."""
         starts = (next(cell for cell in row if cell != ""), row[filled[0]])
-        foot = _SURE_FOOT if slip and not any(is_foot(row[place]) for place in filled[1:]) else _FOOT
-        if any(foot.match(str(cell).strip()) for cell in starts):
+        like_a_row = slip and not any(is_foot(row[place]) for place in filled[1:])
+        if any(is_foot(cell, like_a_row=like_a_row) for cell in starts):
             return True
         return len(filled) == 1 and number in self.bands
 
@@ -250,9 +250,12 @@ def _few(numbers: Sequence[int]) -> str:
     return shown if len(numbers) <= 10 else f"{shown}…"
 
 
-def is_foot(cell: Value) -> bool:
-    """Whether a line that begins so, and does not read as a row, is a total, a signature or a remark."""
-    return _FOOT.match(str(cell).strip()) is not None
+def is_foot(cell: Value, *, like_a_row: bool = False) -> bool:
+    """Whether a line that begins so, and does not read as a row, is a total, a signature or a remark.
+
+    Of one that is `like_a_row` otherwise, a word that only begins like those says nothing.
+    """
+    return (_SURE_FOOT if like_a_row else _FOOT).match(str(cell).strip()) is not None
 
 
 def is_total(cell: Value) -> bool:

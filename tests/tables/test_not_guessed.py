@@ -29,6 +29,8 @@ def test_a_row_that_begins_like_a_signature_is_a_row(name):
     assert [row.cells["item"] for row in found.rows] == ["扶手", name]
     spoilt = read_prices(pasted(f"名称,单位,数量,单价\n扶手,米,12,380\n{name},台,两,3400\n{name},台,2,\n"))
     assert [fault.line for fault in spoilt.faults] == [3, 4]
+    bare = read_prices(pasted(f"扶手，米，12，380\n{name}，台，两，3400\n"))
+    assert [fault.line for fault in bare.faults] == [2]
 
 
 @pytest.mark.parametrize(

@@ -117,6 +117,7 @@ def _without_headings(book: Workbook) -> Read:
     written = Written("")
     for number, line in _lines(book):
         starts: tuple[Value, ...] = ()
+        cells: Sequence[Value] = ()
         try:
             cells = _cut(line) if isinstance(line, str) else line
             starts = (*cells[:1], "".join(str(cell) for cell in cells[:2]))
@@ -133,7 +134,8 @@ def _without_headings(book: Workbook) -> Read:
             }
             rows.append(Row(number, values))
         except Wrong as wrong:
-            if any(map(is_foot, starts)):
+            like_a_row = len(cells) >= 4 and not any(map(is_foot, cells[1:]))
+            if any(is_foot(start, like_a_row=like_a_row) for start in starts):
                 passed.append(number)
             else:
                 faults.append(Fault(number, wrong.why, {"column": "", **wrong.facts}))
