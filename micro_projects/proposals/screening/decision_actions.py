@@ -20,7 +20,7 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.proposal import letters, page_queries, queries, rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Decision, Proposal
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import require_no_interest, take
 from micro_projects.proposals.screening.actions import require_turn
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
@@ -129,11 +129,6 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
         voted: bytes | None = calls("resolved_hash", "proposal", proposal.id)
         chain += [voted] if voted is not None else []
     return chain
-
-
-def require_no_interest(by: Actor, proposal: Proposal) -> None:
-    """Refuse whoever wrote it or what was merged into it, or entered it."""
-    require(by.person_id not in (*page_queries.authors(proposal.id), proposal.entered_by), rules.OWN_INTEREST)
 
 
 def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:

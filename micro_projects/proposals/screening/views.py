@@ -13,6 +13,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.proposal import page_queries, queries, rules, showing
 from micro_projects.proposals.proposal.forms import DecisionForm, PrepareForm, ScreenForm
+from micro_projects.proposals.proposal.moving import require_no_interest
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
@@ -142,7 +143,7 @@ def _decision_page(code: str, form: Any, extra: Any = ()) -> str:
     p = sheet.proposal
     act_name = "proposal.decide_finally" if p.state == "reconsidering" else "proposal.decide"
     require(may(me(), act_name, p.place_id, p.path), NOT_ALLOWED)
-    decision_actions.require_no_interest(me(), p)
+    require_no_interest(me(), p)
     return render_template(
         "proposals/decision.html",
         sheet=sheet,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from datetime import datetime
 from functools import cache
 
 from flask import url_for
@@ -12,7 +13,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import CHANNELS, RUNNING, STATES
-from micro_projects.web.show import named
+from micro_projects.web.show import ZONE, named
 
 
 @cache
@@ -72,3 +73,8 @@ def breadcrumbs(round_: Round) -> list[tuple[str, str]]:
         found.append((_("%(year)s年", year=year), f"/c/{place.code}/{year}"))
     found.append((title_of(round_), url_for("voting.round", code=round_.code)))
     return found
+
+
+def is_dated(at: datetime) -> bool:
+    """Whether a round's opening or closing is known: one brought in without dates has those of 1970."""
+    return at.astimezone(ZONE).year > 1970
