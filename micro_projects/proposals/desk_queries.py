@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, Executable, Subquery, case, exists, func, or_, select, union
+from sqlalchemy import Executable, Subquery, case, exists, func, or_, select, union
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
@@ -23,7 +23,8 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NAMES
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal, Rerun, Screening, ScreeningAppeal
-from micro_projects.statements import another, built_once, in_or_below, starts_with
+from micro_projects.proposals.proposal.page_queries import apart_from
+from micro_projects.statements import built_once, in_or_below, starts_with
 
 PREPARE = N_("准备初审：%(title)s")
 SCREEN = N_("初审：%(title)s")
@@ -105,7 +106,7 @@ def _theirs(actor: Actor) -> Subquery:
     """What may be somebody's to do, each with its turn among those in the same state."""
     own = (Proposal.author_id == actor.person_id) & Proposal.state.in_(_OWN)
     prepared = exists().where(Screening.proposal_id == Proposal.id, Screening.prepared_by.is_not(None))
-    judges = _judges(actor)
+    judges = apart_from(actor.person_id)
     by_role = {
         "worker": ((Proposal.state == "seconded") & ~prepared) | (Proposal.state == "advanced"),
         "officer": (Proposal.state.in_(("seconded", "selected")) & judges) | (Proposal.state == "advanced"),
@@ -126,18 +127,6 @@ def _theirs(actor: Actor) -> Subquery:
         .where(Proposal.id.in_(found), is_open)
         .subquery()
     )
-
-
-def _judges(actor: Actor) -> ColumnElement[bool]:
-    """Of a `Proposal`: they neither wrote it, nor what was merged into it, nor entered it."""
-    part = another(Proposal, "part")
-    own = (
-        select(part.id, part.merged_into_id)
-        .where(part.author_id == actor.person_id)
-        .cte("own", recursive=True)
-    )
-    own = own.union(select(part.id, part.merged_into_id).where(part.id == own.c.merged_into_id))
-    return Proposal.id.not_in(select(own.c.id)) & Proposal.entered_by.is_distinct_from(actor.person_id)
 
 
 def _lacking(waiting: Sequence[tuple[Proposal, Cycle]]) -> dict[int, DeskItem]:

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any, NamedTuple, cast
 
 from sqlalchemy import (
+    ColumnElement,
     CompoundSelect,
     Executable,
     Select,
@@ -46,7 +47,7 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
 )
 from micro_projects.proposals.proposal.queries import seconded_by
-from micro_projects.statements import built_once, starts_with
+from micro_projects.statements import another, built_once, starts_with
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:
@@ -97,6 +98,20 @@ def _authors(ids: Sequence[int]) -> Select[int, int]:
     )
     parts = parts.union(merged)
     return select(parts.c.whole, parts.c.author_id)
+
+
+def apart_from(person_id: int | None, close: Select[int] | None = None) -> ColumnElement[bool]:
+    """Of a `Proposal`: they did not enter it, and neither they nor anybody `close` wrote it or a part merged in."""
+    part = another(Proposal, "part")
+    wrote = (
+        part.author_id == person_id
+        if close is None
+        else part.author_id.in_(close.union(select(literal(person_id))))
+    )
+    parts = select(part.id, part.merged_into_id)
+    own = parts.where(wrote).cte("own", recursive=True)
+    own = own.union(parts.where(part.id == own.c.merged_into_id))
+    return Proposal.id.not_in(select(own.c.id)) & Proposal.entered_by.is_distinct_from(person_id)
 
 
 def refused(place_id: int) -> Sequence[Proposal]:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Exists, Select, and_, exists, literal, select
+from sqlalchemy import Exists, Select, and_, exists, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
@@ -26,6 +26,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.due_queries import round_over
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
+from micro_projects.proposals.proposal.page_queries import apart_from
 from micro_projects.statements import another, built_once, in_or_below
 
 
@@ -229,18 +230,14 @@ def _to_judge(paths: Sequence[str], person_id: int | None) -> Select[Proposal, d
     query = unassessed().where(in_or_below(SubjectRow.path, paths))
     if person_id is None:
         return query
-    mine, theirs, part = another(RollEntry, "mine"), another(RollEntry, "theirs"), another(Proposal, "part")
+    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
     household = (
         select(theirs.person_id)
         .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))
         .where(mine.person_id == person_id, mine.household != "")
         .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
     )
-    parts = select(part.id, part.merged_into_id)
-    written = parts.where(part.author_id.in_(household.union(select(literal(person_id)))))
-    own = written.cte("own", recursive=True)
-    own = own.union(parts.where(part.id == own.c.merged_into_id))
-    return query.where(Proposal.id.not_in(select(own.c.id)), Proposal.entered_by.is_distinct_from(person_id))
+    return query.where(apart_from(person_id, household))
 
 
 def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:
