@@ -56,7 +56,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         and payment_queries.has_claim(project, actor.id, today, now),
         procurement_queries.of_bidder(actor, whole.procurement) is not None,
         frozenset(one.notice_id for one in held.objections),
-        frozenset(one for one in replaced if actor and actor.id in payment_queries.tied_to_payee(one)),
+        payment_queries.tied_to(actor.id, replaced) if actor and replaced else frozenset(),
     )
     milestones = [line.milestone for line in lines]
     done = rules.progress([(m.weight, m.state) for m in milestones])

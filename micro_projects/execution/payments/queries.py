@@ -168,18 +168,26 @@ def tied_to_payee(request_id: int) -> set[int]:
     return set(db.session.scalars(select_tied_to_payee(request_id)))
 
 
+def tied_to(person_id: int, request_ids: Sequence[int]) -> frozenset[int]:
+    """Those of these requests that are of a replaced firm which somebody is tied to."""
+    query = _ties(PaymentRequest.id).where(
+        PaymentRequest.id.in_(request_ids), BidderTie.person_id == person_id
+    )
+    return frozenset(db.session.scalars(query))
+
+
 def select_tied_to_payee(request_id: Any) -> Select[Any]:
     """`tied_to_payee`, of an id or of a column."""
+    return _ties(BidderTie.person_id).where(PaymentRequest.id == request_id)
+
+
+def _ties(column: Any) -> Select[Any]:
     return (
-        select(BidderTie.person_id)
+        select(column)
         .select_from(PaymentRequest)
         .join(Contract, Contract.id == PaymentRequest.contract_id)
         .join(Procurement, Procurement.project_id == Contract.project_id)
         .join(BidderTie, BidderTie.procurement_id == Procurement.id)
-        .where(
-            PaymentRequest.id == request_id,
-            PaymentRequest.mending_id.is_(None),
-            Contract.ended_at.is_not(None),
-        )
+        .where(PaymentRequest.mending_id.is_(None), Contract.ended_at.is_not(None))
         .where(BidderTie.contractor_id == Contract.contractor_id, BidderTie.person_id.is_not(None))
     )
