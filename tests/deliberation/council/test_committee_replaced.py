@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from deliberation.council.test_committee import carry, draft, set_up
+from deliberation.council.test_committee import carry, seconded_before_replacing
 
 from makers.council import Council, Waiting
 
@@ -14,15 +14,7 @@ pytestmark = pytest.mark.founded
 def test_its_running_vote_decides_nothing(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, form: str
 ) -> None:
-    set_up(council, waiting, monkeypatch, may=("free",))
-    sitting = council.convene("门禁", committee=True).code
-    draft(council, range(8, 15), may=("free",))
-    whole = council.convene().code
-    council.code = sitting
-    council.open(7)
-    council.open_item()
-    council.move("main", "加装门禁。")
-    council.second(1)
+    sitting, whole = seconded_before_replacing(council, waiting, monkeypatch)
     council.call(form=form)
     council.vote(yes=range(1, 8))
     council.code = whole
