@@ -324,34 +324,6 @@ def test_a_committee_that_was_replaced_holds_no_session(
         done(session_actions.open_session, council.moderator, council.session)
 
 
-def seconded_before_replacing(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> tuple[str, str]:
-    """A committee's session with a motion to vote on, and the council's that is called to replace it."""
-    set_up(council, waiting, monkeypatch, may=("free",))
-    sitting = council.convene("门禁", committee=True).code
-    draft(council, range(8, 15), may=("free",))
-    whole = council.convene().code
-    council.code = sitting
-    council.open(7)
-    council.open_item()
-    council.move("main", "加装门禁。")
-    council.second(1)
-    return sitting, whole
-
-
-def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    sitting, whole = seconded_before_replacing(council, waiting, monkeypatch)
-    council.code = whole
-    carry(council)
-    council.code = sitting
-    with refused("committee_replaced"):
-        council.call()
-    assert council.close()
-
-
 @pytest.mark.parametrize("free", [False, True])
 def test_its_pages_offer_only_what_was_left_to_it(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, free: bool

@@ -3,11 +3,39 @@
 from __future__ import annotations
 
 import pytest
-from deliberation.council.test_committee import carry, seconded_before_replacing
+from deliberation.council.test_committee import carry, draft, refused, set_up
 
 from makers.council import Council, Waiting
 
 pytestmark = pytest.mark.founded
+
+
+def seconded_before_replacing(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> tuple[str, str]:
+    """A committee's session with a motion to vote on, and the council's that is called to replace it."""
+    set_up(council, waiting, monkeypatch, may=("free",))
+    sitting = council.convene("门禁", committee=True).code
+    draft(council, range(8, 15), may=("free",))
+    whole = council.convene().code
+    council.code = sitting
+    council.open(7)
+    council.open_item()
+    council.move("main", "加装门禁。")
+    council.second(1)
+    return sitting, whole
+
+
+def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    sitting, whole = seconded_before_replacing(council, waiting, monkeypatch)
+    council.code = whole
+    carry(council)
+    council.code = sitting
+    with refused("committee_replaced"):
+        council.call()
+    assert council.close()
 
 
 @pytest.mark.parametrize("form", ["open", "secret"])
