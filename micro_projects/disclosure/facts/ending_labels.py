@@ -6,6 +6,7 @@ from micro_projects.kernel.refusal import N_
 
 LABELS = {
     "answer": N_("答复"),
+    "contract": N_("第几份合同"),
     "days_late": N_("逾期天数"),
     "defect": N_("没有修好的缺陷"),
     "disagreements": N_("不同意见"),

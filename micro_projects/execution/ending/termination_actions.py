@@ -255,4 +255,5 @@ def record_reclaim(by: Actor, project: Project, now: datetime) -> None:
     db.session.flush()
     waiting.meet(project, "reclaim", now)
     words = say(RECLAIMED, code=project.code, title=project.title, amount=made.reclaim)
-    funds.reclaim(by, project.subject, made.reclaim, words, now)
+    facts = {"contract": len(queries.contracts(project.id))}
+    funds.reclaim(by, project.subject, made.reclaim, words, now, facts)

@@ -127,9 +127,11 @@ def penalize(
     post(by, "penalty", project, [("contracted", "pool", amount)], words, now, facts=facts)
 
 
-def reclaim(by: Actor, project: SubjectRow, amount: Money, words: Sentence, now: datetime) -> None:
-    """A terminated project's unearned advance came back."""
-    _give_back(by, "reclaim", project, [("paid", amount)], words, None, now)
+def reclaim(
+    by: Actor, project: SubjectRow, amount: Money, words: Sentence, now: datetime, facts: Facts = None
+) -> None:
+    """An unearned advance came back."""
+    _give_back(by, "reclaim", project, [("paid", amount)], words, facts, now)
 
 
 def _give_back(

@@ -24,7 +24,6 @@ CAME_BACK = N_("项目%(code)s“%(title)s”：换下的承接单位退回没�
 CAME_BACK_UNDER = N_(
     "项目%(code)s“%(title)s”：换下的承接单位（合同%(number)s）退回没有挣得的预付款%(amount)s。"
 )
-"""Open data reads from these words whose advance it was."""
 
 
 def unearned(contract: Contract) -> Money:
@@ -63,6 +62,7 @@ def record_advance(by: Actor, project: Project, now: datetime, contract_id: int 
     db.session.flush()
     journal.write(by, "project.record_advance", project.ref, now, contract=owed.contract_id)
     waiting.meet(project, "reclaim", now, owed.contract_id)
-    number = db.session.get_one(Contract, owed.contract_id).number
+    signed = enumerate(queries.contracts(project.id), 1)  # a typed number may be given twice
+    which, number = next((n, one.number) for n, one in signed if one.id == owed.contract_id)
     words = say(CAME_BACK_UNDER, code=project.code, title=project.title, number=number, amount=owed.amount)
-    funds.reclaim(by, project.subject, owed.amount, words, now)
+    funds.reclaim(by, project.subject, owed.amount, words, now, {"contract": which})

@@ -10,6 +10,8 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.community.journal.actions import move
+from micro_projects.community.places import queries as places
+from micro_projects.disclosure.open_data import producing
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import actions as procurement_actions
@@ -189,3 +191,20 @@ def test_a_replaced_firm_hears_that_its_contract_ended_and_not_the_project(
     assert "换了承接单位" in letters
     assert "请不要再做" in letters
     assert ("没有挣得的预付款¥4,000.00" in letters) is advanced
+
+
+def test_open_data_knows_whose_advance_came_back_by_the_entrys_facts(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.to_execution().paid("advance", 4_000).replaced()
+    with act() as now:
+        rest = ("余下的工作", now + timedelta(days=1), now)
+        procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
+    works.quoted(contractor1=12_000).awarded().contracted(amount=12_000, advance=2_000)
+    works.paid("advance", 2_000, invoice="A2").terminating()
+    pages.press("officer", "/terminate")
+    pages.press("finance", "/reclaim", contract=queries.contracts(works.project.id)[1].id)
+    pages.press("finance", "/reclaim")
+    back = producing.dataset(places.community("FT-LH"), 2026).of("money.reclaim")
+    assert [one.facts.get("contract") for one in back] == [2, 1]
+    assert "第几份合同" in Visits(works.app, works.clock).opens("", f"/disclosures/QH/{back[0].index}").text

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from micro_projects.disclosure.open_data.tables import old_advances
 from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
 from micro_projects.disclosure.open_data.tables.life_parts import (
     Award,
@@ -289,28 +290,12 @@ def _terminated(life: Life, told: Disclosure) -> None:
 
 def _reclaimed(life: Life, told: Disclosure) -> None:
     back = sum(p["fen"] for p in told.facts.get("postings", ()) if p["from"] == "paid")
-    ended = [one for one in life.contracts if one.ended is not None and not life.earlier]
-    named = [one for one in ended if f"{REPLACED}（合同{one.seen.facts['number']}）" in told.text]
-    if not life.firms_mixed:  # of two that owe as much, the one that ended as the sentence says
-        ended.sort(key=lambda one: _was_replaced(one) != (REPLACED in told.text))
-    contract = min(named or ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
+    if "contract" in told.facts:
+        contract = next((one for one in life.contracts if one.number == told.facts["contract"]), None)
+    else:
+        contract = old_advances.owing(life, told, back)
     if contract is not None:
         _transact(life, told, contract, contract.firm, -back)
-
-
-def _was_replaced(contract: Contract) -> bool:
-    return contract.ended is not None and contract.ended.kind == "money.replace"
-
-
-def _unearned(life: Life, contract: Contract) -> int:
-    """What of its advance a firm still has beyond its verified work: not every entry says whose came back."""
-    paid = sum(
-        p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed
-    )
-    back = sum(t.fen for t in life.transactions if t.contract is contract and t.seen.kind == "money.reclaim")
-    done = sum(m.plan["weight"] for m in contract.milestones if m.verified)
-    earned: int = contract.seen.facts["advance"] * done // 100
-    return paid + back - earned
 
 
 def _penalized(life: Life, told: Disclosure) -> None:
@@ -371,7 +356,5 @@ STAGES = {
     "project.terminated": "terminated",
 }
 """The stage a disclosure brings a project to."""
-REPLACED = "换下的承接单位"  # zh only
-"""How the sentence of `money.reclaim` calls a replaced firm; its contract's number follows, but not in old entries."""
 READ_LATER = ("project.rectified", "project.account_drafted")
 """Kinds that earlier versions passed over."""

@@ -1,0 +1,37 @@
+"""Whose advance came back, where an entry is too old to have the fact ``contract``."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
+    from micro_projects.disclosure.open_data.tables.life import Life
+    from micro_projects.disclosure.open_data.tables.life_parts import Contract
+
+REPLACED = "换下的承接单位"  # zh only
+"""How the sentence of `money.reclaim` calls a replaced firm; its contract's number follows, but not in the oldest."""
+
+
+def owing(life: Life, told: Disclosure, back: int) -> Contract | None:
+    """The contract that its sentence names, else the ended one that owes as much."""
+    ended = [one for one in life.contracts if one.ended is not None and not life.earlier]
+    named = [one for one in ended if f"{REPLACED}（合同{one.seen.facts['number']}）" in told.text]
+    if not life.firms_mixed:  # of two that owe as much, the one that ended as the sentence says
+        ended.sort(key=lambda one: _was_replaced(one) != (REPLACED in told.text))
+    return min(named or ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
+
+
+def _was_replaced(contract: Contract) -> bool:
+    return contract.ended is not None and contract.ended.kind == "money.replace"
+
+
+def _unearned(life: Life, contract: Contract) -> int:
+    """What of its advance a firm still has beyond its verified work."""
+    paid = sum(
+        p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed
+    )
+    back = sum(t.fen for t in life.transactions if t.contract is contract and t.seen.kind == "money.reclaim")
+    done = sum(m.plan["weight"] for m in contract.milestones if m.verified)
+    earned: int = contract.seen.facts["advance"] * done // 100
+    return paid + back - earned

@@ -1,0 +1,45 @@
+"""Work that stood still, firms that changed, facts that were withheld: the files say what happened, and no more."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from disclosure.open_data.test_life import CODE, A, B, Log
+from disclosure.open_data.test_turns import accepted, owing_alike
+
+from micro_projects.disclosure.open_data.ocds import oc4ids
+from micro_projects.disclosure.open_data.tables import tables
+
+
+def withheld(log: Log, kind: str, number: int = 1) -> Log:
+    """The facts of one entry of a kind."""
+    one = [told for told in log.told if told.kind == kind][number - 1]
+    log.told[one.index] = replace(one, facts={})
+    return log
+
+
+def overview(log: Log) -> dict[str, Any]:
+    return json.loads(oc4ids.projects(log.data) or "")["projects"][0]
+
+
+def as_before(log: Log, table: str, column: str) -> list[Any]:
+    """What a bundle of the version before holds."""
+    return [row[column] for row in tables.rows(replace(log.data, rough=True), table)]
+
+
+def signed() -> Log:
+    """Its milestones are due in 10 and 20 days."""
+    return Log().proposed().awarded(A, 1).contracted(A, "合1")
+
+
+@pytest.mark.parametrize(("contract", "firm"), [(1, B), (2, A)])
+def test_an_advance_came_back_under_the_contract_that_the_facts_name(contract: int, firm: dict) -> None:
+    log = owing_alike("money.replace").move("money.reclaim", ("paid", "pool", 1_000), contract=contract)
+    assert log.data.lives[CODE].transactions[-1].firm == firm
+
+
+def settled(**more: int) -> Log:
+    return accepted().tell("notice.E4", notice=f"{CODE}-E4", paid=500_000, retention=10_000, **more)
