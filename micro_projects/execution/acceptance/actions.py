@@ -161,6 +161,7 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
         _post(by, project, last, now, notice)
         return
     take(project, "return_to_rectify" if outcome == "substance" else "accept_again", by=by, at=now)
+    project.in_use_on = None  # `retention_until` stays: it tells that an acceptance fell
     for what in ("reply_account", "answer_account", "decide_account"):
         waiting.meet(project, what, now)
     photos = (last.before_file_id, last.after_file_id)

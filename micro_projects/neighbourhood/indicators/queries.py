@@ -45,7 +45,7 @@ ACCOUNTS = {
 
 DECIDED = frozenset(PROPOSAL.finals) - {"withdrawn", "merged"}
 ACCEPTED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
-"""A project keeps its day of first use when its acceptance falls: it counts only in these states."""
+"""Earlier releases left the day of first use when an acceptance fell: a project counts only in these states."""
 
 
 class Year(NamedTuple):

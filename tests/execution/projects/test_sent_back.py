@@ -174,3 +174,12 @@ def test_nor_while_an_objection_holds_the_account(works: Works, pages: ProjectPa
     assert "还不能办" not in pages.read("finance")
     works.pass_days(45)
     assert settling().overdue_at is not None
+
+
+def test_what_is_not_accepted_is_not_in_use_and_under_no_warranty(works: Works, pages: ProjectPages) -> None:
+    sent_back(drafted(works))
+    assert works.project.in_use_on is None
+    assert "还没有验收移交" in pages.read("", "/warranty")
+    works.terminating().paid("milestone", 80, 2, "rest")
+    pages.press("officer", "/terminate")
+    assert "没有质保期" in pages.read("", "/warranty")
