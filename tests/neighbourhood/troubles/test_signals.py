@@ -13,6 +13,7 @@ from micro_projects.deliberation.conduct.rules import GROUNDS
 from micro_projects.extensions import db
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.actions import Stranger
+from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.troubles import proposing_actions
@@ -175,3 +176,24 @@ def test_who_holds_a_signal_sees_where_each_report_was_marked(here: Neighbourhoo
         there = {"text": "井盖缺失", "lon": str(114_503_000 + number), "lat": "21906500"}
         visits.sends(f"resident1{number}", "/c/FT-LH/matters/new", **there)
     assert visits.opens("worker1", "/matters/FT-LH-M6").html.count('class="map-dot"') == 5
+
+
+@pytest.mark.each_database
+def test_a_hidden_report_is_in_no_figure_unless_a_neighbour_has_the_same(here: Neighbourhood) -> None:
+    def reported() -> int:
+        db.session.rollback()
+        return indicators.of_year(2026)[0].figures.counts["of_matters_solved"]
+
+    here.begin().trouble()
+    advert = here.trouble("低价装修，欢迎来店", "resident07")
+    with act() as now:
+        said = {"kind": "matter", "said_id": queries.turns(advert.id)[0].id}
+        words = db.session.scalars(db.select(Contribution).filter_by(**said)).one()
+        review_actions.report(here.as_("resident30"), words, "advertising", "广告", now)
+    assert reported() == 2
+    with act() as now:
+        review = db.session.scalars(db.select(WordsReview)).one()
+        review_actions.decide(here.as_("moderator"), review, True, "advertising", "是广告", now)
+    assert reported() == 1
+    Visits(here.app, here.clock).sends("resident08", f"/matters/{advert.code}/also")
+    assert reported() == 2
