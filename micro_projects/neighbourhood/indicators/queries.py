@@ -131,6 +131,8 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
     decided = and_(Notice.cycle_id == Cycle.id, Objection.state.in_(("upheld", "settled")))
     # an urgent one is a project before the council has decided on it
     born = select(Project.id).where(Project.proposal_id == Proposal.id).correlate(Proposal).exists()
+    later = aliased(Proposal)
+    carried = select(later.id).where(later.carried_from_id == Proposal.id).correlate(Proposal).exists()
     done = Milestone.state.in_(("delivered", "inspected", "verified"))
     judged = and_(Evaluation.number == 1, Evaluation.solved.is_not(None))
     reported = and_(_in_year(Matter.reported_at, years_), Matter.joined_id.is_(None), _stands())
@@ -143,7 +145,7 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
         "of_turnout": _asked(select(TurnoutCell.on_roll).where(whole)),
         "approved": _of_cycle(Project),
         "of_approved": _of_cycle(
-            Proposal, Proposal.number.is_not(None), or_(Proposal.state.in_(DECIDED), born)
+            Proposal, Proposal.number.is_not(None), or_(Proposal.state.in_(DECIDED), born), ~carried
         ),
         "notices_in_time": _asked(select(func.count(Notice.id)).where(period, ~unhung.exists())),
         "of_notices_in_time": _asked(select(func.count(Notice.id)).where(period)),

@@ -11,8 +11,10 @@ from makers.pictures import picture
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
 from micro_projects.community.journal.checks import transitions
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
+from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.points import actions as point_actions
 from micro_projects.proposals.points import queries as points
@@ -95,3 +97,16 @@ def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answer
     assert (matter.state, matter.proposal_id) == (state, by_code(NEW).id)
     assert f"/proposals/{NEW}" in later.opens("", f"/matters/{matter.code}").html
     assert list(transitions()) == []
+
+
+def test_the_year_it_left_does_not_count_it_as_one_that_came_to_nothing(here: Neighbourhood) -> None:
+    old = here.begin().deliberating()
+    with act() as now:
+        calls("motion_decided", "proposal.advance", old.id, "defer", here.as_("moderator"), now)
+    with act() as now:
+        actions.lapse(CLOCK_ACTOR, old, now)
+    _open_next(here)
+    assert [one.figures.counts["of_approved"] for one in indicators.of_years()] == [0, 1]
+    Visits(here.app, here.clock).sends("resident01", f"/proposals/{old.code}/carry")
+    db.session.rollback()
+    assert [one.figures.counts["of_approved"] for one in indicators.of_years()] == [0, 0]
