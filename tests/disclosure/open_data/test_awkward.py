@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from disclosure.open_data.test_life import CODE, A, B, Log
+from disclosure.open_data.test_life import CODE, A, B, Log, rows
 from disclosure.open_data.test_turns import accepted, owing_alike
 
 from micro_projects.disclosure.open_data.ocds import oc4ids
@@ -39,6 +39,28 @@ def signed() -> Log:
 def test_an_advance_came_back_under_the_contract_that_the_facts_name(contract: int, firm: dict) -> None:
     log = owing_alike("money.replace").move("money.reclaim", ("paid", "pool", 1_000), contract=contract)
     assert log.data.lives[CODE].transactions[-1].firm == firm
+
+
+def test_days_on_which_work_stood_still_make_no_milestone_late() -> None:
+    log = signed().tell("project.milestone", after=12, milestone=1, percent=50)
+    log.tell("project.suspend").tell("project.resume", after=30, days=30, reason="天晴")
+    log.tell("project.milestone", after=7, milestone=2, percent=100)
+    assert [row["days_late"] for row in rows(log, "milestones")] == ["2", "0"]
+    assert rows(log, "projects")[0]["milestones_late"] == "1"
+    assert as_before(log, "milestones", "days_late") == [2, 30]
+
+
+def test_nor_do_the_days_that_a_variation_gives_the_last_one() -> None:
+    log = signed().tell("project.milestone", milestone=1, percent=50)
+    log.tell("project.variation", number=1, fen=0, days=7, scope=False)
+    log.tell("project.milestone", after=26, milestone=2, percent=100)
+    assert [row["days_late"] for row in rows(log, "milestones")] == ["0", "1"]
+
+
+def test_a_project_grows_no_later_by_a_contract_that_has_ended() -> None:
+    log = signed().move("money.replace", ("contracted", "committed", 9_000)).tell("project.invite", after=90)
+    assert rows(log, "projects")[0]["days_late"] == ""
+    assert as_before(log, "projects", "days_late") == [61]
 
 
 def settled(**more: int) -> Log:

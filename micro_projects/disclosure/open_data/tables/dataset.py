@@ -25,6 +25,13 @@ class Dataset:
     """Read as earlier versions read the log, mistakes included: only to compare their bundles."""
     firms_mixed: bool = field(default=False, kw_only=True)
     """As the versions after those: a new firm had the progress of the one before, and advances were told by size."""
+    rough: bool = field(default=False, kw_only=True)
+    """As the versions after those: blind to moved days, supplements, which invitation won, and withheld facts."""
+
+    @property
+    def exact(self) -> bool:
+        """Whether it is read as this version reads it."""
+        return not (self.earlier or self.firms_mixed or self.rough)
 
     @cached_property
     def newest(self) -> datetime:
@@ -62,7 +69,9 @@ class Dataset:
         text = self.texts.get(code, {})
         title = text.get("title") or self._titles.get(code, "")
         kind, location = text.get("kind", ""), text.get("location", "")
-        return Life(code, title, kind, location, earlier=self.earlier, firms_mixed=self.firms_mixed)
+        return Life(
+            code, title, kind, location, earlier=self.earlier, firms_mixed=self.firms_mixed, exact=self.exact
+        )
 
     @cached_property
     def _titles(self) -> dict[str, str]:

@@ -54,6 +54,8 @@ class Life:
     """As `Dataset.earlier`."""
     firms_mixed: bool = field(default=False, kw_only=True)
     """As `Dataset.firms_mixed`."""
+    exact: bool = field(default=True, kw_only=True)
+    """As `Dataset.exact`."""
 
     @property
     def award(self) -> Award | None:
@@ -246,6 +248,12 @@ def _varied(life: Life, told: Disclosure) -> None:
         why = variation.seen.text if variation else ""
         change = Change(f"V{told.facts['number']}", told, why, fen, days, bool(scope))
         life.running.changes.append(change)
+        if len(left := _to_do(life, life.running)) == 1:  # of several the log does not say which
+            left[0].moved += days
+
+
+def _to_do(life: Life, contract: Contract) -> list[Milestone]:
+    return [one for one in contract.milestones if one.verified is None and life.exact]
 
 
 def _resumed(life: Life, told: Disclosure) -> None:
@@ -254,6 +262,8 @@ def _resumed(life: Life, told: Disclosure) -> None:
         number = 1 + sum(one.id.startswith("S") for one in life.running.changes)
         change = Change(f"S{number}", told, told.facts.get("reason", ""), days=days)
         life.running.changes.append(change)
+        for milestone in _to_do(life, life.running):
+            milestone.moved += days
 
 
 def _vary_ended(life: Life, told: Disclosure) -> None:

@@ -52,6 +52,8 @@ class Milestone:
     plan: dict[str, Any]
     verified: Disclosure | None = None
     returned: int = 0
+    moved: int = field(default=0, kw_only=True)
+    """By how many days its due day is known to have moved."""
 
 
 @dataclass(slots=True)

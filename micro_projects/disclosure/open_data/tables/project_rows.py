@@ -90,19 +90,21 @@ def project_days_late(data: Dataset, life: Life) -> int | None:
     """Days from the contract's last day, as varied, to the acceptance (or to the data's own day)."""
     if life.contract is None or life.terminated is not None:
         return None
+    if data.exact and life.running is None and life.settlement is None:  # its firm was replaced
+        return None
     done = local_day(life.acceptance.at) if life.acceptance else data.as_of
     return max(0, (done - life.contract.ends_on).days)
 
 
 def days_late(data: Dataset, life: Life, contract: Contract, milestone: Milestone) -> int | None:
-    """Days from a milestone's due day to its verification (or to the data's own day); None when it lapsed."""
+    """Days from a milestone's due day, as moved, to its verification (or the data's own day); None when it lapsed."""
     if milestone.verified is not None:
         done = local_day(milestone.verified.at)
     elif contract.ended is not None or life.acceptance is not None:
         return None
     else:
         done = data.as_of
-    return max(0, (done - date.fromisoformat(milestone.plan["due_on"])).days)
+    return max(0, (done - date.fromisoformat(milestone.plan["due_on"])).days - milestone.moved)
 
 
 def milestones(data: Dataset) -> Iterator[Row]:

@@ -55,7 +55,11 @@ def tables(case: Case) -> Iterator[Line]:
         except Broken as broken:
             yield broken.fault
     data = _dataset(case, given)
-    earlier = (replace(data, firms_mixed=True), replace(data, earlier=True)) if data else ()
+    earlier = (
+        (replace(data, rough=True), replace(data, firms_mixed=True), replace(data, earlier=True))
+        if data
+        else ()
+    )
     for name, body in sorted(given.items()):
         line = _compared(FOLDER + name, body, _made(data, name))
         if isinstance(line, Fault) and any(_is_of(one, name, body) for one in earlier):
