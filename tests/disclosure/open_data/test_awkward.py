@@ -63,5 +63,13 @@ def test_a_project_grows_no_later_by_a_contract_that_has_ended() -> None:
     assert as_before(log, "projects", "days_late") == [61]
 
 
+def test_a_quotation_that_lost_is_not_chosen_because_its_firm_wins_another_time() -> None:
+    log = Log().proposed().awarded(A, 1)
+    log.told[-2].facts["quotations"].append({"contractor": B["credit_code"], "fen": 950_000})
+    log.contracted(A, "合1").move("money.replace", ("contracted", "committed", 9_000)).awarded(B, 2)
+    assert [row["chosen"] for row in rows(log, "quotations")] == ["true", "false", "true"]
+    assert as_before(log, "quotations", "chosen") == [True] * 3
+
+
 def settled(**more: int) -> Log:
     return accepted().tell("notice.E4", notice=f"{CODE}-E4", paid=500_000, retention=10_000, **more)

@@ -142,7 +142,8 @@ def _awarded(life: Life, told: Disclosure) -> None:
     if corrected is not None:
         corrected.seen, corrected.fen, corrected.firm = told, told.facts["fen"], firm
     else:
-        life.awards.append(Award(len(life.awards) + 1, told, told.facts["fen"], firm))
+        number = len(life.awards) + 1
+        life.awards.append(Award(number, told, told.facts["fen"], firm, invitation=len(life.invitations)))
 
 
 def _award_fell(life: Life, told: Disclosure) -> None:

@@ -42,6 +42,8 @@ class Award:
     fen: int
     firm: dict[str, str]
     cancelled: Disclosure | None = None
+    invitation: int = field(default=0, kw_only=True)
+    """The number of the one whose quotation was chosen."""
 
 
 @dataclass(slots=True)

@@ -179,8 +179,9 @@ def firms(data: Dataset) -> Iterator[Row]:
 def quotations(data: Dataset) -> Iterator[Row]:
     """One row per quotation of every opening."""
     for life in _lives(data):
-        chosen = {award.firm["credit_code"] for award in life.awards}
         for invitation in life.invitations:
+            awards = (one for one in life.awards if one.invitation == invitation.number or not data.exact)
+            chosen = {award.firm["credit_code"] for award in awards}
             for quoted in invitation.quotations:
                 assert invitation.opened is not None
                 yield {
