@@ -10,7 +10,7 @@ import pytest
 from disclosure.open_data.test_life import CODE, A, B, Log, rows
 from disclosure.open_data.test_turns import accepted, owing_alike
 
-from micro_projects.disclosure.open_data.ocds import oc4ids
+from micro_projects.disclosure.open_data.ocds import oc4ids, releases
 from micro_projects.disclosure.open_data.tables import tables
 
 
@@ -69,6 +69,13 @@ def test_a_quotation_that_lost_is_not_chosen_because_its_firm_wins_another_time(
     log.contracted(A, "合1").move("money.replace", ("contracted", "committed", 9_000)).awarded(B, 2)
     assert [row["chosen"] for row in rows(log, "quotations")] == ["true", "false", "true"]
     assert as_before(log, "quotations", "chosen") == [True] * 3
+
+
+def test_a_corrected_notice_of_a_second_award_is_no_third_award() -> None:
+    log = Log().proposed().awarded(A, 1).tell("project.award_cancelled", outcome="substance").awarded(B, 2)
+    log.tell("notice.E1", notice=f"{CODE}-E1.3", contractor=B, fen=900_000)
+    tags = [one["tag"][0] for one in releases.of_project(log.data, CODE) if "awards" in one]
+    assert tags == ["award", "awardCancellation", "award", "awardUpdate"]
 
 
 def settled(**more: int) -> Log:

@@ -172,8 +172,9 @@ def _award(where: Where, life: Life, told: Disclosure) -> Json | None:
         "documents": [parts.document(where, told, "awardNotice", told.facts["notice"])],
     }
     first = sum(d.kind == "notice.E1" for d in life.seen) == 1
+    new = not made.corrected if life.exact else first or made.number > 1
     return {
-        "tag": ["award" if first or made.number > 1 else "awardUpdate"],
+        "tag": ["award" if new else "awardUpdate"],
         "awards": [_full(award)],
         "parties": _also(where, parts.firm_party(made.firm, "tenderer", "supplier")),
     }

@@ -141,6 +141,7 @@ def _awarded(life: Life, told: Disclosure) -> None:
     corrected = life.award  # an upheld objection to a fact posts the same award again
     if corrected is not None:
         corrected.seen, corrected.fen, corrected.firm = told, told.facts["fen"], firm
+        corrected.corrected = True
     else:
         number = len(life.awards) + 1
         life.awards.append(Award(number, told, told.facts["fen"], firm, invitation=len(life.invitations)))

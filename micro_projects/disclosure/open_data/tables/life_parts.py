@@ -44,6 +44,7 @@ class Award:
     cancelled: Disclosure | None = None
     invitation: int = field(default=0, kw_only=True)
     """The number of the one whose quotation was chosen."""
+    corrected: bool = field(default=False, kw_only=True)
 
 
 @dataclass(slots=True)
