@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from datetime import timedelta
 
 import pytest
@@ -208,3 +209,14 @@ def test_open_data_knows_whose_advance_came_back_by_the_entrys_facts(
     back = producing.dataset(places.community("FT-LH"), 2026).of("money.reclaim")
     assert [one.facts.get("contract") for one in back] == [2, 1]
     assert "第几份合同" in Visits(works.app, works.clock).opens("", f"/disclosures/QH/{back[0].index}").text
+
+
+@pytest.mark.parametrize(("done", "kind"), [((1,), "money.replace"), ((1, 2), "project.moved")])
+def test_open_data_ends_a_replaced_firms_contract_once(
+    works: Works, done: tuple[int, ...], kind: str
+) -> None:
+    works.to_execution(amount=14_000).paid("advance", 4_000).verified(*done).replaced()
+    (one,) = json.loads(producing.files("FT-LH", 2026)["ocds-records.json"])["records"]
+    assert [contract["status"] for contract in one["compiledRelease"]["contracts"]] == ["terminated"]
+    (ended,) = (release["id"] for release in one["releases"] if release["tag"] == ["contractTermination"])
+    assert ended.endswith(producing.dataset(places.community("FT-LH"), 2026).of(kind)[-1].id)

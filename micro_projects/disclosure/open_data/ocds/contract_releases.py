@@ -142,4 +142,5 @@ MAKERS: dict[str, Maker] = {
     "notice.E3": _accepted,
     "notice.E4": ended,
     "money.replace": ended,
+    "project.moved": ended,
 }

@@ -70,8 +70,19 @@ class Dataset:
         title = text.get("title") or self._titles.get(code, "")
         kind, location = text.get("kind", ""), text.get("location", "")
         return Life(
-            code, title, kind, location, earlier=self.earlier, firms_mixed=self.firms_mixed, exact=self.exact
+            code,
+            title,
+            kind,
+            location,
+            earlier=self.earlier,
+            firms_mixed=self.firms_mixed,
+            exact=self.exact,
+            money_left=self._money_left,
         )
+
+    @cached_property
+    def _money_left(self) -> frozenset[tuple[str, datetime]]:
+        return frozenset((one.about, one.at) for one in self.of("money.replace"))
 
     @cached_property
     def _titles(self) -> dict[str, str]:

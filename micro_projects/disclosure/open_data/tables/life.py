@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from datetime import datetime
 
 from micro_projects.disclosure.open_data.tables import old_advances
 from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
@@ -56,6 +57,8 @@ class Life:
     """As `Dataset.firms_mixed`."""
     exact: bool = field(default=True, kw_only=True)
     """As `Dataset.exact`."""
+    money_left: frozenset[tuple[str, datetime]] = field(default=frozenset(), kw_only=True)
+    """Project and time of each `money.replace`: a replacement that leaves no money has none."""
 
     @property
     def award(self) -> Award | None:
@@ -280,6 +283,8 @@ def _accepted(life: Life, told: Disclosure) -> None:
 def _sent_on(life: Life, told: Disclosure) -> None:
     if told.facts.get("became") in ("acceptance", "rectifying") and not life.earlier:  # E3 fell
         life.acceptance = None
+    if told.facts.get("became") == "procuring" and life.exact and (life.code, told.at) not in life.money_left:
+        _replaced(life, told)
 
 
 def _settled(life: Life, told: Disclosure) -> None:
