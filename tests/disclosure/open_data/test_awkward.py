@@ -80,3 +80,9 @@ def test_a_corrected_notice_of_a_second_award_is_no_third_award() -> None:
 
 def settled(**more: int) -> Log:
     return accepted().tell("notice.E4", notice=f"{CODE}-E4", paid=500_000, retention=10_000, **more)
+
+
+def test_the_final_value_holds_what_the_firm_has_not_asked_for_yet() -> None:
+    project = overview(settled(owed=390_000))
+    assert project["completion"]["finalValue"]["amount"] == 9_000
+    assert project["contractingProcesses"][0]["summary"]["finalValue"]["amount"] == 9_000

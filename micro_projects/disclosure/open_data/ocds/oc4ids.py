@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from micro_projects.disclosure.open_data.licence import LICENCE
@@ -126,10 +127,17 @@ def _completion(life: Life) -> Json | None:
         return None
     completion: Json = {"endDate": instant(life.acceptance.at), "finalScope": life.acceptance.text}
     if life.settlement is not None:
-        settled = life.settlement.facts
-        value = settled.get("paid", 0) + settled.get("retention", 0)
-        completion |= {"finalValueDetails": life.settlement.text, "finalValue": amount(value)}
+        completion |= {
+            "finalValueDetails": life.settlement.text,
+            "finalValue": _final_value(life, life.settlement.facts),
+        }
     return _full(completion)
+
+
+def _final_value(life: Life, settled: Mapping[str, Any]) -> Json | None:
+    """All that the work costs, paid or not."""
+    owed = settled.get("owed", 0) if life.exact else 0
+    return amount(settled.get("paid", 0) + settled.get("retention", 0) + owed)
 
 
 def _process(data: Dataset, life: Life) -> Json:
@@ -169,8 +177,7 @@ def _summary(data: Dataset, life: Life) -> Json:
             "milestones": [_milestone(m) for m in contract.milestones],
         }
     if life.settlement is not None:
-        settled = life.settlement.facts
-        summary["finalValue"] = amount(settled.get("paid", 0) + settled.get("retention", 0))
+        summary["finalValue"] = _final_value(life, life.settlement.facts)
     return _full(summary)
 
 
