@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from disclosure.open_data.test_life import CODE, A, B, Log, rows
-from disclosure.open_data.test_turns import accepted, owing_alike
+from disclosure.open_data.test_life import CODE, A, B, Log, record, rows, written
+from disclosure.open_data.test_turns import accepted, owing_alike, taken_over
 
 from micro_projects.disclosure.open_data.ocds import oc4ids, releases
 from micro_projects.disclosure.open_data.tables import tables
@@ -78,6 +78,22 @@ def test_a_corrected_notice_of_a_second_award_is_no_third_award() -> None:
     assert tags == ["award", "awardCancellation", "award", "awardUpdate"]
 
 
+@pytest.mark.parametrize("number", [1, 2])
+def test_what_was_paid_under_a_withheld_contract_is_counted_and_no_other_firms(number: int) -> None:
+    def paid(log: Log) -> tuple[dict[str, str], str]:
+        firms = {row["contractor_credit_code"]: row["paid_cny"] for row in rows(log, "firms")}
+        return firms, rows(log, "projects")[0]["paid_cny"]
+
+    log = taken_over().tell("project.milestone", milestone=2, percent=50)
+    log.told[-2].facts["contract"] = 1
+    before = paid(log)
+    assert paid(withheld(log, "money.contract", number)) == before
+    (left,) = record(log)["contracts"]
+    assert left["id"] == f"{CODE}-C{3 - number}"
+    assert sum(bool(row["verified_at"]) for row in rows(log, "milestones")) == 1
+    written(log.data, "a contract withheld")
+
+
 def settled(**more: int) -> Log:
     return accepted().tell("notice.E4", notice=f"{CODE}-E4", paid=500_000, retention=10_000, **more)
 
@@ -86,3 +102,10 @@ def test_the_final_value_holds_what_the_firm_has_not_asked_for_yet() -> None:
     project = overview(settled(owed=390_000))
     assert project["completion"]["finalValue"]["amount"] == 9_000
     assert project["contractingProcesses"][0]["summary"]["finalValue"]["amount"] == 9_000
+
+
+def test_withheld_facts_are_no_value_of_nought_and_no_bad_verdict() -> None:
+    log = settled().tell("project.moved", became="evaluating").tell("notice.E5", good=True)
+    withheld(withheld(log, "notice.E4"), "notice.E5")
+    assert "finalValue" not in overview(log)["completion"]
+    assert rows(log, "projects")[0]["stage"] == "evaluating"

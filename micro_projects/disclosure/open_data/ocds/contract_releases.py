@@ -59,7 +59,7 @@ def _reference(life: Life, contract: Contract) -> Json:
 def _transaction(where: Where, life: Life, told: Disclosure) -> Json | None:
     """What was paid, came back from the bank or was reclaimed: each is a transaction of its own."""
     made = life.transactions[-1] if life.transactions else None
-    if made is None or made.seen is not told:
+    if made is None or made.seen is not told or made.contract is None:
         return None
     transaction = parts.transaction(where, made) | {"uri": parts.page(where, told)}
     one = _reference(life, made.contract) | {"implementation": {"transactions": [transaction]}}

@@ -98,10 +98,10 @@ def _full(value: Json) -> Json:
 
 
 def _period(life: Life) -> Json | None:
-    if not life.contracts:
+    if life.contract is None:
         return None
     first = life.contracts[0].seen.facts["starts_on"]
-    return {"startDate": midnight(first), "endDate": last_second(life.contracts[-1].ends_on.isoformat())}
+    return {"startDate": midnight(first), "endDate": last_second(life.contract.ends_on.isoformat())}
 
 
 def _parties(data: Dataset, life: Life) -> list[Json]:
@@ -135,7 +135,9 @@ def _completion(life: Life) -> Json | None:
 
 
 def _final_value(life: Life, settled: Mapping[str, Any]) -> Json | None:
-    """All that the work costs, paid or not."""
+    """All that the work costs, paid or not; not known where that is withheld."""
+    if life.exact and not settled:
+        return None
     owed = settled.get("owed", 0) if life.exact else 0
     return amount(settled.get("paid", 0) + settled.get("retention", 0) + owed)
 
@@ -162,7 +164,7 @@ def _summary(data: Dataset, life: Life) -> Json:
         "title": life.title,
         "status": _status(life),
         "tender": _tender(data, life),
-        "suppliers": [parts.firm(c.firm) for c in life.contracts[-1:]],
+        "suppliers": [parts.firm(contract.firm)] if contract else None,
     }
     if contract is not None:
         facts = contract.seen.facts
@@ -173,7 +175,7 @@ def _summary(data: Dataset, life: Life) -> Json:
                 "endDate": last_second(facts["ends_on"]),
             },
             "modifications": _modifications(contract),
-            "transactions": [parts.transaction(data.where, one) for one in life.transactions],
+            "transactions": [parts.transaction(data.where, one) for one in life.transactions if one.contract],
             "milestones": [_milestone(m) for m in contract.milestones],
         }
     if life.settlement is not None:
@@ -184,7 +186,8 @@ def _summary(data: Dataset, life: Life) -> Json:
 def _status(life: Life) -> str:
     if life.settlement is not None or life.terminated is not None:
         return "closed"
-    return "active" if life.contract is not None and life.contract.ended is None else "pre-award"
+    withheld = life.signed and life.contract is None and life.stage != "procuring"
+    return "active" if life.running is not None or withheld else "pre-award"
 
 
 def _tender(data: Dataset, life: Life) -> Json | None:

@@ -51,6 +51,8 @@ class Life:
     overdue: int = 0
     penalty_fen: int = 0
     seen: list[Disclosure] = field(default_factory=list)
+    signed: int = field(default=0, kw_only=True)
+    """How many contracts there were, also those whose facts are withheld."""
     earlier: bool = field(default=False, kw_only=True)
     """As `Dataset.earlier`."""
     firms_mixed: bool = field(default=False, kw_only=True)
@@ -67,8 +69,8 @@ class Life:
 
     @property
     def contract(self) -> Contract | None:
-        """The contract signed last, ended or not."""
-        return self.contracts[-1] if self.contracts else None
+        """The contract signed last, ended or not, unless it is withheld."""
+        return self.contracts[-1] if self.contracts and self.contracts[-1].number == self.signed else None
 
     @property
     def running(self) -> Contract | None:
@@ -156,17 +158,17 @@ def _award_fell(life: Life, told: Disclosure) -> None:
 
 
 def _contracted(life: Life, told: Disclosure) -> None:
+    if "amount" in told.facts or life.exact:
+        life.signed += 1
+        if not (life.earlier or life.firms_mixed):  # what was verified was the firm's before it
+            life.percent = None
     if "amount" not in told.facts:
         return
     facts = told.facts
     plan = [Milestone(n, dict(part)) for n, part in enumerate(facts["milestones"], 1)]
     award = life.award.number if life.award else 0
     firm = dict(facts["contractor"])
-    life.contracts.append(
-        Contract(len(life.contracts) + 1, told, award, firm, facts["amount"], plan, ended=None)
-    )
-    if not (life.earlier or life.firms_mixed):  # what was verified was the firm's before it
-        life.percent = None
+    life.contracts.append(Contract(life.signed, told, award, firm, facts["amount"], plan))
 
 
 def _replaced(life: Life, told: Disclosure) -> None:
@@ -188,8 +190,9 @@ def _paid(life: Life, told: Disclosure) -> None:
     paid, withheld = _moved(told, to="paid"), _moved(told, to="retention")
     issuer, contract = told.facts.get("invoice", {}).get("issuer"), life.contract
     if told.facts.get("kind") != "mending" and not life.earlier:  # a replaced firm is still paid for its work
-        contract = next((c for c in reversed(life.contracts) if c.firm["credit_code"] == issuer), contract)
-    firm = dict(contract.firm) if contract else {}
+        other = contract if life.signed == len(life.contracts) else None
+        contract = next((c for c in reversed(life.contracts) if c.firm["credit_code"] == issuer), other)
+    firm = dict(contract.firm) if contract else {"credit_code": issuer} if issuer and life.signed else {}
     if issuer in life.menders:
         firm = {"credit_code": issuer, "name": life.menders[issuer]}
     life.payments.append(Payment(told, contract, firm, told.facts.get("kind", ""), paid, withheld))
@@ -199,7 +202,7 @@ def _paid(life: Life, told: Disclosure) -> None:
 def _transact(
     life: Life, told: Disclosure, contract: Contract | None, firm: dict[str, str], fen: int
 ) -> None:
-    if contract is not None and fen:
+    if fen and (contract is not None or (firm and life.exact)):
         life.transactions.append(Transaction(told, contract, firm, fen))
 
 
@@ -294,7 +297,7 @@ def _settled(life: Life, told: Disclosure) -> None:
 
 def _evaluated(life: Life, told: Disclosure) -> None:
     life.evaluations.append(told)
-    if life.stage in ("settled", "evaluating"):
+    if life.stage in ("settled", "evaluating") and (told.facts or not life.exact):
         life.stage = "closed" if told.facts.get("good") else "closed_with_reservations"
 
 
@@ -311,8 +314,8 @@ def _reclaimed(life: Life, told: Disclosure) -> None:
         contract = next((one for one in life.contracts if one.number == told.facts["contract"]), None)
     else:
         contract = old_advances.owing(life, told, back)
-    if contract is not None:
-        _transact(life, told, contract, contract.firm, -back)
+    unknown = (p.firm for p in reversed(life.payments) if p.contract is None and p.kind == "advance")
+    _transact(life, told, contract, contract.firm if contract else next(unknown, {}), -back)
 
 
 def _penalized(life: Life, told: Disclosure) -> None:

@@ -124,7 +124,8 @@ class Transaction:
     """Money that left for a firm; below zero what came back from it."""
 
     seen: Disclosure
-    contract: Contract
+    contract: Contract | None
+    """None: its facts are withheld."""
     firm: dict[str, str]
     fen: int
 
