@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from disclosure.open_data.test_life import CODE, A, B, Log, record, rows, written
-from disclosure.open_data.test_turns import accepted, owing_alike, taken_over
+from disclosure.open_data.test_turns import CYCLE, accepted, listed, owing_alike, taken_over
 
 from micro_projects.disclosure.open_data.ocds import oc4ids, releases
 from micro_projects.disclosure.open_data.tables import tables
@@ -109,3 +109,18 @@ def test_withheld_facts_are_no_value_of_nought_and_no_bad_verdict() -> None:
     withheld(withheld(log, "notice.E4"), "notice.E5")
     assert "finalValue" not in overview(log)["completion"]
     assert rows(log, "projects")[0]["stage"] == "evaluating"
+
+
+def test_items_added_to_an_agenda_are_counted() -> None:
+    about = {"about": f"{CYCLE}-S01", "of": "session"}
+    log = Log().tell("session.called", agenda=[{"number": 1}], **about)
+    log.tell("session.supplemented", agenda=[{"number": 2}, {"number": 3}], **about)
+    assert rows(log, "sessions")[0]["items"] == "3"
+    assert as_before(log, "sessions", "items") == [1]
+
+
+def test_a_notice_posted_again_leaves_the_outcome_of_screening() -> None:
+    log = listed(listed(Log(), "D1", "screened_in"), "D1", "deliberating", version=2)
+    row = rows(log, "proposals")[0]
+    assert (row["screening"], row["stage"], row["version"]) == ("screened_in", "deliberating", "2")
+    assert as_before(log, "proposals", "screening")[0] == "deliberating"

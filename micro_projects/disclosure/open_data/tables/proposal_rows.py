@@ -41,6 +41,8 @@ def _news(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> list[tupl
         return within(_resolved(told), "on_ballot", "selected", "not_funded")
     if told.kind == "notice.D2":
         return list(_corrected(told))
+    if told.kind == "notice.D1" and data.exact:
+        return [(code, _screened_once(row, rows.get(code, {}))) for code, row in _screened(told)]
     return list(_learnt(told))
 
 
@@ -76,6 +78,12 @@ def _screened(told: Disclosure) -> Iterator[tuple[str, Row]]:
                 "stage": outcome,
             },
         )
+
+
+def _screened_once(said: Row, known: Row) -> Row:
+    """A supplement to D1 says where a proposal stands now, which may be beyond its screening."""
+    beyond = known.get("screening") == "screened_in" and said["screening"] != "screened_out"
+    return said | {"screening": "screened_in"} if beyond else said
 
 
 def _advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:

@@ -30,6 +30,7 @@ def sessions(data: Dataset) -> Iterator[Row]:
         if data.only:
             continue
         state = next(word for kind, word in _SESSION_STATES if any(d.about == code for d in data.of(kind)))
+        added = [d for d in data.of("session.supplemented") if d.about == code and data.exact]
         yield {
             "code": code,
             "kind": told.facts.get("kind"),
@@ -38,7 +39,7 @@ def sessions(data: Dataset) -> Iterator[Row]:
             "starts_at": instant(told.facts.get("starts_at")),
             "venue": told.facts.get("venue"),
             "members": told.facts.get("members"),
-            "items": len(told.facts.get("agenda", ())),
+            "items": sum(len(d.facts.get("agenda", ())) for d in (told, *added)),
             "minutes_at": instant(said.at) if said else None,
             "decided": len(decided) if said else None,
             "carried": sum(d.get("choice") == "carry" for d in decided) if said else None,
