@@ -276,3 +276,13 @@ def test_its_project_is_one_of_one_among_the_figures_before_the_council_met(
     ordered(here, client)
     here.pass_days(8)
     assert "approved,提案立了项,1,1" in text(client.get("/c/FT-LH/indicators.csv"))
+
+
+def test_nobody_is_told_that_residents_chose_it(here: Neighbourhood, client) -> None:
+    here.begin()
+    matter = ordered(here, client)
+    here.pass_days(8)
+    letters = select(Letter.msgid).where(Letter.person_id == matter.reporter_id).order_by(Letter.id)
+    closed = next(one for one in notices.entries_of(matter.ref) if one.kind == "matter.closed")
+    for told in (db.session.scalars(letters).all()[-1], closed.sentence):
+        assert "按应急立项" in told
