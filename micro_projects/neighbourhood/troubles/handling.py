@@ -9,6 +9,7 @@ from sqlalchemy import select
 
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.dispatching import answers_as
 from micro_projects.neighbourhood.exchange.queries import time_to_propose
 from micro_projects.neighbourhood.forms import Reason
@@ -19,6 +20,12 @@ from micro_projects.neighbourhood.troubles.forms import Help, Part, Sort, Urgent
 from micro_projects.neighbourhood.troubles.rules import open_parts
 from micro_projects.web.access import may
 from micro_projects.web.acting import now
+
+
+def helps(who: Actor, matter: Matter, turns: Sequence[MatterTurn]) -> bool:
+    """Whether a part of it is somebody's to do; never of what they reported."""
+    asked = matter.state == "dispatched" and any(answers_as(who, one, matter) for one in open_parts(turns))
+    return asked and who.id not in queries.reporters(matter)
 
 
 def offers(
@@ -41,7 +48,7 @@ def offers(
     orders = matter.about_id is None and may(who, "proposal.urge", matter.place_id, matter.path)
     if orders and in_cycle and matter.state in ("dispatched", "costly"):
         found["urgent"] = Urgent(formdata=None, prefix="urgent-")
-    if matter.state == "dispatched" and any(answers_as(who, one, matter) for one in open_parts(turns)):
+    if helps(who, matter, turns):
         found["part"] = Part(formdata=None, prefix="part-")
     if matter.state == "costly" and may(who, "matter.propose", matter.place_id, matter.path):
         in_time = db.session.scalar(select(time_to_propose(matter.place_id, now())))

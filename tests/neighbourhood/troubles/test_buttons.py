@@ -201,3 +201,15 @@ def test_an_urgent_order_is_offered_only_while_a_cycle_is_open(here: Neighbourho
     assert "/urgent" not in visits.opens("officer", f"/matters/{here.trouble().code}").html
     here.begin()
     assert Visits(here.app, here.clock).opens("officer", f"/matters/{here.trouble().code}").form("/urgent")
+
+
+def helped_by_workers(here: Neighbourhood, visits: Visits, reporter: str) -> str:
+    at = f"/matters/{here.trouble(who=reporter).code}"
+    visits.sends("officer", f"{at}/help", **{"help-office": "worker"})
+    return at
+
+
+def test_who_reported_it_is_not_offered_the_part_of_their_office(here: Neighbourhood, visits: Visits) -> None:
+    at = helped_by_workers(here, visits, "worker1")
+    assert f"{at}/part" in visits.opens("worker2", at).html
+    assert f"{at}/part" not in visits.opens("worker1", at).html
