@@ -13,6 +13,7 @@ from micro_projects.neighbourhood import disclosing, queries, rules
 from micro_projects.neighbourhood.dispatching import handles
 from micro_projects.neighbourhood.forms import Answer
 from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.troubles.handling import helps
 from micro_projects.supervision.oversight.phone.answering import for_phone
 from micro_projects.supervision.oversight.phone.tasks import Task
 from micro_projects.supervision.oversight.phone.views import phone
@@ -43,7 +44,8 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
 def page(matter: Matter, who: Actor) -> str:
     """The form that the phone keeps; what was reported only for whoever answers it, and nothing that is hidden."""
     theirs = matter.state == "dispatched" and handles(who, matter)
-    turns = [one for one in queries.course(matter) if theirs and one.act in ("report", "deny") and one.text]
+    course = queries.course(matter)
+    turns = [one for one in course if theirs and one.act in ("report", "deny") and one.text]
     hidden = conduct.hidden("matter", [one.id for one in turns]) if turns else {}
     return render_template(
         "neighbourhood/troubles/phone.html",
@@ -52,6 +54,7 @@ def page(matter: Matter, who: Actor) -> str:
         form=Answer(formdata=None),
         rules=rules,
         handles=theirs,
+        helps=not theirs and helps(who, matter, course),
         sentence=for_phone(disclosing.ANSWERED, matter=matter.code),
         **phone(),
     )

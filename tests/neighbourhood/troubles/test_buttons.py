@@ -213,3 +213,11 @@ def test_who_reported_it_is_not_offered_the_part_of_their_office(here: Neighbour
     at = helped_by_workers(here, visits, "worker1")
     assert f"{at}/part" in visits.opens("worker2", at).html
     assert f"{at}/part" not in visits.opens("worker1", at).html
+
+
+def test_the_phone_leads_who_is_asked_to_help_to_their_part(here: Neighbourhood, visits: Visits) -> None:
+    at = helped_by_workers(here, visits, "resident05")
+    assert f"/supervise{at}" in visits.opens("worker1", "/supervise").html
+    page = visits.opens("worker1", f"/supervise{at}")
+    assert "不由您办理" not in page.text
+    assert f'href="{at}"' in page.html
