@@ -74,9 +74,9 @@ def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_i
     (tmp_path / "runuser").chmod(0o755)
     script = (DEPLOY / "usr" / "local" / "bin" / "micro-projects").read_text()
 
-    def told(**given: str) -> dict[str, str]:
+    def told(command: str = "doctor", **given: str) -> dict[str, str]:
         said = subprocess.check_output(
-            ["sh", "-c", script.replace("/etc/micro-projects/environment", str(settings)), "sh", "doctor"],
+            ["sh", "-c", script.replace("/etc/micro-projects/environment", str(settings)), "sh", command],
             env={"PATH": f"{tmp_path}:{os.defpath}", **given},
             text=True,
         )
@@ -96,6 +96,13 @@ def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_i
         ("umask", "0077"),
     }
     assert told(MICRO_PROJECTS_DATABASE_URL="sqlite:///new")["DATABASE_URL"] == "sqlite:///new"
+
+    own_signer = {"MICRO_PROJECTS_SIGNER": "0", "MICRO_PROJECTS_SHARED": "/srv/district"}
+    assert told(**own_signer)["SHARED"] == "/srv/district"
+    unit = (DEPLOY / "etc" / "systemd" / "system" / "micro-projects-signer.service").read_text()
+    for name, value in {"HOME": "/var/lib/micro-projects-log", "SHARED": ""}.items():
+        assert told("log", **own_signer)[name] == value
+        assert f" MICRO_PROJECTS_{name}={value} " in unit
 
 
 @pytest.mark.parametrize(
