@@ -36,7 +36,9 @@ def _run(program: str, engine: Engine, arguments: list[str], options: dict[str, 
     from psycopg.conninfo import make_conninfo
 
     given = engine.dialect.create_connect_args(engine.url)[1]
-    known: dict[str, Any] = {name: value for name, value in given.items() if isinstance(value, str | int)}
+    known: dict[str, Any] = {
+        name: value for name, value in given.items() if isinstance(value, str | int)
+    } | _server(engine)
     environment = os.environ | {"PGCLIENTENCODING": "UTF8"} | (options or {})
     if password := known.pop("password", None):
         environment["PGPASSWORD"] = str(password)  # a command line is read by everybody on the machine
@@ -57,6 +59,14 @@ def _run(program: str, engine: Engine, arguments: list[str], options: dict[str, 
             line for line in failed.stderr.splitlines() if "error:" in line
         ] or failed.stderr.splitlines()
         raise Refused(FAILED, program=program, what=lines[0] if lines else str(failed.returncode)) from failed
+
+
+def _server(engine: Engine) -> dict[str, Any]:
+    """Of several that are named, the one in use: the programs would take the first, be it a standby that lags."""
+    with engine.connect() as connection:
+        driver = connection.connection.driver_connection
+        assert driver is not None
+        return {"host": driver.info.host, "hostaddr": driver.info.hostaddr, "port": driver.info.port}
 
 
 def _reads_only(engine: Engine) -> bool:

@@ -192,3 +192,18 @@ def test_a_command_without_a_server_is_one_line(
     assert stopped.exit_code == 1
     assert len(stopped.output.splitlines()) == 1
     assert "No such file or directory" in stopped.output
+
+
+@pytest.mark.founded
+def test_a_standby_that_is_named_first_is_neither_backed_up_nor_restored_to(
+    environment: dict[str, str], databases: Databases, cluster: Path, tmp_path: Path
+) -> None:
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    behind = postgres.standby(cluster)
+    for command, url in (
+        ("backup", environment["MICRO_PROJECTS_DATABASE_URL"]),
+        ("restore", databases.bare("postgres")),
+    ):
+        both = {"MICRO_PROJECTS_DATABASE_URL": url.replace("?host=", f"?host={behind}:5432&host=") + ":5432"}
+        done = CliRunner().invoke(cli, [command, str(tmp_path / "copy")], env=environment | both)
+        assert done.exit_code == 0, done.output

@@ -72,6 +72,17 @@ def start(folder: Path) -> Path:
         return home
 
 
+def standby(folder: Path) -> Path:
+    """A cluster that may only be read, and to which nothing comes; the folder of its socket."""
+    home = folder / "postgres"
+    _make(home)
+    (home / "data" / "standby.signal").touch()
+    (folder / "postgres.json").write_text(
+        json.dumps({"pid": _serve(home, max_wal_senders="10", wal_level="replica")})
+    )
+    return home
+
+
 def again(folder: Path) -> None:
     """Start a stopped cluster again, with what is in it."""
     pid = _serve(folder / "postgres")
@@ -92,8 +103,8 @@ def _make(home: Path) -> None:
         raise RuntimeError("initdb failed:\n" + (home.parent / "postgres.log").read_text())
 
 
-def _serve(home: Path) -> int:
-    options = [part for key, value in SPEED.items() for part in ("-c", f"{key}={value}")]
+def _serve(home: Path, **other: str) -> int:
+    options = [part for key, value in (SPEED | other).items() for part in ("-c", f"{key}={value}")]
     with (home.parent / "postgres.log").open("ab") as log:
         server = subprocess.Popen(
             [_program("postgres"), "-D", home / "data", "-k", home, *options],
