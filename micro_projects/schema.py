@@ -19,11 +19,23 @@ def is_newest(engine: Engine) -> bool:
 
     Or at a later one: while machines are renewed one by one, the others go on, and may start anew.
     """
+    return _revision(engine) >= _newest()
+
+
+def is_later(engine: Engine) -> bool:
+    """Whether a newer release has migrated it: it may hold what this one does not know."""
+    return _revision(engine) > _newest()
+
+
+def _revision(engine: Engine) -> str:
     if not inspect(engine).has_table("alembic_version"):
-        return False
+        return ""
     with engine.connect() as connection:
-        at = connection.execute(text("SELECT version_num FROM alembic_version")).scalar()
-    return at is not None and at >= max(path.name[:4] for path in MIGRATIONS.glob("[0-9]*.py"))
+        return connection.execute(text("SELECT version_num FROM alembic_version")).scalar() or ""
+
+
+def _newest() -> str:
+    return max(path.name[:4] for path in MIGRATIONS.glob("[0-9]*.py"))
 
 
 def faults(engine: Engine) -> list[str]:

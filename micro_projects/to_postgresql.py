@@ -33,6 +33,11 @@ NOT_FROM_HERE = Refusal(
 NOT_NEWEST = Refusal(
     "not_newest", N_("现在的数据库还不是最新的结构，没有搬。"), N_("请先运行 micro-projects init，再搬。")
 )
+NEWER_RELEASE = Refusal(
+    "newer_release",
+    N_("现在的数据库是更新的版本用过的，这个版本搬不全，没有搬。"),
+    N_("请装上那个版本再搬。"),
+)
 NOT_THERE = Refusal(
     "not_there",
     N_("新的数据库不能用，没有搬：%(what)s"),
@@ -64,6 +69,7 @@ def move(source: Engine, url: str) -> list[Proved]:
     database = source.url.database
     require(source.dialect.name == "sqlite" and database, NOT_FROM_HERE)
     require(schema.is_newest(source), NOT_NEWEST)
+    require(not schema.is_later(source), NEWER_RELEASE)
     with source.connect() as rows:
         for fault in sqlite.dangling(rows):  # the new database would say so only after everything is copied
             require(False, NOT_MOVED, what=fault)

@@ -140,3 +140,13 @@ def test_the_command_says_what_it_proved_and_what_is_next(environment: dict[str,
     serving = run(["serve"])
     assert (serving.exit_code, len(serving.output.splitlines())) == (2, 1)
     assert "moved from here" in serving.output
+
+
+@pytest.mark.founded
+def test_what_a_newer_release_added_is_not_left_behind(inside: Flask, new: str) -> None:
+    with db.engine.begin() as connection:
+        connection.execute(text("ALTER TABLE place ADD COLUMN motto TEXT"))
+        connection.execute(text("UPDATE alembic_version SET version_num = '9999'"))
+    with pytest.raises(Refused, match="newer_release"):
+        to_postgresql.move(db.engine, new)
+    assert migrating.is_empty(create_engine(new, poolclass=NullPool))
