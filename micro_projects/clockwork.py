@@ -10,7 +10,7 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
@@ -69,7 +69,8 @@ class Beat:
         if self.stopped:
             return
         if steady:
-            steady.note(self.app.extensions["clock"].now())
+            with suppress(OSError):  # a full disk: the note before serves as well
+                steady.note(self.app.extensions["clock"].now())
         try:
             self.work()
         except Exception:
@@ -150,10 +151,13 @@ _going: ContextVar[_Going] = ContextVar("tick")
 
 def _tick(going: _Going) -> int:
     left: set[tuple[str, str]] = set()
+    until: dict[str, datetime] = {}  # what is due "now" and was left may come under a new key in each round
     with going.app.app_context(), _set(_going, going), _set(meanwhile, None):
         for _ in range(MOST_ROUNDS):
-            waiting = [(due, job) for due, job in _due(going, now()) if (job.name, due.key) not in left]
+            at = now()
+            waiting = [(due, job) for due, job in _due(going, at) if (job.name, due.key) not in left]
             waiting = [(due, job) for due, job in waiting if job.name != going.without]
+            waiting = [(due, job) for due, job in waiting if due.due_at <= until.get(job.name, due.due_at)]
             if not waiting:
                 break
             for due, job in waiting:
@@ -164,6 +168,8 @@ def _tick(going: _Going) -> int:
                 going.done += done
                 if not done:
                     left.add((job.name, due.key))
+                    if due.due_at == at:
+                        until[job.name] = at
                 going.show_life()
                 if paused:
                     break  # some of what waited was done meanwhile

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import threading
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -18,6 +19,7 @@ from micro_projects.app import TICK_MARK, create_app
 from micro_projects.clockwork import Beat, keep_pace, run, tick
 from micro_projects.commands import attach
 from micro_projects.community.journal.queries import history
+from micro_projects.community.people.vault import Vault
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock, SystemClock
 from micro_projects.kernel.steady import MOST, Noted, Steady, counted, leap
@@ -160,3 +162,18 @@ def test_a_clock_moved_on_purpose_is_not_watched(settings: Settings) -> None:
     assert "steady" not in create_app(settings, ManualClock(MONDAY)).extensions
     assert "steady" not in create_app(replace(settings, clock="+40d")).extensions
     assert "steady" in create_app(settings).extensions
+
+
+def test_a_full_data_folder_stops_no_beat(inside: Flask, home: Path) -> None:
+    inside.extensions["steady"] = Steady(home / "clock", lambda: False)
+    (home / f"clock.{os.getpid()}").symlink_to("/dev/full")
+    done: list[int] = []
+    Beat(inside, lambda: done.append(1))()
+    assert done
+
+
+@pytest.mark.founded
+def test_what_fails_is_tried_once_in_a_tick_though_time_goes_on(inside: Flask, caplog) -> None:
+    inside.extensions["vault"] = Vault(bytes(32))
+    tick(inside)
+    assert caplog.text.count("due work failed: roll.clues") == 1
