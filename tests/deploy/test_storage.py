@@ -15,6 +15,7 @@ import pytest
 from click.testing import CliRunner
 from flask import Flask
 
+from config import Settings
 from makers.pictures import PDF, picture
 from micro_projects import keeping
 from micro_projects.commands import attach, cli
@@ -26,7 +27,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.acting import act
 from support import ballot
-from support.bucket import Storage
+from support.bucket import NAME, Storage
 from support.client import Client
 
 pytestmark = [pytest.mark.founded, pytest.mark.xdist_group("storage")]
@@ -118,6 +119,7 @@ def test_a_back_up_holds_them_and_they_move_to_a_folder_and_back(
         ("KEY", "", "needs MICRO_PROJECTS_STORAGE_ENDPOINT"),
         ("SECRET", "another", "access denied"),
         ("URL", "s3://elsewhere/district", "no bucket elsewhere"),
+        ("URL", "s3://qh/files", "bucket name"),
         ("ENDPOINT", "http://127.0.0.1:9", "127.0.0.1"),
     ],
 )
@@ -129,3 +131,17 @@ def test_a_wrong_setting_stops_the_start(
     assert (stopped.exit_code, len(stopped.output.splitlines())) == (2, 1), stopped.output
     assert "MICRO_PROJECTS_STORAGE_URL" in stopped.output
     assert said.lower() in stopped.output.lower()
+
+
+def test_what_else_lies_in_the_bucket_is_passed_over(storage: Storage, settings: Settings) -> None:
+    storage.client().put_object(NAME, "README", BytesIO(b"ours"), 4)
+    assert "README" not in set(stores.at(f"s3://{NAME}", settings).tokens())
+
+
+def test_a_copy_without_the_settings_of_the_bucket_is_one_line(environment, tmp_path: Path) -> None:
+    unset = {f"MICRO_PROJECTS_STORAGE_{name}": "" for name in ("URL", "KEY")}
+    done = CliRunner().invoke(
+        attach(), ["files", "copy", str(tmp_path), f"s3://{NAME}"], env=environment | unset
+    )
+    assert (done.exit_code, len(done.output.splitlines())) == (2, 1)
+    assert "MICRO_PROJECTS_STORAGE_KEY" in done.output

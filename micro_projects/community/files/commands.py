@@ -6,6 +6,7 @@ import click
 from flask import current_app
 
 from micro_projects.community.files import copying, queries, stores
+from micro_projects.settings import WrongSetting
 
 
 @click.group()
@@ -22,8 +23,11 @@ def copy(source: str, target: str) -> None:
     People go on using the program. What is there already is not copied again.
     """
     settings = current_app.extensions["settings"]
-    there, named = stores.at(target, settings), queries.named()
-    copied = copying.copy(stores.at(source, settings), there)
+    here, there = stores.at(source, settings), stores.at(target, settings)
+    if fault := here.fault() or there.fault():
+        raise WrongSetting(fault)
+    named = queries.named()
+    copied = copying.copy(here, there)
     click.echo(f"{copied.files} files in {copied.parts} parts, {copied.size} bytes: the same on both sides")
     copying.check_named(named, there)
     click.echo(

@@ -25,7 +25,7 @@ def copy(source: Store, target: Store) -> Copied:
     files = parts = size = 0
     for token in sorted(source.tokens()):
         bodies = {name: source.read(token, name) for name in source.parts(token)}
-        if target.parts(token) != sorted(bodies):
+        if bodies.keys() - target.parts(token):
             target.discard(token)  # half of it, from a copy that was broken off
             target.write(token, bodies)
         for name, body in bodies.items():

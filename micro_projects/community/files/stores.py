@@ -65,7 +65,7 @@ class Store(Protocol):
 
 def at(url: str, settings: Settings) -> Store:
     """The storage at a folder or at ``s3://BUCKET/PREFIX``, whose key is in the settings."""
-    return Bucket(url, settings) if url.startswith("s3://") else Folder(Path(url))
+    return Bucket(url, settings) if url.startswith("s3://") else Folder(Path(url).absolute())
 
 
 class Folder:
@@ -82,6 +82,7 @@ class Folder:
         """Onto the disk for good."""
         target = self.place(token)
         making = target.with_name(f".{target.name}")
+        shutil.rmtree(making, ignore_errors=True)  # of a copy that was broken off
         making.mkdir(parents=True)
         for name, body in bodies.items():
             with (making / name).open("xb") as part:
@@ -199,17 +200,22 @@ class Bucket:
 
     def fault(self) -> str:
         """Asked without the usual patience of the library: somebody waits for the start."""
+        told = self._settings
+        if not (told.storage_endpoint and told.storage_key and told.storage_secret):
+            return f"{self.url} needs MICRO_PROJECTS_STORAGE_ENDPOINT, MICRO_PROJECTS_STORAGE_KEY and its _SECRET"
         try:
             with self._asking():
                 there = self._client.bucket_exists(self.name)
         except OSError as error:
             return str(error.strerror)
-        return "" if there else f"there is no bucket {self.name} at {self._settings.storage_endpoint}"
+        except ValueError as error:  # a name or port that the library does not take
+            return f"{self.url}: {error}"
+        return "" if there else f"there is no bucket {self.name} at {told.storage_endpoint}"
 
     def _touched(self) -> dict[str, float]:
         found: dict[str, float] = {}
         for one in self._listed(self._prefix):
-            token = one.object_name.split("/")[-2]
+            token = f"/{one.object_name}".split("/")[-2]
             if TOKEN.fullmatch(token):
                 found[token] = max(found.get(token, 0.0), one.last_modified.timestamp())
         return found

@@ -1,0 +1,43 @@
+"""Copying stored files after something was broken off, and a storage that is named by a relative path."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from flask import send_file
+
+from micro_projects.community.files import copying, storage, stores
+
+PHOTO = {"480": b"small", "1920": b"large"}
+
+
+@pytest.fixture
+def folders(tmp_path: Path) -> tuple[stores.Folder, stores.Folder]:
+    """From where, and to where."""
+    return stores.Folder(tmp_path / "source"), stores.Folder(tmp_path / "target")
+
+
+def test_a_copy_that_was_broken_off_is_done_again(folders) -> None:
+    (source, target), token = folders, storage.new_token()
+    source.write(token, PHOTO)
+    half = target.place(token).with_name(f".{token}")
+    half.mkdir(parents=True)
+    (half / "480").write_bytes(b"sm")
+    assert copying.copy(source, target) == (1, 2, 10)
+
+
+def test_half_a_file_does_not_take_the_place_of_the_whole(folders) -> None:
+    (source, target), token = folders, storage.new_token()
+    source.write(token, {"480": PHOTO["480"]})
+    target.write(token, PHOTO)
+    copying.copy(source, target)
+    assert target.parts(token) == sorted(PHOTO)
+
+
+def test_a_relative_folder_is_sent_from_where_it_is_written(inside, settings, tmp_path, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    store, token = stores.at("files", settings), storage.new_token()
+    store.write(token, PHOTO)
+    with inside.test_request_context(), send_file(store.sendable(token, "480")) as sent:
+        assert sent.content_length == len(PHOTO["480"])
