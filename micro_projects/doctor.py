@@ -17,7 +17,7 @@ from flask import Flask
 from micro_projects import migrating, packages, schema, sqlite
 from micro_projects.extensions import db
 from micro_projects.kernel.finding import Finding
-from micro_projects.settings import misspelt
+from micro_projects.settings import Settings, misspelt
 from micro_projects.web.acting import leapt
 from micro_projects.web.refusals import is_unavailable
 
@@ -60,8 +60,7 @@ def _place(app: Flask) -> Iterator[Finding]:
             yield Finding("schema", f"the database differs from the models: {difference}")
         if connection.dialect.name == "sqlite":
             yield from (Finding("references", fault) for fault in sqlite.dangling(connection))
-    if shutil.disk_usage(settings.home).free < LEAST_FREE:
-        yield Finding("disk", f"less than {LEAST_FREE // 2**20} MiB free at the data folder")
+    yield from _disks(settings)
     if (
         settings.production
         and abs((app.extensions["clock"].now() - datetime.now(UTC)).total_seconds()) > MOST_DRIFT
@@ -74,6 +73,23 @@ def _place(app: Flask) -> Iterator[Finding]:
     for key in sorted(settings.keys.glob("**/*")):
         if key.is_file() and key.stat().st_mode & 0o077:
             yield Finding("keys", f"others may read {Path(key).name}; it should be 0600")
+
+
+def _disks(settings: Settings) -> Iterator[Finding]:
+    """Wherever the program writes; what is not there yet is made in the folder above it."""
+    places = [settings.home, settings.common]
+    if not settings.storage_url.startswith("s3://"):
+        places.append(Path(settings.storage_url).absolute())
+    if db.engine.dialect.name == "sqlite":
+        places.append(Path(str(db.engine.url.database)))
+    disks: dict[int, Path] = {}
+    for place in dict.fromkeys(next(filter(Path.exists, (one, *one.parents))) for one in places):
+        disks.setdefault(place.stat().st_dev, place)
+        if not os.access(place, os.W_OK, effective_ids=True):
+            yield Finding("disk", f"this account may not write to {place}")
+    for place in disks.values():
+        if shutil.disk_usage(place).free < LEAST_FREE:
+            yield Finding("disk", f"less than {LEAST_FREE // 2**20} MiB free at {place}")
 
 
 def _server() -> Iterator[Finding]:
