@@ -102,6 +102,8 @@ def init() -> None:
 def demo() -> None:
     """Fill an empty database with the fictional community."""
     with application() as app:
+        if app.extensions["settings"].production:
+            raise Stopped("the demo is not for production: everybody knows its accounts")
         _fill_demo(app)
 
 
