@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import click
-from flask import Flask
+from flask import Flask, current_app
 
 from micro_projects import schema
 from micro_projects.extensions import db
@@ -11,13 +13,28 @@ from micro_projects.settings import WrongSetting
 
 
 def migrate() -> None:
-    """Bring the database up to this release, if it is not."""
+    """Bring the database up to this release, if it is not, or if that was broken off."""
     check_database()
+    if upgrade():
+        derive()
+
+
+def upgrade() -> bool:
+    """To the newest schema; whether `derive` is still to come."""
+    mark = _underived()
+    mark.parent.mkdir(parents=True, exist_ok=True)
     if not schema.is_newest(db.engine):
         from micro_projects import migrating  # Alembic takes its time to load, and is seldom needed
 
+        mark.touch()
         migrating.upgrade(db.engine)
-        derive()
+    return mark.exists()
+
+
+def _underived() -> Path:
+    """A file that lies in HOME from before an upgrade until all is derived."""
+    home: Path = current_app.extensions["settings"].home
+    return home / "upgrade_begun"
 
 
 def check_database() -> None:
@@ -61,3 +78,4 @@ def derive() -> None:
         settlement_actions.draft_missing(now)
         library_actions.enter_missing(now)
         closing_actions.close_past_years(CLOCK_ACTOR, now)
+    _underived().unlink(missing_ok=True)

@@ -1,0 +1,76 @@
+"""`init`, `demo` and `doctor` on a bad day: broken off, in production, with folders that are not the account's."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+from flask import Flask
+from sqlalchemy import delete, text
+from sqlalchemy.exc import DBAPIError
+
+from config import Settings
+from makers.proposals import Story
+from micro_projects import doctor, migrating, starting
+from micro_projects.commands import cli
+from micro_projects.extensions import db
+from micro_projects.proposals.similar.models import SimilarTerm
+from support import ballot
+from support.accounts import WEB, account, give
+
+
+@pytest.mark.founded
+def test_an_upgrade_that_was_broken_off_is_finished_by_the_next_start(inside, settings, founded, clock):
+    def say(statement) -> None:
+        db.session.execute(statement)
+        db.session.commit()
+
+    Story(inside, clock, founded).begin().submitted()
+    say(delete(SimilarTerm))
+    ballot.stamp(settings.database_url)
+    migrating.downgrade(db.engine, "0038")
+    say(text("CREATE TRIGGER no_room BEFORE INSERT ON similar_term BEGIN SELECT RAISE(ABORT, 'full'); END"))
+    with pytest.raises(DBAPIError, match="full"):
+        starting.migrate()
+    say(text("DROP TRIGGER no_room"))
+    starting.migrate()
+    assert db.session.query(SimilarTerm).count() > 0
+    say(delete(SimilarTerm))
+    starting.migrate()
+    assert db.session.query(SimilarTerm).count() == 0, "a usual start derives nothing"
+
+
+@pytest.mark.founded
+def test_production_has_no_demo(environment: dict[str, str]) -> None:
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    real = {"MICRO_PROJECTS_PRODUCTION": "1", "MICRO_PROJECTS_BASE_URL": "https://projects.example.cn"}
+    stopped = CliRunner().invoke(cli, ["demo"], env=environment | real)
+    assert (stopped.exit_code, "production" in stopped.output) == (2, True)
+
+
+def test_a_further_machine_needs_no_data_folder_yet(environment, home, tmp_path):
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    (home / "keys").mkdir(mode=0o700)
+    there = environment | {"MICRO_PROJECTS_SHARED": str(home), "MICRO_PROJECTS_HOME": str(tmp_path / "new")}
+    assert "findings" in CliRunner().invoke(cli, ["doctor"], env=there).output
+    assert CliRunner().invoke(cli, ["init"], env=there).exit_code == 0
+    assert (tmp_path / "new").is_dir()
+
+
+@pytest.mark.postgres
+def test_doctor_names_a_folder_of_another_account(inside: Flask, settings: Settings, home: Path) -> None:
+    def named() -> list[str]:
+        with account(WEB):
+            return [one.what for one in doctor.examine(inside) if "may not write" in one.what]
+
+    ballot.stamp(settings.database_url)
+    doctor.examine(inside)  # all is loaded
+    give(home, WEB)
+    assert named() == []
+    files = home / "restored by root"
+    files.mkdir()
+    inside.extensions["settings"] = replace(settings, storage_url=str(files))
+    (said,) = named()
+    assert str(files) in said
