@@ -224,13 +224,15 @@ def tour() -> None:
 
 
 @cli.command()
-@click.argument("path", type=click.Path(path_type=Path))
+@click.argument("path", type=click.Path(path_type=Path, file_okay=False))
 def backup(path: Path) -> None:
     """Copy the database and the stored files to the folder PATH while everything runs. Keys stay where they are."""
-    from micro_projects.keeping import back_up
+    from micro_projects.keeping import back_up, say_lost
 
     with application() as app:
         back_up(app, path)
+        if say_lost():
+            raise NotDone(f"{path} holds the database and no stored file; look at MICRO_PROJECTS_STORAGE_URL")
     click.echo(f"backed up to {path}")
 
 
@@ -240,11 +242,13 @@ def restore(path: Path) -> None:
     """Bring back a back-up into an empty database, once its log is found whole."""
     from micro_projects import starting
     from micro_projects.keeping import restore as run
+    from micro_projects.keeping import say_lost
 
     with application() as app:
         starting.check_database()
         starting.check_storage(app)
         begun = run(app, path)
+        say_lost()
         starting.check_key()
     click.echo("restored")
     if begun is not None:

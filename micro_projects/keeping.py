@@ -13,14 +13,15 @@ from contextlib import closing, suppress
 from pathlib import Path
 from urllib.parse import quote
 
+import click
 from flask import Flask
 from sqlalchemy import create_engine
 from sqlalchemy.engine import Engine
 from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import Session
 
-from micro_projects import migrating, postgresql_tools, schema, starting
-from micro_projects.community.files import copying, storage
+from micro_projects import migrating, postgresql_tools, starting
+from micro_projects.community.files import copying, queries, storage
 from micro_projects.community.files.stores import Folder, Store
 from micro_projects.disclosure.checks import log_findings
 from micro_projects.disclosure.log.models import Log
@@ -63,6 +64,8 @@ def back_up(app: Flask, folder: Path) -> None:
     """
     engine, new = db.engine, not folder.exists()
     require(not migrating.is_empty(engine), NOTHING_THERE)
+    if engine.dialect.name == "sqlite":
+        starting.check_database()  # what a move left behind is not the district any more
     folder.mkdir(parents=True, exist_ok=True)
     kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
     unfinished = kept.with_name(f"{kept.name}.part")
@@ -97,13 +100,21 @@ def restore(app: Flask, folder: Path) -> Log | None:
         _restore_sqlite(engine, kept)
     else:
         _restore_postgres(engine, kept)
-    if older := not schema.is_newest(engine):
-        migrating.upgrade(engine)
+    older = starting.upgrade()
     begun = _go_on(app)
     redaction_keeping.carry_out(app.extensions["settings"].common)
     if older:
         starting.derive()
     return begun
+
+
+def say_lost() -> bool:
+    """Say how many files the database names that are not stored; whether the storage has none at all."""
+    if lost := queries.lost():
+        click.echo(
+            f"{len(lost)} of the files that the database names are missing; doctor names them", err=True
+        )
+    return bool(lost) and not any(storage.tokens())
 
 
 def _copy_files(source: Store, target: Store) -> None:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import resource
+import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from io import BytesIO
 from pathlib import Path
 
 import click
@@ -15,10 +17,12 @@ from flask import Flask
 from sqlalchemy import delete, inspect
 
 from config import Settings
+from makers.pictures import PDF
 from makers.proposals import Story
-from micro_projects import doctor, keeping, migrating
+from micro_projects import doctor, keeping, migrating, sqlite
 from micro_projects.app import create_app
 from micro_projects.commands import cli, in_house
+from micro_projects.community.files import actions as files
 from micro_projects.community.files import storage
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.sealed_queries import vault
@@ -224,3 +228,43 @@ def test_a_backup_of_an_older_schema_gets_what_an_upgrade_derives(
     with emptied() as app:
         keeping.restore(app, tmp_path / "copy")
         assert db.session.query(SimilarTerm).count() > 0
+
+
+@pytest.fixture
+def named(inside: Flask, founded) -> list[str]:
+    """The tokens of two documents that the database names."""
+    place, every = founded.place(), [files.prepare(BytesIO(PDF)) for _ in range(2)]
+    for ready in every:
+        with files.taken(ready), act() as now:
+            files.keep(founded.actor("worker1", now), ready, None, place.id, place.path, "同意书", now)
+    return [ready.token for ready in every]
+
+
+def test_a_back_up_says_which_files_it_did_not_find(named, copy, environment, tmp_path):
+    assert run(environment, "backup", tmp_path / "whole").stderr == ""
+    unmounted = environment | {"MICRO_PROJECTS_STORAGE_URL": str(tmp_path / "unmounted")}
+    done = run(unmounted, "backup", tmp_path / "bare")
+    assert (done.exit_code, "MICRO_PROJECTS_STORAGE_URL" in done.stderr) == (1, True)
+    assert (tmp_path / "bare" / keeping.SQLITE).exists()
+    storage.discard(named[0])
+    done = run(environment, "backup", tmp_path / "tonight")
+    assert (done.exit_code, done.stderr.startswith("1 of the files")) == (0, True)
+
+
+def test_a_restore_says_that_the_files_were_not_brought(named, copy, environment, tmp_path):
+    shutil.rmtree(copy / "files")
+    done = run(another_machine(environment, tmp_path / "new"), "restore", copy)
+    assert (done.exit_code, "2 of the files" in done.stderr) == (0, True)
+
+
+def test_a_database_that_was_moved_is_not_backed_up_for_the_district(copy, environment, tmp_path):
+    with sqlite.leaving(db.engine.url.database):
+        pass
+    done = run(environment, "backup", tmp_path / "tonight")
+    assert (done.exit_code, "moved from here" in done.output) == (2, True)
+    assert not (tmp_path / "tonight").exists()
+
+
+def test_a_file_is_no_folder_for_a_back_up(copy, environment):
+    done = run(environment, "backup", copy / keeping.SQLITE)
+    assert (done.exit_code, "is a file" in done.output) == (2, True)
