@@ -19,7 +19,7 @@ from psycopg.pq import TransactionStatus
 from micro_projects.turns import ACTS
 
 LOCK_SECONDS = 30
-"""Longest wait for another's act; nginx gives a page up after 60."""
+"""Longest wait for another's act; nginx gives a page up after 300."""
 IDLE_SECONDS = 60
 """An act that is silent for so long has lost its machine: the server ends it, and the next one has its turn."""
 READING_SECONDS = 600
