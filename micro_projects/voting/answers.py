@@ -10,7 +10,6 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists, select
 
-from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log.models import Lot, Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.extensions import db
@@ -200,8 +199,7 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
 
 def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
     """As `now`, why it is not voted on again, or not yet."""
-    assert round_.cycle_id is not None
-    if proposal.state == "on_ballot" and waits_for_review(cycles.by_id(round_.cycle_id)):
+    if proposal.state == "on_ballot" and waits_for_review(round_):
         return {
             "now": _(
                 "上一轮作废，剩下的钱不够办其中任何一件；等不予审定的提案复议有了结果，再定是否重新表决。"
@@ -210,7 +208,7 @@ def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
     if proposal.state != "not_funded":
         return {}
     if any(entry.kind == rules.NOT_REPEATED for entry in entries_of(round_.ref)):
-        return {"now": _("这一轮作废以后，资金池里已经没有钱，不再重新表决。")}
+        return {"now": _("这一轮作废以后，资金池里已经没有钱办它，不再重新表决。")}
     return {"now": _("这一轮作废时，和它互斥的提案已经立项或者还可能经复议立项，所以它不参加重新表决。")}
 
 

@@ -142,7 +142,7 @@ KINDS = (
     DisclosureKind(
         "round.not_repeated",
         N_("没有钱，不再重新表决"),
-        N_("一轮作废以后资金池里没有钱、也没有钱可能退回时公开。"),
+        N_("一轮作废以后，剩下的钱不够办任何一件提案、也不再等钱退回时公开。"),
         "round.freeze",
     ),
     DisclosureKind(

@@ -15,7 +15,6 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
 from micro_projects.voting.freezing import actions as freeze_actions
 from micro_projects.voting.freezing import queries as freezing_queries
-from micro_projects.voting.freezing.facts import budget_of
 from micro_projects.voting.keepers import jobs as keeper_jobs
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.opening import queries as count_queries
@@ -43,9 +42,10 @@ def to_freeze(now: datetime) -> Iterator[Due]:
         candidates = found.get(cycle.id, [])
         if not freeze_actions.may_freeze(cycle, candidates, now):
             continue
-        if due.number > 1 and freeze_actions.waits_after_void(cycle, now):
+        void = queries.of_cycle(cycle.id)[-1] if due.number > 1 else None
+        if void and freeze_actions.waits_after_void(void, now):
             continue
-        if due.number == 1 or budget_of(cycle):
+        if void is None or not freezing_queries.lacks_money(void):
             yield Due(f"{cycle.id}:{due.number}", now)
         else:  # the number stays free: money and proposals may still come
             since = max(one.proposal.state_since for one in candidates)

@@ -16,7 +16,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion.opinions import queries as opinions
-from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.disclosure.log.disclosing import disclose, disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
@@ -32,7 +32,6 @@ from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups import rules as group_rules
 from micro_projects.voting.rounds import enrolment, letters, queries, record_content, rules
 from micro_projects.voting.rounds import keys as round_keys
-from micro_projects.voting.rounds.actions import disclose_step
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.access import permit
@@ -46,6 +45,9 @@ FROZEN_COUNCIL = N_(
     "%(place)s%(year)d年第%(number)d轮决议已定：%(projects)d个项目，预算%(budget)s，由居民议事会逐项表决。"
 )
 NO_MONEY = N_("%(round)s作废以后，资金池里已经没有钱，不再重新表决；还在等表决的提案本周期办不了。")
+TOO_LITTLE = N_(
+    "%(round)s作废以后，资金池里还剩%(left)s，不够办任何一件，不再重新表决；还在等表决的提案本周期办不了。"
+)
 
 
 def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | None:
@@ -62,25 +64,29 @@ def may_freeze(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> 
     return rules.may_freeze(standings, must_freeze_at(cycle, candidates), now)
 
 
-def waits_after_void(cycle: Cycle, now: datetime) -> bool:
-    """Whether the next round waits: for the roll to be put right, or for money that is kept."""
-    return freezing_queries.waits_for_roll(cycle.id, now) or freezing_queries.waits_for_review(cycle)
+def waits_after_void(void: Round, now: datetime) -> bool:
+    """Whether the round after this one waits: for the roll to be put right, or for money that is kept."""
+    until = freezing_queries.roll_until(void)
+    return (until is not None and now < until) or freezing_queries.waits_for_review(void)
 
 
 def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """A void round left no money, and none is kept that could come back: nobody is asked to vote over nothing."""
+    """What a void round left pays for no proposal, and no more is waited for: nobody is asked to vote in vain."""
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     candidates, held = freezing_queries.candidates([cycle.id])[cycle.id], queries.of_cycle(cycle.id)
     require(may_freeze(cycle, candidates, now) and held and held[-1].state == "void", rules.NOT_ROUND_YET)
-    require(not waits_after_void(cycle, now) and not budget_of(cycle), rules.NOT_ROUND_YET)
-    back = [c.proposal for c in candidates if c.proposal.state == "on_ballot"]
-    advanced = [c.proposal for c in candidates if c.proposal.state == "advanced"]
+    require(
+        not waits_after_void(held[-1], now) and freezing_queries.lacks_money(held[-1]), rules.NOT_ROUND_YET
+    )
+    ready, left = [c.proposal for c in candidates if c.standing.ready], budget_of(cycle)
+    _leave_off(by, [c for c in candidates if not c.standing.ready], now)
     with together():
-        take_each(back, "not_fund", by=by, at=now, holder=rules.COUNT)
-        take_each(advanced, "defer", by=by, at=now)
-        for proposal in (*back, *advanced):
-            letters.no_money(proposal, now)
-    disclose_step(held[-1], rules.NOT_REPEATED, NO_MONEY, now)
+        take_each([p for p in ready if p.state == "on_ballot"], "not_fund", by=by, at=now, holder=rules.COUNT)
+        take_each([p for p in ready if p.state == "advanced"], "defer", by=by, at=now)
+        for proposal in ready:
+            letters.no_money(proposal, now, some_left=bool(left))
+    words = say(TOO_LITTLE, round=held[-1].code, left=left) if left else say(NO_MONEY, round=held[-1].code)
+    disclose_about(held[-1], rules.NOT_REPEATED, words, at=now, facts={"round": held[-1].code})
 
 
 def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
@@ -90,7 +96,8 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     require(may_freeze(cycle, candidates, now), rules.NOT_ROUND_YET)
     require(not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
     number = queries.next_number(cycle.place_id, cycle.id)
-    require(number == 1 or (not waits_after_void(cycle, now) and budget_of(cycle)), rules.NOT_ROUND_YET)
+    for void in queries.of_cycle(cycle.id)[-1:] if number > 1 else ():
+        require(not (waits_after_void(void, now) or freezing_queries.lacks_money(void)), rules.NOT_ROUND_YET)
     ready = [c.proposal for c in candidates if c.standing.ready]
     _leave_off(by, [c for c in candidates if not c.standing.ready], now)
     place = db.session.get_one(Place, cycle.place_id)
@@ -159,14 +166,13 @@ def _line(
     opined: opinions.InForce | None,
 ) -> RoundProject:
     """One line of the ballot: the text D2 disclosed, the opinion's price, else the estimate."""
-    price = opined.price if opined else None
     return RoundProject(
         round_id=round_id,
         proposal_id=proposal.id,
         code=proposal.code,
         title=version.title,
         text_hash=version.text_hash,
-        cost=version.estimate if price is None else price,
+        cost=freezing_queries.cost_of(version, opined),
         place=at,
         exclusive_group=group,
         withdrawn=False,

@@ -66,6 +66,14 @@ def budget_of(cycle: Cycle) -> Money:
     return cycle.pack.round_budget()
 
 
+def most_for_one(cycle: Cycle) -> Money:
+    """The most that one project could get in a round frozen now: with the allowance, where that can be used."""
+    pack, budget = cycle.pack, budget_of(cycle)
+    if pack.resolve_by == "council" or pack.rule == "mes" or pack.ballot_form == "budgeted":
+        return budget
+    return budget + pack.share(rules.overshoot(pack.overshoot, budget, _urgent_reserve(cycle)), budget)
+
+
 def _urgent_reserve(cycle: Cycle) -> Money:
     """What the last project may take beyond the budget: no more than this."""
     if calls.knows("overshoot_available", "cycle"):

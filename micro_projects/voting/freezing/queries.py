@@ -13,6 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
@@ -20,10 +21,9 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.statements import another, built_once
-from micro_projects.voting.freezing.facts import budget_of
+from micro_projects.voting.freezing.facts import most_for_one
 from micro_projects.voting.groups.queries import place_taken
-from micro_projects.voting.rounds import queries
-from micro_projects.voting.rounds.models import Round, RoundProject
+from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import ROLL_DAYS, RUNNING, WAITING, Standing
 
 
@@ -63,31 +63,26 @@ def roll_until(round_: Round) -> datetime | None:
     return places.due_after(round_.state_since, ROLL_DAYS) if round_.void_ground == "roll" else None
 
 
-def waits_for_roll(cycle_id: int, now: datetime) -> bool:
-    """Whether that time is running in a cycle."""
-    untils = (roll_until(round_) for round_ in queries.of_cycle(cycle_id))
-    return any(until is not None and now < until for until in untils)
-
-
-def waits_for_review(cycle: Cycle) -> bool:
-    """After a void: what is left pays for nothing that came back, and a refusal may yet set money free."""
-    own = (
-        select(Proposal.id)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SubjectRow.cycle_id == cycle.id)
+def waits_for_review(void: Round) -> bool:
+    """Of a cycle's newest round: what is left pays for nothing, and a refusal may yet set money free."""
+    refused = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
+    refused = refused.where(
+        SubjectRow.cycle_id == void.cycle_id, Proposal.state.in_(("refused", "reconsidering"))
     )
-    if db.session.scalar(own.where(Proposal.state.in_(("refused", "reconsidering"))).limit(1)) is None:
-        return False
-    back = RoundProject.proposal_id.in_(own.where(Proposal.state == "on_ballot"))
-    cheapest = db.session.scalar(select(func.min(RoundProject.cost)).where(back))
-    return budget_of(cycle) < (cheapest or Money(1))
+    return db.session.scalar(refused.limit(1)) is not None and lacks_money(void)
 
 
 def lacks_money(void: Round) -> bool:
-    """Whether no round can be promised after this one: it waits for a review, or nothing is left."""
+    """Whether what is left after a void round pays for nothing that is ready for the next."""
     assert void.cycle_id is not None
-    cycle = db.session.get_one(Cycle, void.cycle_id)
-    return waits_for_review(cycle) or not budget_of(cycle)
+    ready = [c.proposal.id for c in candidates([void.cycle_id]).get(void.cycle_id, ()) if c.standing.ready]
+    most, opined = most_for_one(db.session.get_one(Cycle, void.cycle_id)), opinions.in_force(ready)
+    return not most or all(cost_of(text, opined.get(key)) > most for key, text in versions(ready).items())
+
+
+def cost_of(version: ProposalVersion, opined: opinions.InForce | None) -> Money:
+    """What a proposal costs on the ballot: the opinion's price, else the estimate."""
+    return version.estimate if opined is None or opined.price is None else opined.price
 
 
 class Candidate(NamedTuple):

@@ -38,6 +38,7 @@ EXCLUDED = N_(
 )
 IN_DOUBT = N_("%(round)s作废，剩下的钱不够办您的提案“%(title)s”；是否重新表决，定了以后再告诉您。")
 NO_MONEY = N_("资金池里已经没有钱，不再重新表决，您的提案“%(title)s”本周期办不了。下一周期可以再提。")
+TOO_LITTLE = N_("剩下的钱不够办您的提案“%(title)s”，不再重新表决，本周期办不了。下一周期可以再提。")
 ROLL = N_("%(round)s因名册有错作废。请在%(until)s前把名册改正；过了这个时间，下一轮就按那时的名册冻结。")
 
 
@@ -54,9 +55,10 @@ def excluded(proposal: Proposal, now: datetime) -> None:
     send([proposal.author_id], say(EXCLUDED, title=proposal.title), url, now, at_once=True)
 
 
-def no_money(proposal: Proposal, now: datetime) -> None:
-    """To the author, when a void round left nothing to vote over."""
-    send([proposal.author_id], say(NO_MONEY, title=proposal.title), f"/proposals/{proposal.code}", now)
+def no_money(proposal: Proposal, now: datetime, *, some_left: bool = False) -> None:
+    """To the author, when a void round left too little to vote over, or nothing."""
+    text = say(TOO_LITTLE if some_left else NO_MONEY, title=proposal.title)
+    send([proposal.author_id], text, f"/proposals/{proposal.code}", now)
 
 
 def deferred(proposal: Proposal, standing: Standing, now: datetime) -> None:

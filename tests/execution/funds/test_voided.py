@@ -165,18 +165,20 @@ def test_what_goes_beyond_the_budget_is_kept_as_well(year: Story) -> None:
     assert held(year, "pool", "reserved", "urgent_reserve") == [0, 0, 2_000]
 
 
-def test_a_later_round_is_promised_no_overshoot_once_one_was_paid(year: Story) -> None:
+@pytest.mark.parametrize("yuan", [10_000, 10_200])
+def test_a_later_round_is_promised_no_overshoot_once_one_was_paid(year: Story, yuan: int) -> None:
     (_, _, c), objection = overshot(year, with_district=False)
     with act() as now:
         row = top_ups.record(
-            year.actor("district"), year.cycle, Money.yuan(10_000), "财〔2026〕9号", "追加", now
+            year.actor("district"), year.cycle, Money.yuan(yuan), "财〔2026〕9号", "追加", now
         )
         top_ups.confirm(year.actor("finance"), year.cycle, row, now)
     voids.uphold(year, objection)
     year.pass_days(1)
-    voids.adopted(year, [[c]] * 20)
-    assert (year.round.budget, proposals.by_code(c).state) == (Money.yuan(10_000), "not_funded")
-    assert year.round.overshoot == 0
+    if yuan < 10_200:
+        assert (year.round.number, proposals.by_code(c).state) == (1, "not_funded")
+    else:
+        assert (year.round.number, year.round.budget, year.round.overshoot) == (2, Money.yuan(yuan), 0)
 
 
 def test_a_round_is_voided_while_its_money_is_frozen_and_the_next_waits_for_it(year: Story) -> None:

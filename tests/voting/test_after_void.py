@@ -1,0 +1,61 @@
+"""Whether and when a round follows a void one, and what the pages say meanwhile."""
+
+from __future__ import annotations
+
+import pytest
+
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.screening import decision_actions
+from micro_projects.voting.checks import CHECKS
+from micro_projects.web.acting import act
+from support import voids
+from support.voting import Story
+
+CYCLE, FIRST = "/c/FT-LH/2026", "/rounds/FT-LH-2026-R1"
+
+
+def refuse(story: Story, code: str, who: str) -> None:
+    decide = decision_actions.decide_finally if who == "district" else decision_actions.decide
+    with act() as now:
+        ruling = decision_actions.Ruling(False, "〔2026〕2号", now.date(), "权属", ground="title")
+        decide(story.actor(who), proposals.by_code(code), ruling, now)
+
+
+def five_thousand_left(story: Story, third: int = 15_000, *, with_district: bool = False) -> list[str]:
+    """Of ¥90,000 the first is approved, the second too or with the district; the third lost, and the round is void."""
+    caps = dict.fromkeys(("service", "goods", "works"), 60_000_00)
+    story.open_cycle(pool=100_000_00, caps=caps, overshoot=400)
+    story.advance({"长者饭堂": 50_000, "夜间照明": 35_000, "健身角": third})
+    story.freeze()
+    a, b, c = codes = story.codes
+    notice = voids.adopted(story, [[a, b]] * 17)
+    voids.take_up_last(story, objection := voids.object_to(story, notice, c))
+    story.to(notice.gate_unconfirmed_at)
+    voids.approve(story, a)
+    if with_district:
+        refuse(story, b, "officer")
+        with act() as now:
+            decision_actions.asked(proposals.by_code(b).id, True, story.actor("moderator"), now)
+    else:
+        voids.approve(story, b)
+    voids.uphold(story, objection)
+    return codes
+
+
+def test_no_round_is_held_over_less_than_any_proposal_costs(story: Story, sees) -> None:
+    *_, c = five_thousand_left(story)
+    assert "会重新投票" not in sees("resident01", FIRST)
+    story.pass_days(1)
+    assert (story.round.number, proposals.by_code(c).state) == (1, "not_funded")
+    log = sees("resident01", "/log/QH/entries")
+    assert ("30天内重新投票" in log, "资金池里还剩¥5,000.00" in log) == (False, True)
+    assert "剩下的钱不够办您的提案“健身角”，不再重新表决" in sees("resident01", "/letters")
+    assert not [finding.what for check in CHECKS for finding in check()]
+
+
+@pytest.mark.parametrize("cost", [5_000, 5_200], ids=["to the fen", "with the allowance"])
+def test_one_is_held_for_what_can_just_be_paid(story: Story, cost: int) -> None:
+    *_, c = five_thousand_left(story, cost)
+    story.pass_days(1)
+    voids.adopted(story, [[c]] * 20)
+    assert (story.round.number, proposals.by_code(c).state) == (2, "selected")
