@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
 
 from flask import url_for
@@ -21,7 +21,7 @@ from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import week
 from micro_projects.voting.entry import desk as paper_desk
-from micro_projects.voting.freezing.queries import roll_until, waits_for_review
+from micro_projects.voting.freezing.queries import review_until, roll_until
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.opening import actions as count_actions
@@ -30,7 +30,7 @@ from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import pages, queries, rules
-from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.web import acting
@@ -199,12 +199,8 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
 
 def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
     """As `now`, why it is not voted on again, or not yet."""
-    if proposal.state == "on_ballot" and waits_for_review(round_):
-        return {
-            "now": _(
-                "上一轮作废，剩下的钱不够办其中任何一件；等不予审定的提案复议有了结果，再定是否重新表决。"
-            )
-        }
+    if proposal.state == "on_ballot" and (until := review_until(round_, acting.now())):
+        return {"now": _("上一轮作废，%(why)s", why=pages.waits_for_review(until))}
     if proposal.state != "not_funded":
         return {}
     if any(entry.kind == rules.NOT_REPEATED for entry in entries_of(round_.ref)):
@@ -234,7 +230,7 @@ def unfinished(cycle_id: int) -> bool:
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Ballots not cast yet; paper to enter; results to adopt; second voids to agree to. Three statements."""
+    """Ballots not cast yet; paper to enter; results to adopt; second voids to agree to; reviews that hold a round."""
     items = paper_desk.items(actor, now)
     if actor.rolls:
         items += [
@@ -248,21 +244,38 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             for r in queries.to_vote([roll.entry_id for roll in actor.rolls], now)
         ]
     paths = [h.path for h in actor.holdings if h.role in ("moderator", "district")]
-    for round_, request in queries.for_desk(paths) if paths else ():
-        args: dict[str, Any] = {"code": round_.code}
-        facts = {"round": round_.code}
+    since = now - timedelta(days=rules.REPEAT_DAYS) if "district" in actor.roles else None
+    for round_, request in queries.for_desk(paths, since) if paths else ():
         there = actor.roles_in(round_.path)
-        if request and request.by_id is None and "moderator" in there:
-            items.append(
-                DeskItem(
-                    N_("请议事会表决：%(round)s只能作废重投"), "voting.reconciliation", args, facts=facts
-                )
-            )
-        elif round_.state == "counted" and "moderator" in there:
-            items.append(DeskItem(N_("请议事会确认%(round)s的结果"), "voting.result", args, facts=facts))
-        if request and "district" in there and queries.needs_consent(round_, request):
-            items.append(DeskItem(N_("%(round)s有作废动议"), "voting.round", args, facts=facts))
+        if "moderator" in there and round_.state != "void":
+            items += _of_moderator(round_, request)
+        if "district" in there:
+            items += _of_district(round_, request, now)
     return items
+
+
+def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:
+    if request and request.by_id is None:
+        return [_item(N_("请议事会表决：%(round)s只能作废重投"), "voting.reconciliation", round_)]
+    if round_.state == "counted":
+        return [_item(N_("请议事会确认%(round)s的结果"), "voting.result", round_)]
+    return []
+
+
+def _of_district(round_: Round, request: VoidRequest | None, now: datetime) -> list[DeskItem]:
+    if round_.state == "void":
+        until = review_until(round_, now, ("reconsidering",))
+        what = N_("%(round)s已经作废，能不能重新表决在等区里复议：请办结复议")
+        return [_item(what, "voting.round", round_, until)] if until else []
+    if request and queries.needs_consent(round_, request):
+        return [_item(N_("%(round)s有作废动议"), "voting.round", round_)]
+    return []
+
+
+def _item(
+    what: str, endpoint: str, round_: Round, until: datetime | None = None, *, waits: bool = False
+) -> DeskItem:
+    return DeskItem(what, endpoint, {"code": round_.code}, until, {"round": round_.code}, waits=waits)
 
 
 def lot_wanted() -> ColumnElement[bool]:

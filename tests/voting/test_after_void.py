@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
+from micro_projects.execution.funds import queries as funds
+from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.checks import CHECKS
@@ -59,3 +63,33 @@ def test_one_is_held_for_what_can_just_be_paid(story: Story, cost: int) -> None:
     story.pass_days(1)
     voids.adopted(story, [[c]] * 20)
     assert (story.round.number, proposals.by_code(c).state) == (2, "selected")
+
+
+def test_a_silent_district_sees_what_it_holds_and_holds_it_no_longer_than_thirty_days(
+    story: Story, sees
+) -> None:
+    _, b, c = five_thousand_left(story, with_district=True)
+    story.pass_days(1)
+    assert "FT-LH-2026-R1已经作废，能不能重新表决在等区里复议" in sees("district", "/desk")
+    for address in (FIRST, f"/proposals/{c}"):
+        assert "最迟等到" in sees("resident02", address)
+    story.to(story.round.state_since + timedelta(days=28))
+    assert proposals.by_code(c).state == "on_ballot"
+    story.pass_days(1)
+    assert [proposals.by_code(one).state for one in (b, c)] == ["reconsidering", "not_funded"]
+    assert funds.balance(story.cycle.id, "reserved") == Money.yuan(35_000)
+    assert "在等区里复议" not in sees("district", "/desk")
+    refuse(story, b, "district")
+    story.pass_days(1)
+    assert (story.round.number, funds.balance(story.cycle.id, "pool")) == (1, Money.yuan(40_000))
+
+
+def test_what_is_not_ready_does_not_put_the_next_round_off_beyond_thirty_days(story: Story) -> None:
+    story.open_cycle(freeze_days=90)
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.propose("夜间照明", 45_000)
+    voids.void(story)
+    latest = story.clock.now() + timedelta(days=30)
+    story.to(latest - timedelta(days=1))
+    assert (story.round.number, story.round.opens_at <= latest) == (2, True)

@@ -36,6 +36,7 @@ from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.show import ZONE
 
 FROZEN = N_(
     "%(place)s%(year)d年第%(number)d轮居民投票已定：%(projects)d个项目，预算%(budget)s，名册%(roll)d人，"
@@ -51,11 +52,18 @@ TOO_LITTLE = N_(
 
 
 def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | None:
-    """Until when what is ready waits for the others: some working days after the earliest D2 of what is ready."""
+    """Until when what is ready waits for the others: some working days after the earliest D2 of what is ready.
+
+    What came back from a void round waits no longer than `repeat_by`.
+    """
     posted = [c.standing.d2_at for c in candidates if c.standing.ready and c.standing.d2_at]
     if not posted:
         return None
-    return places.due_after(min(posted), cycle.pack.freeze_days)
+    until = places.due_after(min(posted), cycle.pack.freeze_days)
+    if any(c.standing.state == "on_ballot" for c in candidates):
+        for void in queries.of_cycle(cycle.id)[-1:]:
+            until = min(until, rules.repeat_by(void.state_since, ZONE))
+    return until
 
 
 def may_freeze(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> bool:
@@ -67,7 +75,7 @@ def may_freeze(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> 
 def waits_after_void(void: Round, now: datetime) -> bool:
     """Whether the round after this one waits: for the roll to be put right, or for money that is kept."""
     until = freezing_queries.roll_until(void)
-    return (until is not None and now < until) or freezing_queries.waits_for_review(void)
+    return (until is not None and now < until) or freezing_queries.review_until(void, now) is not None
 
 
 def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:

@@ -23,8 +23,10 @@ from micro_projects.proposals.proposal.models import DisclosedText, Proposal, Pr
 from micro_projects.statements import another, built_once
 from micro_projects.voting.freezing.facts import most_for_one
 from micro_projects.voting.groups.queries import place_taken
+from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.rules import ROLL_DAYS, RUNNING, WAITING, Standing
+from micro_projects.voting.rounds.rules import ROLL_DAYS, RUNNING, UNDER_REVIEW, WAITING, Standing, repeat_by
+from micro_projects.web.show import ZONE
 
 
 class CycleDue(NamedTuple):
@@ -63,19 +65,24 @@ def roll_until(round_: Round) -> datetime | None:
     return places.due_after(round_.state_since, ROLL_DAYS) if round_.void_ground == "roll" else None
 
 
-def waits_for_review(void: Round) -> bool:
-    """Of a cycle's newest round: what is left pays for nothing, and a refusal may yet set money free."""
+def review_until(void: Round, now: datetime, states: Sequence[str] = UNDER_REVIEW) -> datetime | None:
+    """Until when the next round waits, if it does: what is left pays for nothing, and a refusal may set money free."""
+    until = repeat_by(void.state_since, ZONE)
     refused = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
-    refused = refused.where(
-        SubjectRow.cycle_id == void.cycle_id, Proposal.state.in_(("refused", "reconsidering"))
-    )
-    return db.session.scalar(refused.limit(1)) is not None and lacks_money(void)
+    refused = refused.where(SubjectRow.cycle_id == void.cycle_id, Proposal.state.in_(states))
+    if until <= now or db.session.scalar(refused.limit(1)) is None:
+        return None
+    assert void.cycle_id is not None
+    waits = queries.of_cycle(void.cycle_id)[-1].id == void.id and lacks_money(void)
+    return until if waits else None
 
 
 def lacks_money(void: Round) -> bool:
-    """Whether what is left after a void round pays for nothing that is ready for the next."""
+    """Whether what is left after a void round pays for none of the proposals that are ready for the next."""
     assert void.cycle_id is not None
     ready = [c.proposal.id for c in candidates([void.cycle_id]).get(void.cycle_id, ()) if c.standing.ready]
+    if not ready:
+        return False
     most, opined = most_for_one(db.session.get_one(Cycle, void.cycle_id)), opinions.in_force(ready)
     return not most or all(cost_of(text, opined.get(key)) > most for key, text in versions(ready).items())
 

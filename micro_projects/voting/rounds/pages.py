@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import CHANNELS, RUNNING, STATES
-from micro_projects.web.show import ZONE, named
+from micro_projects.web.show import ZONE, last_minute, named
 
 
 @cache
@@ -42,6 +42,16 @@ def state_of(round_: Round) -> str:
     if round_.resolve_by == "council" and round_.state in RUNNING:
         return str(_("居民议事会逐项表决"))
     return str(_(STATES[round_.state]))
+
+
+def waits_for_review(until: datetime) -> str:
+    """Why no round follows a void one yet."""
+    said = _(
+        "剩下的钱不够办任何一件；等不予审定的提案复议有了结果，再定是否重新表决。"
+        "最迟等到%(until)s，那时钱还不够，就不再表决。",
+        until=last_minute(until),
+    )
+    return str(said)
 
 
 def turnout_parts(by_channel: Mapping[str, int], channels: str = "web") -> list[tuple[str, int, int]]:

@@ -13,6 +13,7 @@ from sqlalchemy import (
     and_,
     bindparam,
     exists,
+    false,
     func,
     literal,
     select,
@@ -368,13 +369,16 @@ def _to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
     return query.order_by(Round.closes_at)
 
 
-def for_desk(paths: Sequence[str]) -> Sequence[tuple[Round, VoidRequest | None]]:
-    """Counted rounds and motions to void below any of these paths."""
+def for_desk(
+    paths: Sequence[str], since: datetime | None = None
+) -> Sequence[tuple[Round, VoidRequest | None]]:
+    """Rounds below these paths that run, or were voided `since`, with the motion to void that waits."""
+    lately = (Round.state == "void") & (Round.state_since > since) if since else false()
     query = (
         select(Round, VoidRequest)
         .join(SubjectRow, SubjectRow.id == Round.id)
         .outerjoin(VoidRequest, and_(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None)))
-        .where(Round.state.in_(RUNNING), Round.imported.is_(False), in_or_below(SubjectRow.path, paths))
+        .where(Round.state.in_(RUNNING) | lately, ~Round.imported, in_or_below(SubjectRow.path, paths))
         .order_by(Round.id)
     )
     return [(row[0], row[1]) for row in db.session.execute(query)]

@@ -76,6 +76,10 @@ GROUNDS = {
 """Procedural grounds on which a round may be voided; liking the result is none."""
 ROLL_DAYS = 3
 """Working days for putting the roll right, before the round after one that was voided for it is frozen."""
+REPEAT_DAYS = 30
+"""Within so many days of a void the next round opens (P12), or it is said that none does."""
+UNDER_REVIEW = ("refused", "reconsidering")
+"""States of a proposal whose money is kept, and may yet come back."""
 NOT_REPEATED = "round.not_repeated"
 """The disclosure that no round follows a void one, for want of money."""
 UPHELD = "objection"
@@ -241,6 +245,11 @@ def opening(voting_starts: datetime, now: datetime, zone: ZoneInfo) -> datetime:
     if now < voting_starts:
         return voting_starts
     return midnight(now.astimezone(zone).date(), zone, 1).astimezone(UTC)
+
+
+def repeat_by(voided: datetime, zone: ZoneInfo) -> datetime:
+    """When the round after a void one waits for nothing any more: frozen then, it opens in time."""
+    return midnight(voided.astimezone(zone).date(), zone, REPEAT_DAYS - 1).astimezone(UTC)
 
 
 def number_due(now: datetime, zone: ZoneInfo) -> datetime:
