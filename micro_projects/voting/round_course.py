@@ -22,7 +22,6 @@ from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round, VoidRequest
-from micro_projects.voting.rounds.rules import UPHELD
 
 ORDER = ("vote", "enter", "reconcile", "count", "adopt", "result")
 AT = {"frozen": -1, "open": 0, "closed": 1, "entering": 1, "reconciled": 3, "counted": 4, "adopted": 5}
@@ -79,8 +78,8 @@ def _waiting(round_id: int) -> Select[VoidRequest, int, bool]:
 
 def after_void(round_: Round) -> tuple[list[str], bool]:
     """Titles of what was approved before the round was voided; whether anything of it is to be voted on again."""
-    if round_.void_ground != UPHELD:
-        return [], True
+    if round_.state != "void":
+        return [], False
     every = queries.proposals_of(round_.id)
     stay = [one.title for one in every if one.state == "approved" and one.state_since <= round_.state_since]
     return stay, any(one.state == "on_ballot" for one in every) and not lacks_money(round_)

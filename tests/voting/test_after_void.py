@@ -93,3 +93,22 @@ def test_what_is_not_ready_does_not_put_the_next_round_off_beyond_thirty_days(st
     latest = story.clock.now() + timedelta(days=30)
     story.to(latest - timedelta(days=1))
     assert (story.round.number, story.round.opens_at <= latest) == (2, True)
+
+
+def test_a_round_that_the_council_voided_promises_a_vote_only_while_one_is_to_come(
+    voting: Story, sees
+) -> None:
+    voids.void(voting)
+    assert "会重新投票" in sees("resident02", FIRST)
+    voting.pass_days(1)
+    voids.adopted(voting, [voting.codes[:1]] * 20)
+    assert "会重新投票" not in sees("resident02", FIRST)
+
+
+def test_nor_where_the_council_resolves(story: Story, sees) -> None:
+    story.open_cycle(resolve_by="council")
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    voids.void(story)
+    page = sees("resident02", FIRST)
+    assert ("会重新投票" in page, "会重新交付表决" in page) == (False, True)
