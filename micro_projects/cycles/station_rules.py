@@ -30,6 +30,7 @@ WORDS = {
     "deliberating": N_("居民、街道专员和议事会正在商量：这件事该不该办、怎么办、要花多少钱。"),
     "agreed": N_("议事会同意交付投票的提案、价格和表决情况正在公示，有不同意见可以提异议。"),
     "preparing": N_("商议结果的公示已经结束，正在准备投票。"),
+    "again": N_("上一轮已经作废，还有提案在等重新表决；定下来就公布。"),
     "frozen": N_("选票上的项目和名册已经确定，投票马上开始。"),
     "unkept": N_("开票钥匙还没有分给三个保管人，投票推迟；晚几天开始，就晚几天截止。"),
     "voting": N_("居民正在投票决定先办哪几件。"),
@@ -60,6 +61,8 @@ class Posted:
     open_objections: int
     set_aside: int = 0
     """Upheld objections against the whole of it."""
+    on_ballot: int = 0
+    """Proposals of its cycle that are on the ballot now."""
 
     @property
     def passed(self) -> bool:
@@ -115,6 +118,8 @@ def standing(
     gating = gates(notices, vote, now)
     if vote is not None and not vote.decided:
         return _voting(vote, now)
+    if vote is None and any(n.on_ballot for n in notices):
+        return Standing(RESOLVE, "again")
     for kind, station, words in (("D3", D3, "decided"), ("D2", D2, "agreed"), ("D1", D1, "shown")):
         if kind in gating:
             return _behind(gating[kind], station, words, now)
@@ -136,9 +141,9 @@ def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[s
 
 
 def _of_round(result: Posted, vote: Vote | None) -> bool:
-    """Whether a D3 is of the round that stands; where all are void, whether something of it went on."""
+    """Whether a D3 is of the round that stands; where all are void, whether it went on and nothing came back."""
     if vote is None:
-        return result.passed and not result.set_aside
+        return result.passed and not result.on_ballot
     return vote.decided and (vote.since is None or result.posted_at >= vote.since)
 
 

@@ -33,6 +33,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import HOLDING
+from micro_projects.proposals.listing.models import ProposalCount
 from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.statements import built_once, starts_with
 from micro_projects.voting.rounds.models import Round
@@ -120,7 +121,7 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
 
 
 @built_once
-def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notice, int, int, int, int]:
+def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notice, int, int, int, int, int]:
     subjects, released = (
         _of_notice(what, NoticeSubject.notice_id)
         for what in (func.count(), func.count(NoticeSubject.released_at))
@@ -129,7 +130,11 @@ def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notic
     upheld = _of_notice(func.count(), Objection.notice_id).where(
         Objection.state == "upheld", Objection.subject_id.is_(None)
     )
-    counted = (one.correlate(Notice).scalar_subquery() for one in (subjects, released, objections, upheld))
+    on_ballot = select(func.coalesce(func.max(ProposalCount.proposals), 0)).where(
+        ProposalCount.cycle_id == Notice.cycle_id, ProposalCount.in_state == "on_ballot"
+    )
+    each = (subjects, released, objections, upheld, on_ballot)
+    counted = (one.correlate(Notice).scalar_subquery() for one in each)
     gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
     soonest = select(Notice.id).where(running).order_by(Notice.ends_at, Notice.id).limit(RUNNING).subquery()
