@@ -135,3 +135,10 @@ def test_and_goes_on_to_its_projects_when_none_does(story: Story, sees) -> None:
     story.pass_days(1)
     assert story.round.state == "void"
     assert "正在审定和实施" in sees("resident02", CYCLE)
+
+
+def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees) -> None:
+    *_, c = five_thousand_left(story, with_district=True)
+    story.to(story.clock.now() + timedelta(days=30))
+    page = sees("resident02", f"/proposals/{c}")
+    assert (page.count("居民投票未入选"), page.count("没有重新表决，本周期不办")) == (1, 1)

@@ -5,6 +5,8 @@ from __future__ import annotations
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.machine import STATES
 
+NOT_VOTED_ON = "proposal.not_fund.unvoted"
+"""How ``proposal.not_fund`` is told where it names no round: after a void one, no other was held for it."""
 STEPS = {
     "proposal.submit": N_("提案已提交"),
     "proposal.second": N_("附议人数已够"),
@@ -27,6 +29,7 @@ STEPS = {
     "proposal.ballot": N_("列入居民投票"),
     "proposal.select": N_("居民投票入选"),
     "proposal.not_fund": N_("居民投票未入选"),
+    NOT_VOTED_ON: N_("没有重新表决，本周期不办"),
     "proposal.void": N_("投票作废，回到待投票"),
     "proposal.approve": N_("审定立项"),
     "proposal.refuse": N_("不予审定"),

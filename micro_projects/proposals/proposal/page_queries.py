@@ -36,7 +36,7 @@ from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal import rules
-from micro_projects.proposals.proposal.life import STEPS
+from micro_projects.proposals.proposal.life import NOT_VOTED_ON, STEPS
 from micro_projects.proposals.proposal.models import (
     Decision,
     Proposal,
@@ -303,9 +303,10 @@ def past(proposal_id: int) -> list[Past]:
 
 @built_once
 def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
+    unvoted = (JournalEntry.act == "proposal.not_fund") & ~JournalEntry.facts.contains('"round"')
     acts = select(
         JournalEntry.at.label("at"),
-        JournalEntry.act.label("act"),
+        case((unvoted, NOT_VOTED_ON), else_=JournalEntry.act).label("act"),
         literal(None, Text()).label("notice"),
         literal(0).label("kind"),
         JournalEntry.id.label("turn"),
