@@ -36,6 +36,7 @@ from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal.life import state_names
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.library import queries as library
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as voting
 from micro_projects.voting.rounds.models import Round
@@ -176,7 +177,7 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
         "done": library.newly_done(place.id, DONE),
         "sessions": [_session_line(s) for s in sessions],
         "forums": [_forum_line(f) for f in forums.coming(place.path)],
-        "rounds": [_round_line(r) for r in rounds if line is not None and r.cycle_id == line.cycle.id],
+        "rounds": [_round_line(r, now) for r in rounds if line is not None and r.cycle_id == line.cycle.id],
         "holders": _holders(place, now),
         "roll": at_hand.roll,
         "cycles": [
@@ -277,12 +278,12 @@ def _forum_line(forum: Forum) -> dict[str, Any]:
     }
 
 
-def _round_line(round_: Round) -> dict[str, Any]:
+def _round_line(round_: Round, now: datetime) -> dict[str, Any]:
     return {
         "title": round_pages.title_of(round_),
         "state": round_pages.state_of(round_),
         "opens": None if round_.without_vote else round_.opens_at,
-        "closes": round_.closes_at,
+        "closes": closing(round_, now),
         "url": link("voting.round", code=round_.code),
     }
 
@@ -318,7 +319,7 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
         "open_now": _open_now(who, place, line, sessions),
         "notices": [notice_line(s, {place.id: place}) for s in line.shown],
         "sessions": [_session_line(s) for s in sessions if s.cycle_id in (None, own.cycle.id)],
-        "rounds": [_round_line(r) for r in rounds if r.cycle_id == own.cycle.id],
+        "rounds": [_round_line(r, now) for r in rounds if r.cycle_id == own.cycle.id],
         "states": [
             (_(word), by_state[s]) for s, word in state_names(pack.resolve_by).items() if by_state.get(s)
         ],

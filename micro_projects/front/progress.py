@@ -20,6 +20,7 @@ from micro_projects.front import rules
 from micro_projects.front.links import link
 from micro_projects.front.queries import Shown, Year
 from micro_projects.kernel.actor import Actor
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.show import ZONE, named, short_day
 
@@ -76,7 +77,7 @@ def progress(
         place,
         cycle,
         standing,
-        _dates(year, station_rules.gates([s.posted for s in own], vote, now), newest) if dated else [],
+        _dates(year, station_rules.gates([s.posted for s in own], vote, now), newest, now) if dated else [],
         station_rules.days_left(standing.until, now, ZONE),
         own,
         newest,
@@ -95,11 +96,11 @@ def _vote(one: Round) -> Vote:
     )
 
 
-def _dates(year: Year, gates: Mapping[str, Posted], round_: Round | None) -> list[str]:
+def _dates(year: Year, gates: Mapping[str, Posted], round_: Round | None, now: datetime) -> list[str]:
     proposing, deliberating = year.phases["proposing"], year.phases["deliberating"]
     voting: tuple[datetime, datetime | None] = (year.phases["voting"][0], None)
     if round_ and not round_.without_vote:
-        voting = (round_.opens_at, round_.closes_at)
+        voting = (round_.opens_at, closing(round_, now))
     return [
         _span(*proposing),
         _notice_span(gates.get("D1")),

@@ -211,6 +211,8 @@ def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
 def _to_vote(round_: Round) -> dict[str, str]:
     """As `now`, from when or until when residents vote on it; empty when they do not."""
     if round_.resolve_by == "residents" and round_.state == "frozen":
+        if round_.keepers and acting.now() >= round_.opens_at:
+            return {"now": _("开票钥匙还没有分给三个保管人，投票推迟；晚几天开始，就晚几天截止。")}
         return {"now": _("已列入居民投票，%(opens)s开始投票。", opens=moment(round_.opens_at))}
     if round_.resolve_by == "residents" and round_.state == "open":
         closes = last_minute(round_.closes_at)

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pypdfium2
 
-from micro_projects.web.show import last_minute
+from micro_projects.web.show import last_minute, short_day
 from support.keepers import confirm, frozen, take
 from support.voting import Story
 
@@ -27,3 +27,16 @@ def test_pages_and_sheets_name_the_earliest_closing_that_is_left(story: Story, c
     old, new = ("".join(last_minute(at).split()) for at in (was, was + timedelta(days=2)))
     found = [(old in words, new in words) for words in ("".join(one.split()) for one in said)]
     assert found == [(False, True)] * 6
+
+
+def test_nor_do_the_first_pages_name_the_days_that_are_put_off(story: Story, sees) -> None:
+    kept = frozen(story)
+    was = kept.round.closes_at
+    kept.to(kept.round.opens_at + timedelta(hours=36))
+    old, new = was, was + timedelta(days=2)
+    for address in ("/", "/c/FT-LH", "/c/FT-LH/2026"):
+        page = sees("resident02", address)
+        assert [f"–{short_day(at - timedelta(hours=1))}" in page for at in (old, new)] == [False, True]
+        assert last_minute(old) not in page
+    assert last_minute(new) in sees("resident02", "/rounds/mine")
+    assert "投票推迟" in sees("resident02", f"/proposals/{kept.codes[0]}")

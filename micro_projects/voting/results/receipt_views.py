@@ -16,11 +16,13 @@ from wtforms import StringField, SubmitField
 
 from micro_projects.kernel.actor import Actor
 from micro_projects.voting.blueprint import bp
+from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.results import receipt_queries
 from micro_projects.voting.rounds import pages, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples.rules import AFTER
+from micro_projects.web import acting
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me
 from micro_projects.web.forms import Form, at_most, required
@@ -103,7 +105,7 @@ def mine() -> Any:
         {
             "title": f"{recorded.place} {pages.title_of(recorded.round)}",
             "url": url_for("voting.round", code=recorded.round.code),
-            "closes": recorded.round.closes_at,
+            "closes": closing(recorded.round, acting.now()),
             "cast": bool(recorded.channel),
             "state": pages.state_of(recorded.round),
             "recorded": _("有，%(channel)s", channel=_(rules.CHANNELS[recorded.channel]))
