@@ -9,12 +9,14 @@ from random import Random
 import pytest
 from werkzeug.test import TestResponse
 
+from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.opening import explaining
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.opening.import_actions import import_round
 from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
+from support import voids
 from support.client import Client
 from support.statements import counted
 from support.voting import Story
@@ -121,3 +123,14 @@ def test_two_hundred_projects_within_the_budget(
         page = text(client.get(f"/rounds/{code}/result"))
     assert len(asked) <= 8
     assert page.count('id="p-p') == 200
+
+
+def test_what_its_group_put_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:
+    story.open_cycle(rule="mes")
+    a, b, c = (one.code for one in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000}))
+    with act() as now:
+        group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
+    story.freeze()
+    voids.adopted(story, [[a, b]] * 12 + [[a, c]] * 8)
+    page = sees("resident02", f"/rounds/{story.round.code}/result/3")
+    assert ("一组最多选一个" in page, "逐轮比较有效票" in page, "钱不够" in page) == (True, True, False)

@@ -266,7 +266,7 @@ def _course(all_: Shown, row: Row) -> list[dict[str, Any]]:
                 "own": _("钱不够") if own is None else votes(own),
             }
         )
-        if other is row or own is None:
+        if other is row or own is None or theirs.round == shares.taken:
             break
     return told
 
