@@ -232,7 +232,7 @@ def unfinished(cycle_id: int) -> bool:
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Ballots not cast yet; paper to enter; results to adopt; second voids to agree to; reviews that hold a round."""
+    """Ballots not cast yet; paper to enter; what waits for the council, and for the district."""
     items = paper_desk.items(actor, now)
     if actor.rolls:
         items += [
@@ -257,11 +257,19 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:
-    if request and request.by_id is None:
-        return [_item(N_("请议事会表决：%(round)s只能作废重投"), "voting.reconciliation", round_)]
-    if round_.state == "counted":
-        return [_item(N_("请议事会确认%(round)s的结果"), "voting.result", round_)]
-    return []
+    """What the council is to be convened for."""
+    held, items = request is not None and request.by_id is None, []
+    if request and queries.needs_consent(round_, request):
+        items.append(_item(N_("%(round)s的作废动议等区里同意"), "voting.round", round_, waits=True))
+    elif held:
+        items.append(_item(N_("请议事会表决：%(round)s只能作废重投"), "voting.reconciliation", round_))
+    elif request:
+        items.append(_item(N_("请议事会表决%(round)s的作废动议"), "voting.round", round_))
+    if round_.resolve_by == "council":
+        items.append(_item(N_("请议事会逐项表决%(round)s的项目"), "voting.round", round_))
+    elif round_.state == "counted" and not held:
+        items.append(_item(N_("请议事会确认%(round)s的结果"), "voting.result", round_))
+    return items
 
 
 def _of_district(round_: Round, request: VoidRequest | None, now: datetime) -> list[DeskItem]:

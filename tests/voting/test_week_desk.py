@@ -10,7 +10,9 @@ from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes.queries import TO_PRINT, _recipients
 from micro_projects.voting.codes.rules import MOST_LETTERS
+from micro_projects.voting.results import actions as result_actions
 from micro_projects.web.acting import act
+from support import voids
 from support.voting import Story
 
 
@@ -30,3 +32,20 @@ def test_letters_ballots_and_booths_are_due_until_they_are_there(voting: Story) 
             run = {entry: f"{entry:018d}" for entry in waiting[first : first + MOST_LETTERS]}
             code_actions.issue(worker, round_, run, at)
     assert due(voting, "worker1") == {week.BALLOTS, week.BOOTH}
+
+
+def test_the_moderator_is_asked_to_convene_where_too_few_voted(voting: Story, sees) -> None:
+    voting.close()
+    assert voting.close().resolve_by == "council"
+    assert "请议事会逐项表决FT-LH-2026-R1的项目" in sees("moderator", "/desk")
+
+
+def test_and_for_a_motion_to_void_once_the_council_may_vote_on_it(voting: Story, sees) -> None:
+    voids.void(voting)
+    voting.pass_days(1)
+    with act() as now:
+        asked = result_actions.ask_void(voting.actor("affairs"), voting.round, "key", "找不回来。", now)
+    assert "FT-LH-2026-R2的作废动议等区里同意" in sees("moderator", "/desk")
+    with act() as now:
+        result_actions.consent_void(voting.actor("district"), voting.round, asked, now)
+    assert "请议事会表决FT-LH-2026-R2的作废动议" in sees("moderator", "/desk")
