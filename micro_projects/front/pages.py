@@ -125,7 +125,12 @@ def _by_cycle(rows: Sequence[T], cycle_of: Callable[[T], int | None]) -> default
 
 
 def _open_now(
-    who: Actor | None, place: Place, line: Progress | None, sessions: Sequence[CouncilSession]
+    who: Actor | None,
+    place: Place,
+    line: Progress | None,
+    sessions: Sequence[CouncilSession],
+    *,
+    under_way: bool = False,
 ) -> Open | None:
     """Whether a ballot is theirs is asked of the round's own roll, while it is open."""
     voter, marked = None, None
@@ -133,7 +138,14 @@ def _open_now(
         mine = voting.mine_of(line.round.id, who.id)
         voter, marked = mine.voter, mine.channel
     return open_to(
-        who, place, line, sessions, voted=marked is not None, on_paper=marked == "paper", voter=voter
+        who,
+        place,
+        line,
+        sessions,
+        voted=marked is not None,
+        on_paper=marked == "paper",
+        voter=voter,
+        under_way=under_way,
     )
 
 
@@ -312,11 +324,12 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
     pack = own.cycle.pack
     compared = next((y.cycle for y in years.values() if y.cycle.year < year and y.cycle.pack_hash), None)
     last = compared.pack if compared else None
+    under_way = any(n > year and y.cycle.state in ("planned", "moved", "open") for n, y in years.items())
     return {
         "place": place,
         "line": line,
         "phases": own.phases,
-        "open_now": _open_now(who, place, line, sessions),
+        "open_now": _open_now(who, place, line, sessions, under_way=under_way),
         "notices": [notice_line(s, {place.id: place}) for s in line.shown],
         "sessions": [_session_line(s) for s in sessions if s.cycle_id in (None, own.cycle.id)],
         "rounds": [_round_line(r, now) for r in rounds if r.cycle_id == own.cycle.id],

@@ -150,10 +150,12 @@ def open_to(
     voted: bool = False,
     on_paper: bool = False,
     voter: bool | None = None,
+    under_way: bool = False,
 ) -> Open | None:
     """What is open to somebody in a community now: the most pressing act, the others small beside it.
 
-    `voter`: whether they stand on the frozen roll of the round that is open.
+    `voter`: whether they stand on the frozen roll of the round that is open. `under_way`: a later cycle is, so that
+    none is to be planned.
     """
     round_ = now_at.round if now_at else None
     visitor = rules.Visitor(
@@ -164,7 +166,7 @@ def open_to(
         household=round_ is not None and round_.unit == "household",
         on_web=round_ is not None and round_.on_web and not on_paper,
     )
-    pages = _pages(place, now_at, sessions)
+    pages = _pages(place, now_at, sessions) | ({"plan": ""} if under_way else {})
     standing = now_at.standing if now_at else None
     found = rules.offers(visitor, standing, {name for name, url in pages.items() if url})
     if not found:

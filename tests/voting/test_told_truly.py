@@ -8,9 +8,12 @@ from io import BytesIO
 import pytest
 from pypdf import PdfReader
 
+from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
+from micro_projects.cycles.rules import MACHINE as CYCLE
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import answers
 from micro_projects.voting.results import files as round_files
@@ -226,3 +229,13 @@ def test_a_ballot_is_still_recorded_where_too_few_voted(voting: Story, sees) -> 
     voting.close()
     assert voting.close().resolve_by == "council"
     assert "其中 1 轮登记了您的选票" in sees("resident01", "/rounds/mine")
+
+
+def test_a_past_year_does_not_say_that_no_cycle_is_under_way(story: Story, sees) -> None:
+    story.open_cycle()
+    with act() as now:
+        journal.move(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
+    assert "还没有在办的周期" in sees("moderator", "/c/FT-LH/2026")
+    story.year = 2027
+    story.open_cycle()
+    assert "还没有在办的周期" not in sees("moderator", "/c/FT-LH/2026")
