@@ -208,8 +208,15 @@ def _pages(place: Place, now_at: Progress | None, sessions: Sequence[CouncilSess
 
 
 def current_notice(now_at: Progress) -> Notice | None:
-    """The newest notice that gates today's station."""
-    return now_at.shown[-1].notice if now_at.shown else None
+    """The notice whose period is today's station; else the newest of its kind, or of all."""
+    standing = now_at.standing
+    kind = _GATES.get(standing.at)
+    alike = [s.notice for s in now_at.shown if kind in (None, s.notice.kind)]
+    running = [notice for notice in alike if standing.until and notice.ends_at == standing.until]
+    return next(reversed(running or alike), None)
+
+
+_GATES = {station_rules.D1: "D1", station_rules.D2: "D2", station_rules.D3: "D3"}
 
 
 def notice_line(shown: Shown, places: dict[int, Place]) -> dict[str, Any]:

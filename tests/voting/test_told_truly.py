@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 from io import BytesIO
 
@@ -239,3 +240,13 @@ def test_a_past_year_does_not_say_that_no_cycle_is_under_way(story: Story, sees)
     story.year = 2027
     story.open_cycle()
     assert "还没有在办的周期" not in sees("moderator", "/c/FT-LH/2026")
+
+
+def test_the_notice_to_object_to_is_that_of_todays_station(story: Story, client) -> None:
+    story.open_cycle()
+    (one,) = story.advance({"长者饭堂": 60_000})
+    story.disclose("D1", [story.propose("夜间照明", 45_000)])
+    page = client.get("/c/FT-LH").text
+    assert "同意交付投票的提案" in page
+    offered = re.search(r'href="/notices/([^"]+)"[^>]*>看公示<', page)
+    assert offered[1] == notices.newest(one.id, "D2")[0].code
