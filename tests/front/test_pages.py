@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from makers.objecting import Objecting
+from support import voids
 from support.founded import PASSWORD
+from support.voting import Story
 
 pytestmark = pytest.mark.founded
 
@@ -53,3 +56,17 @@ def test_an_overdue_approval_is_said_on_the_home_page(client, founded, clock, mo
     assert "逾期未审定" in page
     assert 'href="/proposals/FT-LH-2026-001"' in page
     assert "已经超过 4 个工作日" in page or "已经超过 5 个工作日" in page
+
+
+def test_a_cycle_goes_on_to_its_projects_when_a_void_puts_nothing_back(inside, clock, founded):
+    story = Story(inside, clock, founded)
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    notice, visits = voids.adopted(story, [story.codes] * 20), Objecting(story)
+    story.to(notice.gate_unconfirmed_at)
+    voids.approve(story, story.codes[0])
+    visits.decides(visits.takes_up(visits.letter(notice, "procedure")), "procedure")
+    story.pass_days(1)
+    assert story.round.state == "void"
+    assert "正在审定和实施" in visits.sees("", "/c/FT-LH/2026")

@@ -6,7 +6,6 @@ from datetime import timedelta
 
 import pytest
 
-from makers.objecting import Objecting
 from micro_projects.execution.funds import queries as funds
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
@@ -121,20 +120,6 @@ def test_the_cycle_stands_at_resolving_while_a_proposal_waits_for_the_next_round
     for address in ("/", "/c/FT-LH", CYCLE):
         page = sees("resident02", address)
         assert ("正在审定和实施" in page, "还有提案在等重新表决" in page) == (False, True)
-
-
-def test_and_goes_on_to_its_projects_when_none_does(story: Story, sees) -> None:
-    story.open_cycle()
-    story.advance({"长者饭堂": 60_000})
-    story.freeze()
-    notice = voids.adopted(story, [story.codes] * 20)
-    story.to(notice.gate_unconfirmed_at)
-    voids.approve(story, story.codes[0])
-    visits = Objecting(story)
-    visits.decides(visits.takes_up(visits.letter(notice, "procedure")), "procedure")
-    story.pass_days(1)
-    assert story.round.state == "void"
-    assert "正在审定和实施" in sees("resident02", CYCLE)
 
 
 def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees) -> None:
