@@ -124,7 +124,8 @@ def proposal(code: str) -> Any:
     """A proposal from idea to settlement, at one address."""
     actor, at = me_or_none(), now()
     place_entry = actor.rolls[0].entry_id if actor and actor.rolls else 0
-    sheet = page_queries.sheet(code, place_entry)
+    judge_id = actor.id if actor and actor.roles & {"officer", "district"} else 0
+    sheet = page_queries.sheet(code, place_entry, judge_id)
     p = sheet.proposal
     reader = actor is not None and (p.author_id == actor.person_id or is_worker(actor, p.path))
     require(p.number is not None or reader, rules.NO_PROPOSAL)

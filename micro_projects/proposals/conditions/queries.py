@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from sqlalchemy import Executable, select, union_all
 
-from micro_projects.community.people.models import Person, RollEntry
+from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
@@ -21,7 +21,7 @@ from micro_projects.proposals.conditions.rows import Row
 from micro_projects.proposals.conditions.rules import Aspect, Line, Standing
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another, built_once
+from micro_projects.statements import built_once
 
 
 def of(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
@@ -113,14 +113,9 @@ def maintainer(proposal_id: int) -> str:
 
 def interested(proposal: Proposal, person_id: int) -> bool:
     """Whether somebody is its author, entered it, or lives in an author's household: they judge nothing of it."""
-    authors = page_queries.authors(proposal.id)
-    if person_id in authors or person_id == proposal.entered_by:
-        return True
-    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
-    query = (
-        select(mine.id)
-        .join(theirs, (theirs.place_id == mine.place_id) & (theirs.household == mine.household))
-        .where(mine.person_id == person_id, theirs.person_id.in_(authors), mine.household != "")
-        .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
-    )
-    return db.session.scalar(query.limit(1)) is not None
+    return db.session.scalar(*_apart(proposal.id, person_id)) is None
+
+
+@built_once
+def _apart(proposal_id: int, person_id: int) -> Executable:
+    return select(Proposal.id).where(Proposal.id == proposal_id, page_queries.apart_from(person_id))

@@ -20,6 +20,7 @@ from micro_projects.proposals.conditions.queries import Assessed
 from micro_projects.proposals.conditions.rules import Aspect
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.moving import require_no_interest
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
@@ -93,7 +94,7 @@ def hearing_of(proposal: Proposal) -> str:
 
 def _require_may(by: Actor, proposal: Proposal) -> None:
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
-    require(not condition_queries.interested(proposal, by.id), rules.OWN_INTEREST)
+    require_no_interest(by, proposal)
 
 
 def _clean(given: Aspect) -> Aspect:

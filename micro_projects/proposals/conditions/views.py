@@ -22,6 +22,7 @@ from micro_projects.proposals.conditions.forms import PROMISES, RiskForm, TakeBa
 from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.moving import require_no_interest
 from micro_projects.proposals.views import WORDS
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none, now
@@ -90,7 +91,8 @@ def risk(code: str) -> Any:
 
 
 def _risk_page(code: str, extra: Any = ()) -> str:
-    actor, sheet = me_or_none(), page_queries.sheet(code)
+    actor = me_or_none()
+    sheet = page_queries.sheet(code, judge_id=actor.id if actor and actor.roles else 0)
     p = sheet.proposal
     require(p.number is not None, rules.NO_PROPOSAL)
     open_ = p.state in condition_rules.OPEN and may(actor, "proposal.assess_risk", p.place_id, p.path)
@@ -102,7 +104,7 @@ def _risk_page(code: str, extra: Any = ()) -> str:
         p=p,
         line=line,
         assessments=condition_queries.assessments(p.id),
-        may_assess=open_,
+        may_assess=open_ and not sheet.stands_aside,
         hearing=risk_actions.hearing_of(p) if open_ and line.state == "hearing" else "",
         form=PlainForm(formdata=None),
         extra=list(extra),
@@ -114,7 +116,9 @@ def _risk_page(code: str, extra: Any = ()) -> str:
 @allow("proposal.assess_risk")
 def assessing(code: str) -> Any:
     """The form, beginning from the newest assessment where there is one."""
-    form, known = RiskForm(), condition_queries.assessments(queries.by_code(code).id)
+    proposal = queries.by_code(code)
+    require_no_interest(me(), proposal)
+    form, known = RiskForm(), condition_queries.assessments(proposal.id)
     if known:
         form.fill(known[0].assessment.who, known[0].aspects)
     return _assess_page(code, form)

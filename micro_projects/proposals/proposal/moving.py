@@ -13,7 +13,8 @@ from micro_projects.disclosure.log.disclosing import disclose_about, many
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.proposals.proposal import page_queries, rules
+from micro_projects.proposals.conditions.queries import interested
+from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.sentence import say
@@ -114,8 +115,8 @@ def require_author(by: Actor, proposal: Proposal) -> int | None:
 
 
 def require_no_interest(by: Actor, proposal: Proposal) -> None:
-    """Refuse whoever wrote it or what was merged into it, or entered it."""
-    require(by.person_id not in (*page_queries.authors(proposal.id), proposal.entered_by), rules.OWN_INTEREST)
+    """Refuse whoever wrote it or what was merged into it, lives with one who did, or entered it."""
+    require(not interested(proposal, by.id), rules.OWN_INTEREST)
 
 
 def require_no_vote(*proposals: Proposal) -> None:

@@ -14,6 +14,7 @@ from sqlalchemy import (
     Text,
     case,
     exists,
+    false,
     func,
     literal,
     or_,
@@ -24,7 +25,7 @@ from sqlalchemy import cast as sql_cast
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
-from micro_projects.community.people.models import Person
+from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
@@ -100,14 +101,25 @@ def _authors(ids: Sequence[int]) -> Select[int, int]:
     return select(parts.c.whole, parts.c.author_id)
 
 
-def apart_from(person_id: int | None, close: Select[int] | None = None) -> ColumnElement[bool]:
-    """Of a `Proposal`: they did not enter it, and neither they nor anybody `close` wrote it or a part merged in."""
-    part = another(Proposal, "part")
-    wrote = (
-        part.author_id == person_id
-        if close is None
-        else part.author_id.in_(close.union(select(literal(person_id))))
+def select_household(person_id: int | None) -> Select[int]:
+    """Who lives with somebody, by the roll."""
+    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
+    return (
+        select(theirs.person_id)
+        .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))
+        .where(mine.person_id == person_id, mine.household != "")
+        .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
     )
+
+
+def apart_from(person_id: int | None, close: Select[int] | None = None) -> ColumnElement[bool]:
+    """Of a `Proposal`: they did not enter it, and neither they nor their household wrote it or a part merged in.
+
+    `close`: others in the place of the household.
+    """
+    part, reader = another(Proposal, "part"), another(Person, "reader")
+    others = select_household(person_id) if close is None else close
+    wrote = part.author_id.in_(others.union(select(reader.id).where(reader.id == person_id)))
     parts = select(part.id, part.merged_into_id)
     own = parts.where(wrote).cte("own", recursive=True)
     own = own.union(parts.where(part.id == own.c.merged_into_id))
@@ -228,16 +240,21 @@ class Sheet(NamedTuple):
     """Of a selected one: when its D3 let it go."""
     calendar: int | None = None
     """The edition in force, by which its deadline is counted."""
+    stands_aside: bool = False
+    """Whether who was named as its judge has an interest in it."""
 
 
-def sheet(code: str, entry_id: int = 0) -> Sheet:
+def sheet(code: str, entry_id: int = 0, judge_id: int = 0) -> Sheet:
     """A proposal with all that belongs to it; refused (404) when there is none. One statement."""
-    row = found(db.session.execute(*_sheet(code, entry_id)).first(), rules.NO_PROPOSAL)
+    row = found(
+        db.session.execute(*_sheet(code, entry_id, judge_id, judged=bool(judge_id))).first(),
+        rules.NO_PROPOSAL,
+    )
     return Sheet(*cast(tuple[Any, ...], row))
 
 
 @built_once
-def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
+def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*tuple[Any, ...]]:
     into, carried, copied, named = (aliased(SubjectRow) for _ in range(4))
     newest = select(func.max(Decision.id)).where(Decision.proposal_id == Proposal.id)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
@@ -267,6 +284,7 @@ def _sheet(code: str, entry_id: int) -> Select[*tuple[Any, ...]]:
             continued.limit(1).correlate(Proposal).scalar_subquery(),
             case((Proposal.state == "selected", d3_let_go())),
             select(func.max(CalendarVersion.id)).scalar_subquery(),
+            ~apart_from(judge_id) if judged else false(),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)

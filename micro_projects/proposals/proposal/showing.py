@@ -131,6 +131,9 @@ def open_acts(sheet: Sheet, actor: Actor | None, until: datetime | None, now: da
     own = actor.person_id == p.author_id
     author = (own and listed) or worker
     decider = {"selected": "proposal.decide", "reconsidering": "proposal.decide_finally"}
+    late = until is not None and until <= now
+    first = actor.holds(frozenset({"officer"}), p.path) or p.state == "reconsidering"
+    judges = (first or late) and not sheet.stands_aside
     appealing = p.state == "screened_out" and sheet.appeal is None
     return OpenActs(
         second=seconding and listed and not own and not sheet.seconded,
@@ -143,9 +146,9 @@ def open_acts(sheet: Sheet, actor: Actor | None, until: datetime | None, now: da
         withdraw=author and MACHINE.can(p.state, "withdraw"),
         appeal=appealing and author and (sheet.d1_ends is None or now < sheet.d1_ends),
         carry=p.state in ("deferred", "lapsed") and author and _may_carry(sheet, now),
-        screening=p.state == "seconded" and can("proposal.screening"),
+        screening=p.state == "seconded" and (worker or (judges and can("proposal.screen"))),
         conditions=p.state in ("deliberating", "deferred", "advanced") and can("proposal.condition"),
-        decision=p.state in decider and can(decider[p.state]),
+        decision=p.state in decider and judges and can(decider[p.state]),
     )
 
 

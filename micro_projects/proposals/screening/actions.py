@@ -14,7 +14,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import disclosure_actions, letters, queries, rules
 from micro_projects.proposals.proposal.grounds import NEGATIVE_LIST
 from micro_projects.proposals.proposal.models import Proposal, Screening, ScreeningAppeal
-from micro_projects.proposals.proposal.moving import require_author, take
+from micro_projects.proposals.proposal.moving import require_author, require_no_interest, take
 from micro_projects.web.access import permit
 
 
@@ -37,7 +37,7 @@ def screen(
     require(proposal.state == "seconded", WRONG_STATE)
     cycle = queries.cycle_of(proposal)
     require_turn(by, proposal, queries.screening_until(proposal, cycle), now)
-    require(by.person_id not in (proposal.author_id, proposal.entered_by), rules.OWN_INTEREST)
+    require_no_interest(by, proposal)
     require(passed or ground in NEGATIVE_LIST, rules.GROUND_NEEDED)
     require(reason.strip(), rules.REASON_NEEDED)
     row = queries.screening(proposal.id) or _new(proposal)

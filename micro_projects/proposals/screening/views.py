@@ -74,11 +74,10 @@ def screen(code: str) -> Any:
 
 
 def _screening_page(code: str, preparing: Any, deciding: Any, extra: Any = ()) -> str:
-    sheet = page_queries.sheet(code)
-    p = sheet.proposal
+    sheet = page_queries.sheet(code, judge_id=me().id)
+    p, aside = sheet.proposal, sheet.stands_aside
     require(may(me(), "proposal.screening", p.place_id, p.path), NOT_ALLOWED)
     prepares = may(me(), "proposal.prepare_screening", p.place_id, p.path)
-    aside = me().person_id in (p.author_id, p.entered_by)
     require(prepares or not aside, rules.OWN_INTEREST)
     shows(p.version)
     return render_template(

@@ -1,0 +1,79 @@
+"""Who lives with an author judges nothing of the proposal, and is not asked to."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from makers.proposals import Story
+from makers.visits import Visits
+from micro_projects.community.people.actions import give_role
+from micro_projects.community.places import queries as places
+from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals import desk_queries
+from micro_projects.proposals.screening import actions as screening_actions
+from micro_projects.proposals.screening.decision_actions import Ruling, decide
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+HOUSEMATE, NEIGHBOUR = "resident02", "resident03"
+
+
+def in_office(story: Story, role: str, *logins: str) -> None:
+    place = places.place("FT-LH" if role == "worker" else "FT")
+    with act() as now:
+        for login in logins:
+            give_role(story.as_("admin"), place, story.as_(login).id, role, now.date(), None, now)
+
+
+def offered(story: Story, login: str, at: str, tail: str) -> bool:
+    return f'{tail}"' in Visits(story.app, story.clock).opens(login, at).html
+
+
+def on_desk(story: Story, login: str, what: str) -> bool:
+    return what in [item.what for item in desk_queries.desk(story.as_(login), story.now)]
+
+
+@pytest.mark.each_database
+def test_nobody_of_the_household_screens(story: Story) -> None:
+    proposal = story.seconded()
+    at = f"/proposals/{proposal.code}"
+    in_office(story, "officer", HOUSEMATE, NEIGHBOUR)
+    with pytest.raises(Refused, match="own_interest"), act() as now:
+        screening_actions.screen(story.as_(HOUSEMATE), proposal, True, None, "要件齐备。", now)
+    for login, asked in ((HOUSEMATE, False), (NEIGHBOUR, True)):
+        assert on_desk(story, login, desk_queries.SCREEN) is asked
+        assert offered(story, login, at, "/screening") is asked
+    assert "应当回避" in Visits(story.app, story.clock).sees(HOUSEMATE, f"{at}/screening", 403)
+
+
+def test_a_worker_of_the_household_still_prepares_it(story: Story) -> None:
+    at = f"/proposals/{story.seconded().code}"
+    in_office(story, "worker", HOUSEMATE)
+    assert offered(story, HOUSEMATE, at, "/screening")
+    Visits(story.app, story.clock).presses(HOUSEMATE, f"{at}/screening", "/prepare", note="没有发现问题。")
+
+
+def test_nobody_of_the_household_approves(story: Story) -> None:
+    proposal = story.selected()
+    in_office(story, "officer", HOUSEMATE, NEIGHBOUR)
+    with pytest.raises(Refused, match="own_interest"), act() as now:
+        decide(story.as_(HOUSEMATE), proposal, Ruling(True, "福街会1号", date(2026, 6, 1), ""), now)
+    for login, asked in ((HOUSEMATE, False), (NEIGHBOUR, True)):
+        assert on_desk(story, login, desk_queries.DECIDE) is asked
+        assert offered(story, login, f"/proposals/{proposal.code}", "/decision") is asked
+
+
+def test_the_district_is_offered_its_step_once_that_is_overdue(story: Story) -> None:
+    at = f"/proposals/{story.seconded().code}"
+    assert not offered(story, "district", at, "/screening")
+    story.pass_days(20)
+    assert offered(story, "district", at, "/screening")
+
+
+def test_who_stands_aside_is_not_offered_to_assess_the_risk(story: Story) -> None:
+    at = f"/proposals/{story.deliberating().code}/risk"
+    in_office(story, "worker", HOUSEMATE)
+    assert [offered(story, who, at, "/assess") for who in (HOUSEMATE, "worker1")] == [False, True]
+    assert "应当回避" in Visits(story.app, story.clock).sees(HOUSEMATE, f"{at}/assess", 403)
