@@ -77,3 +77,9 @@ def test_who_stands_aside_is_not_offered_to_assess_the_risk(story: Story) -> Non
     in_office(story, "worker", HOUSEMATE)
     assert [offered(story, who, at, "/assess") for who in (HOUSEMATE, "worker1")] == [False, True]
     assert "应当回避" in Visits(story.app, story.clock).sees(HOUSEMATE, f"{at}/assess", 403)
+
+
+def test_nor_to_give_an_opinion(story: Story) -> None:
+    at = f"/proposals/{story.deliberating().code}/opinion"
+    in_office(story, "officer", HOUSEMATE)
+    assert [offered(story, who, at, "/opinion/price") for who in (HOUSEMATE, "officer")] == [False, True]

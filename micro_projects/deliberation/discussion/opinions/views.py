@@ -36,7 +36,8 @@ from micro_projects.web.unchanged import require_unchanged, shows
 @allow("deliberation.read")
 def opinions(code: str) -> Any:
     """The three opinions, each with who gave it, on which version, and what it rests on."""
-    actor, sheet = me_or_none(), proposal_pages.sheet(code)
+    actor = me_or_none()
+    sheet = proposal_pages.sheet(code, judge_id=actor.id if actor and actor.roles else 0)
     p = sheet.proposal
     require(p.number is not None, proposal_rules.NO_PROPOSAL)
     shown = opinion_queries.newest(p.id)
@@ -57,7 +58,7 @@ def opinions(code: str) -> Any:
         whole=whole,
         until=opinion_queries.until(p) if p.state == "deliberating" and not whole else None,
         at=now(),
-        may_give=_given_by(actor, p),
+        may_give=_given_by(None if sheet.stands_aside else actor, p),
         may_quote=speaking and may(actor, "deliberation.quotation", p.place_id, p.path),
     )
 
