@@ -266,6 +266,17 @@ def test_the_district_is_asked_once(story: Story) -> None:
     with act() as now:
         decision_actions.decide_finally(story.as_("district"), proposal, NO, now)
     assert proposal.state == "refused_finally"
+    assert codes("proposal.refused") == codes("proposal.refused_finally") == [proposal.code]
+
+
+def test_what_the_district_approves_is_not_told_as_the_subdistricts(story: Story) -> None:
+    proposal = story.selected()
+    with act() as now:
+        decision_actions.decide(story.as_("officer"), proposal, NO, now)
+        calls("motion_decided", "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now)
+        decision_actions.decide_finally(story.as_("district"), proposal, YES, now)
+    read = Visits(story.app, story.clock).sees("resident01", "/letters")
+    assert ("已由区里审定立项" in read, "已由街道审定立项" in read) == (True, False)
 
 
 def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:

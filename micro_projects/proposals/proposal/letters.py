@@ -25,6 +25,7 @@ APPEAL_WAITS = N_("对提案《%(title)s》初审的申诉还没有决定，期�
 APPEAL_LATE = N_("对提案《%(title)s》初审的申诉逾期没有决定（期限%(until)s），已经公开。")
 TAKEN_BACK = N_("提案《%(title)s》的一份书面同意或承诺被收回，重新取得以前不能列入投票。")
 APPROVED = N_("提案《%(title)s》已由街道审定立项，接下来进入实施。")
+APPROVED_BY_DISTRICT = N_("提案《%(title)s》已由区里审定立项，接下来进入实施。")
 REFUSED = N_("提案《%(title)s》街道不予审定，依据写在提案页；议事会可以提请区里复议一次。")
 DISTRICT_ASKED = N_("议事会已把提案《%(title)s》提请区里复议，区里决定以后再告诉您。")
 DISTRICT_NOT_ASKED = N_("议事会表决过，不把提案《%(title)s》提请区里复议。")

@@ -59,7 +59,9 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     row = _write(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
     take(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
-    told = letters.APPROVED if ruling.approved else letters.REFUSED
+    officer = by.holds(frozenset({"officer"}), proposal.path)
+    approved = letters.APPROVED if officer else letters.APPROVED_BY_DISTRICT
+    told = approved if ruling.approved else letters.REFUSED
     letters.send([proposal.author_id, *queries.seconders(proposal.id)], told, proposal, now)
     if ruling.approved:
         calls.emit("proposal_approved", "proposal", proposal, by, now)
@@ -98,7 +100,7 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     row = _write(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
     take(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
-    told = letters.APPROVED if ruling.approved else letters.REFUSED_FINALLY
+    told = letters.APPROVED_BY_DISTRICT if ruling.approved else letters.REFUSED_FINALLY
     letters.send([proposal.author_id, *queries.seconders(proposal.id)], told, proposal, now)
     event = "proposal_approved" if ruling.approved else "proposal_refused"
     calls.emit(event, "proposal", proposal, by, now)
@@ -163,7 +165,7 @@ def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: dateti
     if ruling.approved:
         named["estimate"] = proposal.estimate  # type: ignore[assignment]
     _disclose(
-        "proposal.approved" if ruling.approved else "proposal.refused",
+        f"proposal.{proposal.state}",  # approved, refused, refused_finally
         Sentence(msgid, named),
         proposal,
         now,
