@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.acceptance.rules import HEARD
 from micro_projects.execution.contracts.variation_actions import VARIABLE
 from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import PaymentRequest, Variation
@@ -250,13 +251,15 @@ def _to_open(seen: Seen, now: datetime) -> Offer | None:
 
 
 def _to_confirm(seen: Seen, by: Actor, can: Can) -> list[Offer]:
-    """Payments said to have come back, for whoever did not pay them."""
+    """Payments said to have come back, for whoever neither paid them nor said so."""
     if not can("project.confirm_reversal"):
         return []
     return [
         Offer(_("确认第%(n)d号付款已经冲回", n=one.number), _at(seen, "payment", number=one.number))
         for one in seen.payments
-        if one.state == "released" and one.released_by != by.person_id
+        if one.state == "released"
+        and (made := payment_queries.reversal(one.id))
+        and not payment_queries.had_a_hand(by.person_id, one, made)
     ]
 
 

@@ -160,7 +160,7 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     else:
         parties.require_supervisor(by, project)
     require(by.id != request.requested_by, refusals.OWN_WORK)
-    _require_apart_from_payee(by, project, request, now)
+    require_apart_from_payee(by, project, request, now)
     accounts.require_own_hand(by, now)
     PAYMENT.target(request.state, "verify")
     request.verified_by, request.verified_at = by.id, now
@@ -177,7 +177,7 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     )
 
 
-def _require_apart_from_payee(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
+def require_apart_from_payee(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """A firm that mends was compared at no opening: it is whenever it is to be paid.
 
     Who was found tied to a replaced firm has no interest in the project any more, but still in this payment.
@@ -195,7 +195,7 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
     require(request.state in queries.OPEN_PAYMENTS, WRONG_STATE, state=request.state, act="release")
     require(by.id not in (request.requested_by, request.verified_by), refusals.OWN_WORK)
     parties.require_apart(by, project)
-    _require_apart_from_payee(by, project, request, now)
+    require_apart_from_payee(by, project, request, now)
     accounts.require_own_hand(by, now)
     conditions = payment_conditions.to_release(project, request, by, now)
     payment_conditions.refuse(refusals.PAYMENT_BLOCKED, conditions)

@@ -18,17 +18,20 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
-from micro_projects.execution.project import page_queries, queries, rules
+from micro_projects.execution.project import page_queries, parties, queries, refusals, rules
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import Reason, RequestPayment
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
 from micro_projects.execution.project.models import Contract, Mending, PaymentRequest, Project
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.preview import publish
+from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
 
 
@@ -56,7 +59,8 @@ def payments(code: str) -> Any:
 @allow("project.read")
 def payment(code: str, number: int) -> Any:
     """A request with every condition, met or not."""
-    whole, by = page_queries.whole(code), me_or_none()
+    by = me_or_none()
+    whole = page_queries.whole(code, by.id if by else 0)
     line = page_queries.payment(whole.project.id, number)
     classify = may(by, "project.classify", whole.project.place_id, whole.project.path)
     reversal = payment_queries.reversal(line.request.id) if line.request.released_at else None
@@ -67,6 +71,7 @@ def payment(code: str, number: int) -> Any:
         line=line,
         request_=line.request,
         conditions=_conditions(whole.project, line.request),
+        **_buttons(whole, line.request, by),
         classify=classify,
         known=invoices.of(line.request) if by else None,
         may_open=by is not None
@@ -80,6 +85,30 @@ def payment(code: str, number: int) -> Any:
         parts=calls.emit("payment_parts", "payment", whole.project, line.request, by),
         causes=payment_rules.CAUSES,
     )
+
+
+def _buttons(whole: page_queries.Whole, request: PaymentRequest, by: Actor | None) -> dict[str, Any]:
+    """Whether the reader carries a request on or sends it back; why not, where they stand aside."""
+    project = whole.project
+
+    def can(name: str) -> bool:
+        return may(by, f"project.{name}_payment", project.place_id, project.path)
+
+    step = {"requested": "verify", "verified": "release"}.get(request.state)
+    if by is None or step is None or not can("return"):
+        return {}
+    office = by.holds(frozenset({"worker", "finance"}), project.path)
+    if not office and by.id not in parties.supervisors(project):
+        return {}
+    returns = (step == "verify" or can("release")) and (office or not whole.stands_aside)
+    if not can(step):
+        return {"returns": returns}
+    try:
+        require(not whole.stands_aside, refusals.HAS_INTEREST)
+        payment_actions.require_apart_from_payee(by, project, request, now())
+    except Refused as refused:
+        return {"returns": returns, "aside": lines(refused)}
+    return {"returns": returns, "carries": True}
 
 
 def _conditions(project: Project, request: PaymentRequest) -> list[dict[str, Any]]:

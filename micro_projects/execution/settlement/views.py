@@ -26,7 +26,8 @@ from micro_projects.web.forms import between
 @allow("project.read")
 def account(code: str) -> Any:
     """What was resolved, contracted, varied, verified, paid, lost by delay; what goes back."""
-    whole, by = page_queries.whole(code), me_or_none()
+    by = me_or_none()
+    whole = page_queries.whole(code, by.id if by else 0)
     project = whole.project
     draft, points = settlement_queries.drafted(project.id)
     return render_template(

@@ -105,6 +105,7 @@ def test_who_is_tied_to_the_firm_that_mends_neither_checks_nor_pays(
     if who == "finance":
         carries(works, "worker1", "verify")
     step = "release" if who == "finance" else "verify"
+    assert f"/payments/4/{step}" not in pages.opens(who, "/payments/4").html
     assert "您与代修的单位有关联" in carries(works, who, step, status=403)
 
 

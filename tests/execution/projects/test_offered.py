@@ -1,0 +1,74 @@
+"""What a page or a desk offers is not refused to its reader for who they are."""
+
+from __future__ import annotations
+
+import pytest
+from execution.projects.test_whose_turn import tied
+
+from makers.project_pages import ProjectPages
+from makers.projects import SUPERVISOR, Works
+from micro_projects.community.people import actions as people_actions
+from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.project import queries
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def holds(works: Works, login: str, role: str) -> None:
+    with act() as now:
+        person, place = works.as_(login).id, works.founded.community
+        people_actions.hold(works.as_("admin"), place, person, role, works.today(), None, now)
+
+
+def offered(pages: ProjectPages, login: str, at: str, *tails: str) -> list[str]:
+    page = pages.opens(login, at).html
+    return [tail for tail in tails if f'{pages.works.code}{tail}"' in page]
+
+
+def buttons(pages: ProjectPages, login: str) -> list[str]:
+    steps = (f"/payments/1/{step}" for step in ("verify", "release", "return"))
+    return [tail.rpartition("/")[2] for tail in offered(pages, login, "/payments/1", *steps)]
+
+
+def test_a_payments_buttons_are_for_who_may_press_them(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().requested("advance", 4_000)
+    holds(works, "resident20", "supervisor")  # of another project
+    for login in ("worker2", "finance"):
+        tied(works, login)
+    assert buttons(pages, "worker1") == buttons(pages, SUPERVISOR) == ["verify", "return"]
+    assert buttons(pages, "resident20") == []
+    assert buttons(pages, "worker2") == ["return"]
+    assert "有利害关系" in pages.read("worker2", "/payments/1")
+    tied(works, SUPERVISOR)
+    assert buttons(pages, SUPERVISOR) == []
+    with act() as now:
+        payment_actions.verify_payment(
+            works.as_("worker1"), works.project, queries.payment(works.project.id, 1), now
+        )
+    assert buttons(pages, "finance") == ["return"]
+
+
+def test_nor_for_who_is_tied_to_the_firm_that_was_replaced(works: Works, pages: ProjectPages) -> None:
+    tied(works.to_execution().verified(1), "worker2")
+    works.replaced().requested("advance", 1_200)
+    assert (buttons(pages, "worker1"), buttons(pages, "worker2")) == (["verify", "return"], ["return"])
+
+
+def test_who_is_tied_to_the_firm_is_not_offered_to_waive_its_penalty(
+    works: Works, pages: ProjectPages
+) -> None:
+    tied(works.to_execution(), "officer2")
+    works.pass_days(70)
+    assert offered(pages, "officer", "/account", "/account/waive")
+    assert not offered(pages, "officer2", "/account", "/account/waive")
+
+
+def test_who_said_that_a_payment_came_back_is_not_offered_to_confirm_it(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.to_execution().paid("advance", 4_000)
+    holds(works, "resident20", "finance")
+    pages.press("resident20", "/payments/1/reverse", cause="bank", reason="账号不符")
+    assert offered(pages, "officer", "", "/payments/1")
+    assert not offered(pages, "resident20", "", "/payments/1")
