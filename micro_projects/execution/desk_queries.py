@@ -175,7 +175,7 @@ def _of_firm(person_id: int) -> ColumnElement[bool]:
 
 
 def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
-    """Open invitations a contractor has not answered; none while the firm is suspended."""
+    """Open invitations a contractor has not answered, but to their own proposal; none while the firm is suspended."""
     newest = (
         select(func.max(Procurement.id))
         .where(Procurement.project_id == Project.id)
@@ -202,6 +202,7 @@ def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
             Procurement.opened_at.is_(None),
             Procurement.opens_at > now,
             Project.state == "procuring",
+            Project.author_id != actor.id,
             ~quoted,
             ~select_suspended(now).where(Contractor.person_id == actor.id).exists(),
             in_or_below(SubjectRow.path, actor.paths("contractor")),

@@ -143,7 +143,7 @@ def _invite(
     journal.write(by, "project.invite", project.ref, now, number=invitation.number, method=how)
     waiting.begin(project, "open", "officer", now, due=opens_at + timedelta(days=1))
     told = {h.person_id for h in people.holders(project.path, now, ("contractor",))}
-    told -= set(db.session.scalars(firm_queries.select_suspended(now)))
+    told -= {project.author_id, *db.session.scalars(firm_queries.select_suspended(now))}
     inbox.send(sorted(told), say(INVITED, title=project.title, at=opens_at), url(project), now)
     words = say(INVITATION, code=project.code, title=project.title, need=invitation.need, opens=opens_at)
     facts = {"attempt": attempt, "method": how, "opens_at": opens_at.isoformat(), "text": text}

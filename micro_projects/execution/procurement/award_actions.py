@@ -52,6 +52,7 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     quotation, firm = found(chosen, refusals.NO_QUOTATION)
     require(quotation.id not in procurement_queries.awarded_before(invitation.id), refusals.AWARD_FELL)
     require_not_suspended(firm, now)
+    require(firm.person_id != project.author_id, refusals.OWN_PROPOSAL)
     ties = note_ties(project, invitation, [one for _, one in quoted], now)
     require(by.id not in {tie.person for tie in ties if tie.firm == firm.id}, refusals.TIED)
     have = _require_enough(invitation, quoted, ties)

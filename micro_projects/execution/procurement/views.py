@@ -60,7 +60,7 @@ def procurement(code: str) -> Any:
         paper_names=procurement_rules.PAPERS,
         changing=None if whole.award or project.state != "procuring" else queries.open_variation(project.id),
         may_reinvite=lambda: procurement_actions.may_reinvite(invitation),
-        suspended_until=lambda: firm_queries.own_suspended_until(me().id, now()),
+        barred=lambda: me().id == project.author_id or firm_queries.own_suspended_until(me().id, now()),
         share_of=procurement_pages.share_of,
         record_of=procurement_pages.record_of,
         may=lambda name: may(by, name, project.place_id, project.path),
@@ -163,6 +163,7 @@ def quote(code: str) -> Any:
     }
     known |= {"papers": procurement_queries.papers_of(invitation), "paper_names": procurement_rules.PAPERS}
     known["suspended"] = firm_queries.suspended_until(firm.id, now()) if firm else None
+    known["is_author"] = by.id == project.author_id
 
     def page(extra: list[str] | None = None) -> str:
         title = _("更换密封报价") if own else _("提交密封报价")

@@ -7,9 +7,15 @@ from execution.projects.test_whose_turn import tied
 
 from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
+from makers.warranty import firm
 from micro_projects.community.people import actions as people_actions
+from micro_projects.execution import desk_queries
+from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries
+from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -72,3 +78,33 @@ def test_who_said_that_a_payment_came_back_is_not_offered_to_confirm_it(
     pages.press("resident20", "/payments/1/reverse", cause="bank", reason="账号不符")
     assert offered(pages, "officer", "", "/payments/1")
     assert not offered(pages, "resident20", "", "/payments/1")
+
+
+def test_the_author_is_not_asked_to_quote(works: Works, pages: ProjectPages) -> None:
+    def asked(login: str) -> list[object]:
+        links = [offered(pages, login, at, "/quote") for at in ("", "/procurement")]
+        form = 'name="amount"' in pages.opens(login, "/quote").html
+        return [
+            *links,
+            form,
+            desk_queries.to_quote(works.as_(login), works.now),
+            "邀请报价" in pages.letters(login),
+        ]
+
+    holds(works.born().registered(1), "resident01", "contractor")
+    with act() as now:
+        firm_actions.register_contractor(works.as_("resident01"), works.firm(4), now)
+    works.procuring()
+    assert all(asked("contractor1"))
+    assert not any(asked("resident01"))
+    assert "提案人不能承接" in pages.read("resident01", "/quote")
+
+
+def test_nor_awarded_once_they_speak_for_a_firm_that_quoted(works: Works) -> None:
+    holds(works.born().registered().procuring().quoted(), "resident01", "contractor")
+    one = firm(works, 1)
+    with act() as now:
+        change = speaker_actions.propose(works.as_("officer"), one, "resident01", "有书面委托", now)
+        speaker_actions.confirm(works.as_("finance"), one, change.id, now)
+    with pytest.raises(Refused, match="own_proposal"), act() as now:
+        award_actions.award(works.as_("officer"), works.project, one.id, "报价合理", now)
