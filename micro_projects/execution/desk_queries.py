@@ -32,6 +32,7 @@ from micro_projects.execution.project.models import (
     BidderTie,
     Contract,
     Contractor,
+    Impression,
     Mending,
     PaymentRequest,
     Procurement,
@@ -88,6 +89,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
         work.what.in_(("deliver", "inspect", "verify")),
     )
     tied = select_tied_to_payee(Wait.ref_id).where(BidderTie.person_id == actor.id).exists()
+    said = exists().where(Impression.id == Wait.ref_id, Impression.author_id == actor.id)
     waits = (
         select(Wait.what, Wait.title, Wait.due_at, SubjectRow.code, Project.title)
         .join(Project, Project.id == Wait.project_id)
@@ -99,6 +101,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
             or_(Wait.what != "request_acceptance", ~unfinished),
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
             or_(Wait.what != "decide_account", ~_took_part(actor.id)),
+            or_(Wait.what != "answer_impression", ~said),
             or_(Wait.what.not_in(APART), ~has_interest(actor.id)),
             or_(Wait.what.not_in(PAYING), ~tied),
         )

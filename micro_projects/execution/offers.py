@@ -186,7 +186,8 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "settling":
         made.append(Offer(_("核对决算草案"), _at(seen, "account")))
     ending = whole.termination
-    if ending and ending.carried is None and ending.heard_at is None:
+    running = whole.contract is not None and whole.contract.ended_at is None
+    if running and ending and ending.carried is None and ending.heard_at is None:
         made.append(Offer(_("说明情况（有人提请终止合同）"), _at(seen, "say_its_side")))
     if state == "executing":
         made.append(_to_ask_acceptance(seen))

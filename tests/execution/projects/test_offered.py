@@ -10,6 +10,7 @@ from makers.projects import SUPERVISOR, Works
 from makers.warranty import firm
 from micro_projects.community.people import actions as people_actions
 from micro_projects.execution import desk_queries
+from micro_projects.execution.acceptance import impression_actions
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.payments import actions as payment_actions
@@ -108,3 +109,17 @@ def test_nor_awarded_once_they_speak_for_a_firm_that_quoted(works: Works) -> Non
         speaker_actions.confirm(works.as_("finance"), one, change.id, now)
     with pytest.raises(Refused, match="own_proposal"), act() as now:
         award_actions.award(works.as_("officer"), works.project, one.id, "报价合理", now)
+
+
+def test_a_firm_without_a_contract_is_not_asked_for_its_side(works: Works, pages: ProjectPages) -> None:
+    works.born().registered().procuring().quoted().awarded().put_to_terminate()
+    assert not offered(pages, "contractor1", "", "/termination/side")
+
+
+@pytest.mark.each_database
+def test_a_worker_is_not_asked_to_answer_the_fault_they_named(works: Works) -> None:
+    holds(works.to_execution().verified(1, 2).asked_to_accept(), "resident10", "worker")
+    with act() as now:
+        impression_actions.say_impression(works.as_("resident10"), works.project, "夜里不亮", True, None, now)
+    for login, desk in (("resident10", []), ("worker1", ["answer_impression"])):
+        assert [row.what for row in desk_queries.waiting_for(works.as_(login))] == desk
