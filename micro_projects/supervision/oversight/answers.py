@@ -30,7 +30,6 @@ from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
-from micro_projects.web.access import may
 from micro_projects.web.acting import now
 from micro_projects.web.show import last_minute
 
@@ -72,7 +71,10 @@ def payment_holds(project_id: int) -> list[str]:
 
 def payment_part(project: Project, request: PaymentRequest, by: Actor | None) -> Markup:
     """On a payment's page: what was found about it, and the way to find something."""
-    raises = may(by, "finding.raise", project.place_id, project.path)
+    raises = by is not None and (
+        by.holds(frozenset({"auditor", "affairs"}), project.path)
+        or ("supervisor" in by.roles and queries.may_supervise(project.id, by.id))
+    )
     rows = finding_queries.of_payment(project.id, request.number)
     page = render_template(
         "supervision/oversight/_payment.html",

@@ -6,15 +6,16 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, and_, false, or_, select
+from sqlalchemy import Executable, ScalarSelect, and_, false, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Contract, Contractor, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
-from micro_projects.statements import built_once, in_or_below
+from micro_projects.statements import another, built_once, in_or_below
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
 from micro_projects.supervision.oversight.rules import RAISED_AS
@@ -75,14 +76,26 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
         ~answered.exists(),
         Project.author_id != actor.id,
     )
+    if "supervisor" in actor.roles:
+        called &= _seats_of(actor.id) < Supervision.load
     return (
         select(SubjectRow.code, Project.title, Supervision, serves.exists())
         .join(Project, Project.id == Supervision.project_id)
         .join(SubjectRow, SubjectRow.id == Supervision.project_id)
-        .where(or_(serves.exists(), called))
+        .where(or_(and_(serves.exists(), ~has_interest(actor.id)), called))
         .order_by(Supervision.consent_until)
         .limit(MOST)
     )
+
+
+def _seats_of(person_id: int) -> ScalarSelect[int]:
+    """On how many open projects somebody serves."""
+    seat, its = another(Supervisor, "seat"), another(Project, "its")
+    query = select(func.count()).select_from(seat).join(its, its.id == seat.project_id)
+    query = query.where(
+        seat.person_id == person_id, seat.state == "serving", its.state.not_in(PROJECT.finals)
+    )
+    return query.scalar_subquery()
 
 
 def findings(actor: Actor, now: datetime | None = None) -> Sequence[Finding]:

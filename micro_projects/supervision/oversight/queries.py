@@ -14,6 +14,7 @@ from micro_projects.community.people.models import Person, RoleHolding, RollEntr
 from micro_projects.community.people.queries import above, in_force
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -143,6 +144,15 @@ def serving(project_id: int) -> set[int]:
         Supervisor.project_id == project_id, Supervisor.state == "serving"
     )
     return set(db.session.scalars(query))
+
+
+def may_supervise(project_id: int, person_id: int) -> bool:
+    """Whether somebody serves on a project and need not stand aside: for buttons."""
+    seat = select(Supervisor.id).join(Project, Project.id == Supervisor.project_id)
+    seat = seat.where(
+        Project.id == project_id, Supervisor.person_id == person_id, Supervisor.state == "serving"
+    )
+    return db.session.scalar(seat.where(~has_interest(person_id))) is not None
 
 
 def supervised_by(person_id: int) -> set[int]:

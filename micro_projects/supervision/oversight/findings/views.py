@@ -110,7 +110,7 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
     said = findings.words(one.id)
     review = one.state != "closed" and actions.may_review(who, one, now())
     own = who is not None and who.id == one.raised_by
-    serves = who is not None and one.about_kind == "project" and who.id in queries.serving(one.about_id)
+    serves = who is not None and one.about_kind == "project" and queries.may_supervise(one.about_id, who.id)
     holds = serves and one.state != "closed" and not (one.unreviewed or rules.hold_ends(one.answers))
     return render_template(
         "supervision/oversight/finding.html",

@@ -69,6 +69,7 @@ class Own(NamedTuple):
     seat: Supervisor
     seen_on: date | None
     """When any supervisor last went and looked."""
+    stands_aside: bool = False
 
 
 def own(person_id: int) -> Sequence[Own]:
@@ -82,6 +83,7 @@ def own(person_id: int) -> Sequence[Own]:
     written = select(SupervisorReport.at).where(SupervisorReport.supervisor_id == Supervisor.id).exists()
     query = (
         select(SubjectRow.code, Project.title, Project.location, Project.state, Supervisor, seen)
+        .add_columns(has_interest(person_id))
         .join(Project, Project.id == Supervisor.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .where(

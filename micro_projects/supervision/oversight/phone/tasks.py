@@ -39,7 +39,9 @@ def today(person_id: int, projects: Sequence[Own]) -> list[Task]:
     """All of it: two statements."""
     serving = {one.seat.project_id: one for one in projects if one.seat.state == "serving"}
     found = [*_turns(person_id, serving), *_reviews(person_id)]
-    found += [_visit(one) for one in serving.values() if one.project_state in REPORTED]
+    found += [
+        _visit(one) for one in serving.values() if one.project_state in REPORTED and not one.stands_aside
+    ]
     found += [_report(one) for one in projects if one.seat.asked_at is not None]
     return in_order(found)
 

@@ -18,7 +18,7 @@ from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES, SEAT_STATES
 from micro_projects.supervision.oversight.phone import queries as phone_queries
-from micro_projects.supervision.oversight.supervisors import seat_actions
+from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries
 from micro_projects.supervision.oversight.supervisors import supervision_actions as actions
 from micro_projects.supervision.oversight.visits import actions as inspection_actions
 from micro_projects.supervision.oversight.visits import guide_words, report_queries
@@ -63,6 +63,7 @@ def _mine(about: Project, seats: Any) -> dict[str, bool]:
     office = frozenset({"auditor", "affairs"})
     return {
         "serves": serves,
+        "stands_aside": who is not None and serves and not queries.may_supervise(about.id, who.id),
         "raises": serves or (who is not None and who.holds(office, about.path)),
         "prepares": about.state not in PROJECT.finals
         and may(who, "supervision.prepare_lot", about.place_id, about.path),
@@ -79,15 +80,15 @@ def call(code: str) -> Any:
 
 
 def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -> str:
-    who = me_or_none()
+    who, called = me_or_none(), queries.supervision(about.id)
     return render_template(
         "supervision/oversight/supervisors/call.html",
         project=about,
-        call=queries.supervision(about.id),
+        call=called,
         form=form,
         count=queries.consents(about.id),
         mine=queries.consent(about.id, who.id) if who else None,
-        why_not=_why_not(about),
+        why_not=_why_not(about, called.load),
         extra=lines(refused),
         now=now(),
         seats=rules.SEATS,
@@ -95,7 +96,7 @@ def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -
     )
 
 
-def _why_not(about: Project) -> str:
+def _why_not(about: Project, load: int) -> str:
     """Why the reader cannot put themselves forward; empty when they can, or are not signed in."""
     who = me_or_none()
     if who is None:
@@ -104,6 +105,8 @@ def _why_not(about: Project) -> str:
         return "not_on_roll"
     if who.is_bound_by(rules.NOT_FREE):
         return "handles"
+    if "supervisor" in who.roles and seat_queries.full([who.id], load):
+        return "full"
     return "interested" if who.id in actions.interested(about) else ""
 
 

@@ -1,0 +1,60 @@
+"""Who may not supervise a project is neither drawn for it nor asked to."""
+
+from __future__ import annotations
+
+import pytest
+from execution.projects.test_whose_turn import tied
+
+from makers.oversight import Watched
+from makers.visits import Visits
+from micro_projects.community.people import actions as people_actions
+from micro_projects.extensions import db
+from micro_projects.supervision.oversight import desk
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def on_desk(works: Watched, login: str, what: str) -> bool:
+    return what in [item.what for item in desk.desk(works.as_(login), works.now)]
+
+
+def called(works: Watched, login: str) -> tuple[bool, bool]:
+    """On the desk, and by a form."""
+    page = Visits(works.app, works.clock).opens(login, f"/projects/{works.code}/supervise")
+    return on_desk(works, login, desk.CALL), 'name="declared"' in page.html
+
+
+@pytest.mark.each_database
+def test_who_is_tied_to_the_firm_is_offered_only_to_resign(works: Watched) -> None:
+    works.drawn().registered().procuring().quoted().awarded().contracted().executing().requested(
+        "advance", 4_000
+    )
+    finding, at = f"/findings/{works.found().code}", f"/projects/{works.code}"
+    visits, (first, second) = Visits(works.app, works.clock), works.seated()
+    tied(works, first)
+    with act() as now:  # of another project
+        seat = (works.person("resident20"), "supervisor", works.today(), None)
+        people_actions.hold(works.as_("admin"), works.founded.community, *seat, now)
+    offers = (
+        (finding, "/hold"),
+        (f"{at}/payments/1", "/findings/new"),
+        (f"{at}/oversight", "/findings/new"),
+        (f"{at}/oversight", f'{works.code}/visit"'),
+        ("/supervise", f'{works.code}/visit"'),
+    )
+    for login, may in ((first, False), (second, True), ("resident20", False)):
+        assert [link in visits.opens(login, page).html for page, link in offers] == [may] * len(offers)
+        assert on_desk(works, login, desk.SERVE) is may
+    assert "您与这个项目有利害关系" in visits.sees(first, f"{at}/oversight")
+    visits.presses(first, f"{at}/oversight", "/leave")
+
+
+@pytest.mark.each_database
+def test_who_supervises_as_many_as_one_may_is_not_called(works: Watched) -> None:
+    first = works.drawn().seated()[0]
+    works.born()
+    assert called(works, first) == (True, True)
+    with act():
+        db.session.execute(db.text("UPDATE supervision SET load = 1"))
+    assert (called(works, first), called(works, "resident21")) == ((False, False), (True, True))
