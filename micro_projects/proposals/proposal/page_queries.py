@@ -112,6 +112,11 @@ def select_household(person_id: int | None) -> Select[int]:
     )
 
 
+def households(proposal_id: int) -> set[int]:
+    """Who lives with one of its authors."""
+    return {one for author in authors(proposal_id) for one in db.session.scalars(select_household(author))}
+
+
 def apart_from(person_id: int | None, close: Select[int] | None = None) -> ColumnElement[bool]:
     """Of a `Proposal`: they did not enter it, and neither they nor their household wrote it or a part merged in.
 

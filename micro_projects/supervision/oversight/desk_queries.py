@@ -15,6 +15,8 @@ from micro_projects.execution.project.models import Contract, Contractor, Projec
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.page_queries import apart_from
 from micro_projects.statements import another, built_once, in_or_below
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
@@ -74,7 +76,7 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
         Supervision.consent_until > now,
         SubjectRow.place_id.in_([roll.place_id for roll in actor.rolls]),
         ~answered.exists(),
-        Project.author_id != actor.id,
+        select(Proposal.id).where(Proposal.id == Project.proposal_id, apart_from(actor.id)).exists(),
     )
     if "supervisor" in actor.roles:
         called &= _seats_of(actor.id) < Supervision.load

@@ -9,7 +9,9 @@ from makers.oversight import Watched
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.extensions import db
-from micro_projects.supervision.oversight import desk
+from micro_projects.kernel.refusal import Refused
+from micro_projects.supervision.oversight import desk, queries
+from micro_projects.supervision.oversight.supervisors import supervision_actions
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -58,3 +60,17 @@ def test_who_supervises_as_many_as_one_may_is_not_called(works: Watched) -> None
     with act():
         db.session.execute(db.text("UPDATE supervision SET load = 1"))
     assert (called(works, first), called(works, "resident21")) == ((False, False), (True, True))
+
+
+@pytest.mark.each_database
+def test_nobody_of_the_authors_household_is_called(works: Watched) -> None:
+    works.born()
+    with pytest.raises(Refused, match="interested"), act() as now:
+        supervision_actions.consent(works.as_("resident02"), works.project, now)
+    assert (called(works, "resident02"), called(works, "resident03")) == ((False, False), (True, True))
+
+
+def test_nor_drawn_as_a_member_of_the_council(works: Watched) -> None:
+    works.born(who="council01").pass_days(5)
+    drawn = queries.candidates(works.prepared().id)
+    assert [works.person(f"council0{n}") in drawn for n in (1, 2, 3)] == [False, False, True]

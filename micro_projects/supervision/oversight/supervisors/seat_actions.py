@@ -27,7 +27,11 @@ from micro_projects.supervision.oversight.machine import SEAT
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_queries, seat_rules
 from micro_projects.supervision.oversight.supervisors.seat_queries import Drawn
-from micro_projects.supervision.oversight.supervisors.supervision_actions import interested, named, url
+from micro_projects.supervision.oversight.supervisors.supervision_actions import (
+    named,
+    related,
+    url,
+)
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
@@ -185,8 +189,8 @@ def _fill(by: Actor, project: Project, now: datetime) -> int:
 
 
 def _kept_out(project: Project, now: datetime) -> set[int]:
-    """Who has an interest in a project, or handles or audits it."""
-    return interested(project) | queries.busy(project.path, now)
+    """Who has an interest in a project or lives with its author, or handles or audits it."""
+    return related(project) | queries.busy(project.path, now)
 
 
 def _waits(seat: Supervisor | None) -> bool:

@@ -15,6 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals.proposal.page_queries import households
 from micro_projects.supervision.oversight import letters, queries, rules
 from micro_projects.supervision.oversight.models import Consent, Supervision
 from micro_projects.supervision.oversight.supervisors import seat_queries
@@ -52,7 +53,7 @@ def consent(by: Actor, project: Project, now: datetime) -> None:
     permit(by, "supervision.consent", project.place_id, project.path)
     call = queries.supervision(project.id)
     require(now < call.consent_until, rules.CALL_OVER)
-    require(by.id not in interested(project), rules.INTERESTED)
+    require(by.id not in related(project), rules.INTERESTED)
     require(not by.is_bound_by(rules.NOT_FREE), rules.HANDLES_IT)
     require(not seat_queries.full([by.id], call.load), rules.ENOUGH, most=call.load)
     row = db.session.get(Consent, (project.id, by.id))
@@ -82,6 +83,11 @@ def interested(project: Project) -> set[int]:
         if calls.knows("interested", kind):
             found |= calls("interested", kind, subject_id)
     return found
+
+
+def related(project: Project) -> set[int]:
+    """They, and who lives with one of its authors: nobody of them is seated."""
+    return interested(project) | households(project.proposal_id)
 
 
 def disclose_overdue(by: Actor, call: Supervision, now: datetime) -> None:

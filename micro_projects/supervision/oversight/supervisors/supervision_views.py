@@ -107,7 +107,7 @@ def _why_not(about: Project, load: int) -> str:
         return "handles"
     if "supervisor" in who.roles and seat_queries.full([who.id], load):
         return "full"
-    return "interested" if who.id in actions.interested(about) else ""
+    return "interested" if who.id in actions.related(about) else ""
 
 
 @bp.post("/projects/<code>/supervise")
