@@ -197,7 +197,8 @@ def test_a_file_that_is_not_public_opens_for_the_auditor_by_post_only(works: Wat
     assert desk_reading.unmasked("QH/").total == 0
     sent = client.post(f"/audit/files/{token}", data={"reason": "核对报价"})
     assert sent.mimetype == "image/jpeg"
-    assert desk_reading.unmasked("QH/").total == 1
+    paths = ("QH/", "QH/FT/FT-LH/", "QH/FT/FT-XX/")
+    assert [desk_reading.unmasked(path).total for path in paths] == [1, 1, 0]
 
 
 def test_an_auditor_of_elsewhere_reads_no_working_paper(works: Watched, client) -> None:

@@ -167,7 +167,7 @@ class Unmasked(NamedTuple):
 def unmasked(path: str) -> Unmasked:
     """In a place, in those below it and (an auditor's own place) above it: public."""
     query = select(func.count(), func.max(Unmasking.at, type_=Unmasking.at.type)).where(
-        within(Unmasking.path, [path.split("/")[0] + "/"])
+        overlapping(Unmasking.path, [path])
     )
     return Unmasked(*db.session.execute(query).one())
 
