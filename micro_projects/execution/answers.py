@@ -20,7 +20,7 @@ from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.project import actions, asked_queries, queries, waiting
+from micro_projects.execution.project import actions, asked_queries, overdue_actions, queries, waiting
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project, Termination
 from micro_projects.execution.settlement import actions as settlement_actions
@@ -29,7 +29,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.sentence import AgendaDue, Sentence, say
 
@@ -98,6 +98,12 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
         variation_actions.variation_upheld(by, project, outcome, notice, now)
     elif notice.kind == "E7":
         firm_suspension_actions.suspension_upheld(by, project, outcome, notice, now)
+
+
+def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
+    """What holds a step began or ended."""
+    if kind.startswith("objection.") or kind == "project.account_reply":
+        overdue_actions.move_limits(CLOCK_ACTOR, queries.by_id(ref.id), at)
 
 
 def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
@@ -214,6 +220,7 @@ ANSWERS = {
 LISTENS = (
     ("proposal_approved", "proposal", proposal_approved),
     ("gate_opened", "project", gate_opened),
+    ("disclosed", "project", disclosed),
     ("cycle_unfinished", "cycle", cycle_unfinished),
     ("cycle_waits", "cycle", asked_queries.cycle_waits),
     ("proposal_life", "proposal", proposal_life),

@@ -58,10 +58,8 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     if wait.what in waiting.ASKS:
         _leave_open(by, project, wait, now)
         return
-    if (later := _limit_once_free(project, wait, now)) and later > wait.due_at:
-        wait.due_at = later  # where that has passed too, it is due again at once
-        journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
-        return
+    if _move_limit(by, project, wait, now):
+        return  # where the new one has passed too, it is due again at once
     wait.overdue_at = now
     db.session.flush()
     journal.write(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
@@ -79,20 +77,32 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     disclose(project, "overdue", words, now, facts)
 
 
-def _limit_once_free(project: Project, wait: Wait, now: datetime) -> datetime | None:
-    """Whom an objection or a disputed account kept from their step has the whole time from when that ended."""
+def move_limits(by: Actor, project: Project, now: datetime) -> None:
+    """An objection or the account took a turn: what they hold, or held, gets the limit that is true now."""
+    for wait in queries.waits(project.id):
+        if wait.overdue_at is None:
+            _move_limit(by, project, wait, now)
+
+
+def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
+    """Whom an objection or a disputed account keeps from their step has no limit, then the whole time from its end."""
     if wait.what not in BEHIND:
-        return None
+        return False
     kind, days = BEHIND[wait.what]
-    ends = [
-        now if one.state in OPEN else one.state_since for one in clock_queries.objections_to(project.id, kind)
-    ]
+    objections = clock_queries.objections_to(project.id, kind)
     draft = settlement_queries.draft(project.id) if wait.what == "settle" else None
-    if draft is not None and draft.state in ("disputed", "insisted"):
-        ends.append(now)
-    elif draft is not None and draft.answered_by is not None:
+    if any(one.state in OPEN for one in objections) or (draft and draft.state in ("disputed", "insisted")):
+        wait.due_at = None
+        return True
+    ends = [one.state_since for one in objections]
+    if draft is not None and draft.answered_by is not None:
         ends.append(draft.due_at if draft.state == "answered" else draft.state_since)
-    return places.due_after(max(ends), getattr(pack_of(project), days)) if ends else None
+    later = places.due_after(max(ends), getattr(pack_of(project), days)) if ends else None
+    if later is None or (wait.due_at is not None and later <= wait.due_at):
+        return False
+    wait.due_at = later
+    journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
+    return True
 
 
 def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:

@@ -165,6 +165,7 @@ def test_nor_while_an_objection_holds_the_account(works: Works, pages: ProjectPa
     works.pass_days((settling().due_at - works.now).days - 1)
     people = Objecting(works)
     at = people.takes_up(people.letter(newest(works.project, "E3"), "procedure"))
+    assert settling().due_at is None
     works.pass_days(3)
     assert settling().overdue_at is None
     assert "还不能办：还有异议没有了结" in pages.read("finance")

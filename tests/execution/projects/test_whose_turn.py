@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import pytest
 
@@ -25,7 +25,7 @@ from micro_projects.execution.project.models import BidderTie
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.show import ZONE, last_minute
 
 pytestmark = pytest.mark.founded
 
@@ -244,11 +244,27 @@ def test_finance_is_not_late_while_the_account_is_disputed(works: Works, pages: 
     assert is_late()
 
 
+def test_the_limit_that_pages_show_is_the_one_that_holds(works: Works, pages: ProjectPages) -> None:
+    def limit() -> datetime | None:
+        db.session.rollback()
+        return next(wait.due_at for wait in queries.waits(works.project.id) if wait.what == "settle")
+
+    disputed(works, pages)
+    assert limit() is None
+    pages.press("officer", "/account/answer", work="没有少算")
+    shown = limit()
+    assert shown is not None
+    assert last_minute(shown) in pages.read("")
+    works.pass_days(60)
+    assert limit() == shown
+
+
 def test_a_limit_that_begins_anew_is_in_the_journal_and_the_one_that_is_disclosed(
     works: Works, pages: ProjectPages
 ) -> None:
-    disputed(works, pages)
+    paid_and_accepted(works).pass_days(14)
     (first,) = (wait.due_at for wait in queries.waits(works.project.id) if wait.what == "settle")
+    pages.press("contractor1", "/account/dispute", work="少算了一项")
     pages.press("officer", "/account/answer", work="没有少算")
     works.pass_days(120)
     (wait,) = (wait for wait in queries.waits(works.project.id) if wait.what == "settle")
