@@ -193,7 +193,9 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         made.append(_to_ask_acceptance(seen))
     until = whole.project.retention_until
     kept = until and until <= now.astimezone(ZONE).date() and whole.balances["retention"]
-    if state in RUNNING or whole.balances["contracted"] or kept:
+    under_contract = state in RUNNING or whole.balances["contracted"] or kept
+    may_ask = under_contract if whole.signer is whole.contractor else seen.claim
+    if may_ask:
         made.append(Offer(_("请款"), _at(seen, "request_payment"), optional=True))
     if state in VARIABLE and seen.variation is None:
         made.append(Offer(_("提出变更"), _at(seen, "vary"), optional=True))

@@ -111,7 +111,7 @@ def _sentence(whole: page_queries.Whole, done: int) -> str:
     firm = whole.contractor.name if whole.contractor else ""
     state = _(STATES[project.state])
     if project.state == "terminated":
-        words = _ended(whole, firm)
+        words = _ended(whole, whole.signer.name if whole.signer else "")
     elif whole.award is not None and project.state == "procuring":
         words = _(
             "立项金额%(amount)s，已选定%(firm)s，公示期满后签合同。", amount=project.approved, firm=firm

@@ -46,7 +46,7 @@ def _head(whole: Whole) -> list[tuple[Any, Any]]:
     return [
         (_("项目"), f"{whole.project.code} {whole.project.title}"),
         (_("地点"), whole.project.location),
-        (_("承接单位"), whole.contractor.name if whole.contractor else ""),
+        (_("承接单位"), whole.signer.name if whole.signer else ""),
     ]
 
 
@@ -67,7 +67,7 @@ def _contract(whole: Whole) -> Document:
             _(
                 "“%(title)s”由%(firm)s承接，合同金额%(amount)s，%(start)s开工，%(end)s前完工。",
                 title=project.title,
-                firm=whole.contractor.name if whole.contractor else "—",
+                firm=whole.signer.name if whole.signer else "—",
                 amount=contract.amount,
                 start=day(contract.starts_on),
                 end=day(contract.ends_on),

@@ -62,7 +62,7 @@ def plan(code: str) -> Any:
 def milestone(code: str, number: int) -> Any:
     """A milestone with all that was shown and said."""
     whole = page_queries.whole(code)
-    one = queries.milestone(whole.project.id, number)
+    one = queries.milestone_of(whole.contract.id if whole.contract else 0, number)
     shown = evidence_queries.shown(one.id)
     attached = [file for row in shown for file in row.files]
     return render_template(

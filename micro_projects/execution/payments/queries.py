@@ -142,11 +142,12 @@ def has_claim(project: Project, person_id: int, today: date, now: datetime | Non
     replaced = select(Contract.id).where(
         Contract.project_id == project.id, Contract.ended_at.is_not(None), Contract.contractor_id.in_(own)
     )
+    asked = select(PaymentRequest.id).where(PaymentRequest.contract_id.in_(replaced))
     rest = select(Wait.id).where(
         Wait.project_id == project.id,
-        Wait.what == "ask_rest",
         Wait.met_at.is_(None),
-        Wait.ref_id.in_(replaced),
+        ((Wait.what == "ask_rest") & Wait.ref_id.in_(replaced))
+        | ((Wait.what == "request_again") & Wait.ref_id.in_(asked)),
     )
     due = project.retention_until is not None and project.retention_until <= today
     may = (rest, replaced) if due else (rest,)

@@ -88,6 +88,11 @@ class Whole:
         return self.balances
 
     @property
+    def signer(self) -> Contractor | None:
+        """The firm of `contract`; `contractor` is the next one as soon as that is chosen."""
+        return db.session.get(Contractor, self.contract.contractor_id) if self.contract else None
+
+    @property
     def place_code(self) -> str:
         """Its community's."""
         return self.place.code

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 from datetime import timedelta
+from io import BytesIO
 
 import pytest
+from pypdf import PdfReader
 
 from makers.project_pages import ProjectPages
 from makers.projects import Works
@@ -13,8 +15,10 @@ from makers.visits import Visits
 from micro_projects.community.journal.actions import move
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.open_data import producing
+from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.payments import reversal_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import PAYMENT
@@ -220,3 +224,40 @@ def test_open_data_ends_a_replaced_firms_contract_once(
     assert [contract["status"] for contract in one["compiledRelease"]["contracts"]] == ["terminated"]
     (ended,) = (release["id"] for release in one["releases"] if release["tag"] == ["contractTermination"])
     assert ended.endswith(producing.dataset(places.community("FT-LH"), 2026).of(kind)[-1].id)
+
+
+def next_is_chosen(works: Works) -> None:
+    with act() as now:
+        procurement_actions.reinvite(
+            works.as_("officer"), works.project, "余下的工作", now + timedelta(days=1), now
+        )
+    works.quoted(contractor2=11_000).awarded("contractor2")
+
+
+def test_the_milestones_that_a_page_lists_open_after_a_replacement(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1).replaced()
+    assert f"/projects/{works.code}/milestones/1" in pages.opens("", "/plan").html
+    assert "已完成" in pages.read("", "/milestones/1")
+
+
+def test_the_firm_chosen_next_is_not_said_to_have_signed_or_worked(works: Works, pages: ProjectPages) -> None:
+    next_is_chosen(works.to_execution().verified(1).replaced())
+    sent = works.app.test_client().get(f"/projects/{works.code}/contract.pdf")
+    printed = "".join(PdfReader(BytesIO(sent.data)).pages[0].extract_text().split())
+    assert ("青禾1号" in printed, "青禾2号" in printed) == (True, False)
+    assert "/payments/new" not in pages.opens("contractor2").html
+    works.terminating().pass_days(40)
+    with act() as now:
+        termination_actions.terminate(works.as_("officer"), works.project, now)
+    assert "由青禾1号工程有限公司做了一部分" in pages.read("")
+
+
+def test_a_replaced_firm_is_offered_what_the_bank_sent_back(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1).paid("milestone", 3_000, 1).paid("advance", 1_200).replaced()
+    pages.next_firm("contractor2", 11_000)
+    assert "/payments/new" not in pages.opens("contractor1").html
+    pages.press("finance", "/payments/1/reverse", cause="bank", reason="账号不符")
+    with act() as now:
+        request = queries.payment(works.project.id, 1)
+        reversal_actions.confirm_reversal(works.as_("officer"), works.project, request, now)
+    assert "/payments/new" in pages.opens("contractor1").html
