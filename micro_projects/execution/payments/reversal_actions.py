@@ -149,9 +149,10 @@ def _open(by: Actor, request: PaymentRequest) -> Reversal:
 
 
 def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None:
-    due = now + timedelta(days=pack_of(project).pay_days)
-    title = str(request.number)
-    waiting.begin(project, "request_again", "contractor", now, due=due, ref_id=request.id, title=title)
+    if request.mending_id is None:  # who mends has a time of its own (`retention_queries.standings`)
+        due = now + timedelta(days=pack_of(project).pay_days)
+        title = str(request.number)
+        waiting.begin(project, "request_again", "contractor", now, due=due, ref_id=request.id, title=title)
     sent = request.amount - request.withheld
     words = say(PAYMENT_REVERSED, title=project.title, number=request.number, amount=sent)
     inbox.send([parties.payee(request)], words, url(project), now)

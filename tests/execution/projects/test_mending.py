@@ -140,3 +140,19 @@ def test_a_mending_ordered_before_the_account_is_waited_for_after_it(
     works.pass_days(75)
     assert "mend" not in pages.waits()
     assert "不再从质保金里留出" in pages.letters("contractor2")
+
+
+def test_its_pay_that_the_bank_sent_back_is_not_the_contractors(works: Works, pages: ProjectPages) -> None:
+    under_mending(pages)
+    asks(pages, 2, 100)
+    carries(works, "worker1", "verify")
+    carries(works, "finance", "release")
+    pages.press("finance", "/payments/4/reverse", cause="bank", reason="账号不符")
+    with act() as now:
+        confirm_reversal(works.as_("officer"), works.project, payment(works.project.id, 4), now)
+    assert "重新请款" not in Visits(works.app, works.clock).sees("contractor1", "/desk")
+    works.pass_days(35)
+    assert "一直没有请款" not in pages.letters("contractor1")
+    assert "被银行退回" in pages.letters("contractor2")
+    assert "/payments/new" in pages.opens("contractor2").html
+    assert offered(pages, 2)
