@@ -12,6 +12,7 @@ from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.log import rules
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.signing import actions as log_actions
+from micro_projects.disclosure.signing import handovers as log_handovers
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing import refusals as log_refusals
 from micro_projects.disclosure.signing.models import LogCheckpoint
@@ -65,6 +66,15 @@ def key(log: str) -> Any:
     every = log_queries.signing(log_queries.keys(row.log.id), _asked(row).size)
     lines = "".join(f"{one.line}\n" for one in log_queries.verifiers(row.log.origin, every))
     return _readable(lines.encode(), PLAIN, FRESH)
+
+
+@bp.get("/log/<log>/handovers")
+@allow("disclosure.read")
+def handovers(log: str) -> Any:
+    """For each key but the first, what shows that the one before handed over to it."""
+    row = log_queries.signed(log)
+    told = log_handovers.written(log_handovers.within(row.log, row.size))
+    return _readable(told, "application/json", FRESH)
 
 
 def _asked(row: log_queries.Signed) -> LogCheckpoint:

@@ -12,10 +12,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from hashlib import sha256
 from pathlib import Path
+from typing import Any
 
 from micro_projects.kernel import kept_file
 from micro_projects.kernel.tlog import checkpoint, cosignature, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
+from micro_projects.verification.verifying import handovers
 
 PRIVATE = "witness.key"
 
@@ -62,7 +64,7 @@ class Memory:
             return None
         keys = [note.parse_key(line) for line in (folder / "keys").read_text(encoding="utf-8").splitlines()]
         head = folder / "checkpoint"
-        last = checkpoint.parse(note.open_note(head.read_bytes(), keys).text) if head.exists() else None
+        last = checkpoint.parse(note.split(head.read_bytes())[0]) if head.exists() else None
         return Log(origin, keys, last, folder)
 
     def begin(self, keys: Sequence[note.Verifier], origin: str) -> Log:
@@ -73,13 +75,16 @@ class Memory:
         _write(folder / "keys", "".join(f"{key.line}\n" for key in keys))
         return Log(origin, list(keys), None, folder)
 
-    def learn(self, log: Log, read: note.Note, told: Sequence[note.Verifier]) -> None:
-        """Trust a new key that signed the same head beside one trusted already: a planned rotation."""
+    def learn(
+        self, log: Log, read: note.Note, told: Sequence[note.Verifier], shown: Sequence[Any] = ()
+    ) -> None:
+        """Trust those of `told` that signed a head, where the handovers `shown` lead to them from a trusted key."""
+        proved = handovers.follow(log.keys, shown)[len(log.keys) :]
         by = {(one.name, one.key_hash): one.signature for one in read.signatures}
         new = [
             key
             for key in told
-            if key not in log.keys and key.verify(read.text.encode(), by.get((key.name, key.key_hash), b""))
+            if key in proved and key.verify(read.text.encode(), by.get((key.name, key.key_hash), b""))
         ]
         if new:
             log.keys += new

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urljoin, urlsplit
@@ -11,6 +12,7 @@ from urllib.parse import urljoin, urlsplit
 import httpx
 
 from micro_projects.kernel.tlog import merkle, note
+from micro_projects.verification.verifying import handovers
 from micro_projects.verification.verifying.reading import bounded
 from micro_projects.verification.witnessing.accepting import NotSigned, accept, opened
 from micro_projects.verification.witnessing.memory import Log, Memory
@@ -99,15 +101,16 @@ def look(
     code = code or _current(fetcher)
     raw = _text(fetcher.get(f"/log/{code}/checkpoint"))
     origin = raw.split("\n", 1)[0]
-    told = _keys(fetcher, code, key if memory.log(origin) is None else "")
     with memory.alone():
         log = memory.log(origin)
         new = log is None
-        if log is None:
-            signing = opened(raw, Log(origin, told, None, memory.folder))[2].keys
-            log = memory.begin([one for one in told if one in signing], origin)  # anybody can list another
-        head, _text_signed, read = opened(raw, log)
-        memory.learn(log, read, told)
+        keys = log.keys if log else _keys(fetcher, code, key)
+        shown = _handovers(fetcher, code, raw, keys) if log or key else []
+        told = handovers.follow(keys, shown)
+        head, _text_signed, read = opened(raw, Log(origin, told, None, memory.folder))
+        # of those that the log lists, only the ones that signed: anybody can list another
+        log = log or memory.begin([one for one in keys if key or one in read.keys], origin)
+        memory.learn(log, read, told, shown)
         proof = _proof(fetcher, code, log, head.size)
         line = accept(memory, log, raw, proof, seconds())
     trusted = [note.fingerprint(one.public) for one in log.keys] if new else []
@@ -139,6 +142,15 @@ def _keys(fetcher: Fetcher, code: str, given: str) -> list[note.Verifier]:
         return [note.parse_key(line) for line in lines]
     except note.BadNote as bad:
         raise NotSigned("unreadable", str(bad)) from None
+
+
+def _handovers(fetcher: Fetcher, code: str, raw: str, keys: list[note.Verifier]) -> list[Any]:
+    """Asked for when a key of the log's name that is not known signed; without them no key is learnt."""
+    with suppress(note.BadNote, NotSigned):
+        signing = {one.key_hash for one in note.split(raw)[1] if raw.startswith(f"{one.name}\n")}
+        if signing - {one.key_hash for one in keys}:
+            return handovers.listed(fetcher.get(f"/log/{code}/handovers"))
+    return []
 
 
 def _proof(fetcher: Fetcher, code: str, log: Log, size: int) -> list[bytes]:

@@ -94,7 +94,7 @@ def test_only_the_logs_keys_and_name_count(memory: Memory, book) -> None:
     assert log.last is None
 
 
-def test_a_new_key_is_trusted_when_it_signed_beside_the_old_one(memory: Memory, book) -> None:
+def test_a_new_key_is_not_trusted_for_having_signed_beside_the_old_one(memory: Memory, book) -> None:
     log = known(memory, book)
     new = note.Signer(ORIGIN, bytes(31) + b"\x01")
     alone = type(book)([new], book.entries)
@@ -103,7 +103,7 @@ def test_a_new_key_is_trusted_when_it_signed_beside_the_old_one(memory: Memory, 
     assert refused(memory, book, alone.head()) == "unsigned"  # it did not sign that head
     both = type(book)([*book.signers, new], book.entries)
     memory.learn(log, note.open_note(both.head(), log.keys), both.keys)
-    assert accept(memory, known(memory, book), alone.head(), [], AT)
+    assert refused(memory, book, alone.head()) == "unsigned"
 
 
 def test_a_name_that_is_none_is_refused(tmp_path: Path) -> None:

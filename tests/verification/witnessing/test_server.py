@@ -133,19 +133,6 @@ def test_the_log_asks_a_witness_that_waits(inside: Flask, memory: Memory) -> Non
         log_asking.ask(code, "http://witness.example", httpx.Client(transport=silent))
 
 
-def test_a_key_given_for_the_first_look_does_not_keep_a_later_one_from_being_learnt(
-    memory: Memory, book
-) -> None:
-    def log(request: httpx.Request) -> httpx.Response:
-        keys = "".join(f"{key.line}\n" for key in book.keys)
-        return httpx.Response(200, text=keys if request.url.path.endswith("/key") else book.head())
-
-    (old,), new = book.signers, note.Signer(book.signers[0].name, bytes(32))
-    with httpx.Client(transport=httpx.MockTransport(log)) as way:
-        for book.signers in ([old], [old, new], [new]):
-            assert look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=way).size == 5
-
-
 def test_a_list_of_logs_that_is_none_does_not_end_the_witness(memory: Memory) -> None:
     nothing = httpx.MockTransport(lambda _request: httpx.Response(200, text="null"))
     with pytest.raises(NotSigned, match="no_log"), httpx.Client(transport=nothing) as way:

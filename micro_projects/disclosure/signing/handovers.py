@@ -1,0 +1,40 @@
+"""What shows that a key handed over to the next: the new one disclosed, under a head that the old one signed."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from functools import partial
+from typing import Any
+
+from micro_projects.disclosure.log import machine_form
+from micro_projects.disclosure.log.models import Log, LogEntry
+from micro_projects.disclosure.notices import page_queries
+from micro_projects.disclosure.signing import queries
+from micro_projects.extensions import db
+from micro_projects.kernel.tlog import merkle
+
+
+def within(log: Log, size: int) -> list[dict[str, Any]]:
+    """Those among a log's first `size` entries, oldest first, each under the first head that covers it."""
+    every, found = queries.keys(log.id), []
+    for index in (key.from_size for key in every[1:] if key.from_size < size):
+        head, entry = queries.covering(log.id, index), db.session.get_one(LogEntry, (log.id, index))
+        assert head is not None
+        proof = page_queries.with_nodes(log.id, partial(merkle.inclusion_proof, index, head.size))
+        found.append(
+            {
+                "checkpoint": head.note,
+                "keys": [
+                    key.line for key in queries.verifiers(log.origin, queries.signing(every, head.size))
+                ],
+                "disclosure": json.loads(machine_form.form(log.code, entry, page_queries.parts(entry))),
+                "proof": [node.hex() for node in proof],
+            }
+        )
+    return found
+
+
+def written(handovers: Sequence[dict[str, Any]]) -> bytes:
+    """As the log's address and a bundle give them."""
+    return json.dumps({"handovers": handovers}, ensure_ascii=False, separators=(",", ":")).encode()
