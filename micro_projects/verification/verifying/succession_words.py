@@ -9,6 +9,7 @@ SUCCESSION: Mapping[str, tuple[str, str]] = {
         "说的是接续日志%(log)s，却不是紧接着它的那本日志的第一条",
         "says that it continues log %(log)s, and is not the first entry of the log next after it",
     ),
+    "other_log": ("是另一本日志的检查点：%(origin)s", "is the checkpoint of another log: %(origin)s"),
     "predecessor_missing": ("它所接续的日志%(log)s不在这里", "log %(log)s, which it continues, is not here"),
     "predecessor_root": (
         "所称前一本日志在第%(size)s条时的根不对",

@@ -90,6 +90,13 @@ class Memory:
             log.keys += new
             _write(log.folder / "keys", "".join(f"{key.line}\n" for key in log.keys))
 
+    def stays(self, address: str, origin: str) -> bool:
+        """Whether the log at an address is called what it was at the first look there, which is remembered."""
+        kept = self.folder / f"address-{sha256(address.encode()).hexdigest()[:16]}"
+        if not kept.exists():
+            _write(kept, origin)
+        return kept.read_text(encoding="utf-8") == origin
+
     def remember(self, log: Log, raw: str) -> None:
         """The head, on the disk before anything is signed."""
         _write(log.folder / "checkpoint", raw)

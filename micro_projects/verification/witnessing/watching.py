@@ -108,6 +108,8 @@ def look(
         shown = _handovers(fetcher, code, raw, keys) if log or key else []
         told = handovers.follow(keys, shown)
         head, _text_signed, read = opened(raw, Log(origin, told, None, memory.folder))
+        if not origin.endswith(f"/log/{code}") or not memory.stays(f"{base}/log/{code}", origin):
+            raise NotSigned("origin", origin)  # under a new name, a second history would pass for a first
         # of those that the log lists, only the ones that signed: anybody can list another
         log = log or memory.begin([one for one in keys if key or one in read.keys], origin)
         memory.learn(log, read, told, shown)

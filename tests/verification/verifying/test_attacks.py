@@ -225,6 +225,11 @@ def test_a_key_of_another_name(ask: Ask) -> None:
     assert found(ask(with_manifest(files))[1]) == {("signature", "other_origin")}
 
 
+def test_another_log_does_not_pass_under_this_ones_id(ask: Ask) -> None:
+    other = note.Signer("example.org/log/QH-2", SIGNER.private)
+    assert found(ask(story(signers=(other,)).files())[1]) == {("signature", "other_log")}
+
+
 def test_the_known_checkpoint_was_signed_by_another_key(ask: Ask, tmp_path: Path) -> None:
     known = tmp_path / "known"
     known.write_text(story(signers=(OTHER,)).note(20))

@@ -22,6 +22,8 @@ def read_heads(case: Case) -> Iterator[Line]:
         where = case.record.where(log.id, "checkpoint")
         try:
             log.head = head_of(case.record.checkpoint(log.id))
+            if not log.head.origin.endswith(f"/log/{log.id}"):
+                yield fault(where, "other_log", origin=log.head.origin)
         except Broken as broken:
             yield broken.fault
         except BadHead:
