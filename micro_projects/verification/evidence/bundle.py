@@ -14,6 +14,7 @@ from functools import cache
 from micro_projects.disclosure.checking import printed as checking
 from micro_projects.disclosure.log import machine_form
 from micro_projects.disclosure.open_data import producing
+from micro_projects.disclosure.signing import handovers
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import note
 from micro_projects.verification.evidence import queries, reading
@@ -109,6 +110,8 @@ def _log(about: Scope, head: Head) -> Files:
             f"disclosures/{entry.index}.json",
             machine_form.form(code, entry, parts, f"parts/{entry.index}"),
         )
+    if shown := handovers.within(head.log, head.checkpoint.size):
+        yield "handovers.json", handovers.written(shown)
     keys = [note.Verifier(head.log.origin, public) for public in head.keys]
     yield "key", "".join(f"{key.line}\n" for key in keys).encode()
     for part in queries.files(about, head, sorted(machine_form.TEXTS)):

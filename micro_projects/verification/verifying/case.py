@@ -117,7 +117,7 @@ class Case:
         return list(self.logs).index(entry.log), entry.index
 
     def rotated(self, log: Log) -> bool:
-        """Whether a log's keys changed in its time: what an older key signed is then not told by those of today."""
+        """Whether a log says that its keys changed; anybody who signs can have it say so."""
         return any(kind == "log.key_added" for kind, _ in log.subjects.values())
 
     def untold(self, *kinds: str) -> list[Entry]:

@@ -6,16 +6,16 @@ nothing from elsewhere names it (a sheet, a signed note, a witness), that is sai
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from hashlib import sha256
 
 from micro_projects.verification.verifying import shape, unsigned
 from micro_projects.verification.verifying.case import Case, Entry, Log
 from micro_projects.verification.verifying.checks.each import each
 from micro_projects.verification.verifying.known import Known
-from micro_projects.verification.verifying.report import Cannot, Checked, Fault, Line, cannot, fault
+from micro_projects.verification.verifying.report import Broken, Cannot, Checked, Fault, Line, cannot, fault
 
-OTHER_KEY = ("known_other_key", "sheet_key", "no_keys_read")
+OTHER_KEY = ("known_other_key", "sheet_key", "no_keys_read", "no_handover")
 
 
 def consistency(case: Case) -> Iterator[Line]:
@@ -117,12 +117,30 @@ def _signed(case: Case, log: Log, known: Known) -> Iterator[Line]:
     except ImportError:
         yield fault(where, "no_cryptography")
         return
-    assert log.head is not None
+
+    def signed(key: bytes) -> bool:
+        try:
+            return bool(note.open_note(known.note, [note.Verifier(known.origin, key)]))
+        except note.BadNote:
+            return False
+
+    yield from _by_key(case, log, signed, fault(where, "known_other_key"))
+
+
+def _by_key(case: Case, log: Log, is_known: Callable[[bytes], bool], other: Fault) -> Iterator[Line]:
+    """The key known from elsewhere signed the head, or handed over to one that did; else `other`."""
+    from micro_projects.verification.verifying import handovers  # needs cryptography
+
+    if any(is_known(key) for key in log.keys):
+        return
     try:
-        note.open_note(known.note, [note.Verifier(log.head.origin, key) for key in log.keys])
-    except note.BadNote:
-        say = cannot if case.rotated(log) else fault
-        yield say(where, "known_other_key")
+        shown = handovers.listed(case.record.handovers(log.id))
+    except Broken:  # earlier versions give none
+        yield cannot(other.where, "no_handover") if case.rotated(log) else other
+        return
+    first = [key for key in handovers.named(shown) if is_known(key.public)]
+    if not any(key.public in log.keys for key in handovers.follow(first, shown)):
+        yield other
 
 
 def _on_paper(case: Case, log: Log, known: Known) -> Iterator[Line]:
@@ -138,6 +156,8 @@ def _on_paper(case: Case, log: Log, known: Known) -> Iterator[Line]:
         where = case.record.where(log.id, "key")
         if not log.keys:
             yield cannot(where, "no_keys_read")
-        elif not any(sha256(key).hexdigest().startswith(known.fingerprint) for key in log.keys):
-            say = cannot if case.rotated(log) else fault
-            yield say(where, "sheet_key", fingerprint=known.fingerprint)
+        else:
+            other = fault(where, "sheet_key", fingerprint=known.fingerprint)
+            yield from _by_key(
+                case, log, lambda key: sha256(key).hexdigest().startswith(known.fingerprint), other
+            )

@@ -61,6 +61,10 @@ class Bundle:
         """``logs/<log>/key``."""
         return self._files.read(self.where(log, "key"), MOST_KEYS)
 
+    def handovers(self, log: str) -> bytes:
+        """``logs/<log>/handovers.json``."""
+        return self._files.read(self.where(log, "handovers.json"), MOST_DISCLOSURE)
+
     def checkpoint(self, log: str) -> bytes:
         """``logs/<log>/checkpoint``."""
         return self._files.read(self.where(log, "checkpoint"), MOST_NOTE)

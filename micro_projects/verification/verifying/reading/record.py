@@ -41,6 +41,9 @@ class Record(Protocol):
     def key(self, log: str) -> bytes:
         """Its verifier key lines."""
 
+    def handovers(self, log: str) -> bytes:
+        """What shows that each of its keys handed over to the next."""
+
     def checkpoint(self, log: str) -> bytes:
         """Its signed note."""
 

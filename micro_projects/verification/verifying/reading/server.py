@@ -148,6 +148,10 @@ class Server:
         """``/log/<log>/key``."""
         return self._site.get(f"/log/{log}/key", MOST_KEYS)
 
+    def handovers(self, log: str) -> bytes:
+        """``/log/<log>/handovers``."""
+        return self._site.get(f"/log/{log}/handovers", MOST_DISCLOSURE)
+
     def checkpoint(self, log: str) -> bytes:
         """``/log/<log>/checkpoint``: the newest when first asked, and the same one ever after."""
         if log not in self._notes:
