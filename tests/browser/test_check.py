@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from verification.verifying.bench import Bench
+from verification.witnessing.test_new_keys import rotate
 
 from micro_projects.disclosure.checking import printed as checking
 from micro_projects.kernel.tlog import cosignature, merkle, note, tiles
@@ -348,7 +349,9 @@ def test_what_cannot_be_checked_is_grey_never_green(page: Page, world: World) ->
     assert (verdict, wrong(states)) == ("undecided", set())
     assert checked(page, f"/v/QH/{world.picked}#{paper}")[0] == "different"
 
-    # the key was replaced after the sheet was printed: the old one still answers for its time
+
+def test_another_key_counts_only_when_the_papers_key_handed_over(page: Page, world: World) -> None:
+    paper = world.paper()
     successor = note.Signer(world.origin, b"the log's next seed, 32 bytes!!!")
     answers = world.forged(world.entries, successor)
     then = world.get(f"/log/QH/checkpoint?size={world.printed}")
@@ -356,7 +359,35 @@ def test_what_cannot_be_checked_is_grey_never_green(page: Page, world: World) ->
     page.route(f"**/log/QH/checkpoint?size={world.printed}", lambda route: route.fulfill(body=then))
     page.route(f"**/log/QH/key?size={world.printed}", lambda route: route.fulfill(body=world.key.line + "\n"))
     verdict, states = checked(page, f"/v/QH/{world.picked}#{paper}")
+    assert (verdict, wrong(states)) == ("different", {"paper_key"})
+    tamper(page, answers | {"/log/QH/handovers": lambda _: None})
+    verdict, states = checked(page, f"/v/QH/{world.picked}#{paper}")
+    assert (verdict, states["paper_key"]) == ("undecided", "open")
+
+    with world.app.app_context():
+        rotate(world.app)
+        rotate(world.app)
+    tamper(page, {})
+    verdict, states = checked(page, f"/v/QH/{world.picked}#{paper}")
     assert (verdict, states["paper_key"], wrong(states)) == ("same", "open", set())
+    text, newest = note.split(world.get("/log/QH/checkpoint"))[0], world.get("/log/QH/key").strip()
+    named: Answers = {
+        "/log/QH/checkpoint": lambda _: note.sign(text, [successor]).encode(),
+        "/log/QH/key": lambda _: successor.line.encode(),
+        "/log/QH/handovers": lambda body: body.replace(newest, successor.line.encode()),
+    }
+    tamper(page, named)
+    assert wrong(checked(page, f"/v/QH/{world.picked}#{paper}")[1]) == {"paper_key"}
+
+
+def test_a_saved_bundle_shows_that_the_papers_key_handed_over(world: World, saved: Saved) -> None:
+    with world.app.app_context():
+        rotate(world.app)
+    world.now = int(world.get("/log/QH/checkpoint").split(b"\n")[1])
+    world.bundle(saved.packed)
+    assert saved.given(saved.packed, saved.paper)[0] == "undecided"
+    whole = added(saved, {"logs/QH/handovers.json": world.get("/log/QH/handovers").decode()})
+    assert saved.given(whole, saved.paper)[0] == "same"
 
 
 def test_a_log_that_was_succeeded_says_by_which_and_still_holds(page: Page, world: World) -> None:
@@ -674,6 +705,9 @@ def test_an_entry_that_its_log_never_signed_is_not_promised_a_signature(page: Pa
     old = world.get(f"/log/QH/checkpoint?size={world.old}")
     logs = json.dumps([{"id": "QH", "successor": "QH-2"}]).encode()
     tamper(page, {"/log": lambda _: logs, "/log/QH/checkpoint": lambda _: old})
+    assert checked(page, f"/v/QH/{world.old}")[0] == "undecided"
+    assert "不会再签" in page.inner_text("[data-step=leaf]")
+    tamper(page, {"/log": lambda _: logs, "/log/QH/checkpoint": lambda _: None})
     assert checked(page, f"/v/QH/{world.old}")[0] == "undecided"
     assert "不会再签" in page.inner_text("[data-step=leaf]")
 

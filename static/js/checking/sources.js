@@ -1,5 +1,5 @@
 // Where what is checked comes from: a server, or files somebody saved. Both give the same things:
-// form(), part(part), checkpoint(size), keys(size), inclusion(size), began(size, root, checkpoint),
+// form(), part(part), checkpoint(), keys(), handovers(), inclusion(size), began(size, root, checkpoint),
 // witnesses(), redactionOf(index, name), successor(), readable(form), at(log, index);
 // `whole`: what it does not have is not there.
 import { Fault, joined, objectOf, same, sha256, unhex } from "./bytes.js";
@@ -41,11 +41,18 @@ export class Server {
   async part(part) {
     return new Uint8Array(await (await this.get(`/disclosures/${this.log}/${this.index}/${partPath(part)}`)).arrayBuffer());
   }
-  checkpoint(size) {
-    return this.text(`/log/${this.log}/checkpoint${size === undefined ? "" : `?size=${size}`}`);
+  checkpoint() {
+    return this.text(`/log/${this.log}/checkpoint`);
   }
-  keys(size) {
-    return this.text(`/log/${this.log}/key${size === undefined ? "" : `?size=${size}`}`);
+  keys() {
+    return this.text(`/log/${this.log}/key`);
+  }
+  /** What shows that each key handed over to the next; a server of an earlier version has none to give. */
+  async handovers() {
+    const said = await this.text(`/log/${this.log}/handovers`).catch((fault) => {
+      throw fault.word === "absent" ? new Fault("open", "keyNotGiven") : fault;
+    });
+    return objectOf(said).handovers;
   }
   async inclusion(size) {
     return objectOf(await this.text(`/log/${this.log}/proof/inclusion?index=${this.index}&size=${size}`));
@@ -93,16 +100,19 @@ export class Saved {
     return this.bytes(`parts/${this.index}/${partPath(part).replace(/^.*\//, "")}`);
   }
   /** A log's one checkpoint in a bundle; the cosignatures beside it (FILE.zip.cosignatures) are the newest log's. */
-  async checkpoint(size) {
-    if (size !== undefined) throw new Fault("open", "notGiven");
+  async checkpoint() {
     const beside = (await this.successor()) ? [] : [...this.files].filter(([path]) => path.endsWith(".cosignatures"));
     return (await this.text("checkpoint")) + beside.map(([, bytes]) => new TextDecoder().decode(bytes)).join("");
   }
-  /** A bundle has the keys of its own checkpoint only: earlier ones are others once a key was replaced. */
-  async keys(size) {
-    const replaced = size !== undefined && this.told("log.key_added").some(({ log }) => log === this.log);
-    if (replaced) throw new Fault("open", "keyNotGiven");
+  keys() {
     return this.text("key");
+  }
+  /** A bundle has them where a key was replaced; one of an earlier version only says that it was. */
+  async handovers() {
+    const said = await this.text("handovers.json").catch(() => null);
+    if (said !== null) return objectOf(said).handovers;
+    if (this.told("log.key_added").some(({ log }) => log === this.log)) throw new Fault("open", "keyNotGiven");
+    return [];
   }
   async inclusion() {
     return objectOf(await this.text(`proofs/${this.index}.json`));

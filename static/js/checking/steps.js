@@ -161,7 +161,7 @@ const WORK = {
     return found.length ? good("isSigned", {}, shown) : bad("notSigned", {}, shown);
   },
 
-  /** The key that signed is the one whose fingerprint is on the paper. */
+  /** The key that signed is the one whose fingerprint is on the paper, or one that it handed over to. */
   async paper_key(seen) {
     const signing = await seen.signing();
     const shown = signing.map(({ key }) => ["keyUsed", grouped(key.fingerprint)]);
@@ -169,7 +169,9 @@ const WORK = {
     const paper = seen.onPaper();
     shown.unshift(["onPaper", grouped(paper.fingerprint)]);
     if (signing.some(({ key }) => key.fingerprint === paper.fingerprint)) return good("sameKey", {}, shown);
-    return (await replaced(seen.source, paper)) ? open("keyReplaced", {}, shown) : bad("otherKey", {}, shown);
+    const later = await keysAfter(paper.fingerprint, await seen.source.handovers());
+    const replaced = signing.some(({ key }) => keyWith(later, key.fingerprint));
+    return replaced ? open("keyReplaced", {}, shown) : bad("otherKey", {}, shown);
   },
 
   /** The log the paper saw is the beginning of today's. */
@@ -280,11 +282,21 @@ async function inclusionOf({ checkpoint, source, index, paper }) {
   throw new Fault("open", "notYetSigned");
 }
 
-/** Whether the paper's key signed the log as the paper saw it: then another key took over since. */
-async function replaced(source, paper) {
-  const older = keyWith(await keysOf(await source.keys(paper.size)), paper.fingerprint);
-  if (!older) return false;
-  const then = checkpointOf(await source.checkpoint(paper.size));
-  const signing = await signers(then, [older]);
-  return signing.length > 0 && then.size === paper.size && same(then.root, paper.root);
+/** The key of a fingerprint and all it handed over to: each is disclosed in a tree that one before it signed. */
+async function keysAfter(fingerprint, handovers) {
+  const keys = [];
+  for (const { checkpoint, keys: lines, disclosure, proof } of handovers) {
+    keys.push(...(await keysOf(lines.join("\n"))).filter((key) => key.fingerprint === fingerprint));
+    const head = checkpointOf(checkpoint);
+    const { entry, manifest, index, parts: { facts } } = disclosure;
+    const { kind, content } = objectOf(entry);
+    const line = objectOf(manifest).parts.find((one) => one.name === "facts");
+    const holds = kind === "log.key_added"
+      && content === `sha256:${hex(await sha256(utf8(manifest)))}`
+      && line.hash === hex(await partHash(unhex(facts.salt, 32), utf8(facts.text)))
+      && await isIncluded(await leafHash(utf8(entry)), index, head.size, hashesOf(proof), head.root)
+      && (await signers(head, keys)).length > 0;
+    if (holds) keys.push(...await keysOf(objectOf(facts.text).key_line));
+  }
+  return keys;
 }
