@@ -9,6 +9,10 @@ SUCCESSION: Mapping[str, tuple[str, str]] = {
         "说的是接续日志%(log)s，却不是紧接着它的那本日志的第一条",
         "says that it continues log %(log)s, and is not the first entry of the log next after it",
     ),
+    "log_unsigned": (
+        "日志%(log)s据称还没有签过名，它的内容没有核对",
+        "log %(log)s is said to have no signed head: nothing in it was checked",
+    ),
     "no_handover": (
         "签名的不是您已知的那把钥匙；日志自称换过钥匙，但这里没有交接的证明。请重新下载证据包，或者用新贴出的公示单核对",
         "the key that you know did not sign it; the log says that its key was replaced, and nothing here proves that. "

@@ -119,6 +119,23 @@ def test_a_log_that_ended_before_it_was_ever_signed_lacks_no_checkpoint(serve: S
     assert (status, ("consistency", "unsigned_missing") in found(report, "cannot")) == (0, True)
 
 
+def test_a_log_that_waits_for_its_first_signature_is_named_and_no_fault(serve: Serve) -> None:
+    listed = json.dumps([{"id": "QH", "successor": "QH-2"}, {"id": "QH-2", "size": 0, "successor": None}])
+    address = serve(addresses(story()) | {"/log": listed.encode()})
+    for log in ("QH", "QH-2"):
+        status, report = asked(f"{address}/log/{log}")
+        assert (status, ("signature", "log_unsigned") in found(report, "cannot")) == (0, True)
+
+
+def test_an_address_that_leaves_out_signed_entries_is_at_fault(serve: Serve) -> None:
+    answers, path = addresses(story()), "/disclosures/QH/batch/0.jsonl"
+    lines = answers[path].split(b"\n")
+    for kept, index in (([lines[0], b"", *lines[2:]], 1), (lines[:-2], len(lines) - 2)):
+        status, report = asked(serve(answers | {path: b"\n".join(kept)}))
+        missing = [line["where"] for line in report["findings"] if line["code"] == "missing"]
+        assert (status, missing) == (1, [f"/disclosures/QH/{index}.json"])
+
+
 def test_a_house_that_shows_something_else_than_it_signed(serve: Serve) -> None:
     answers = addresses(story())
     batch = answers["/disclosures/QH/batch/0.jsonl"]

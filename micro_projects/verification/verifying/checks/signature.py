@@ -18,6 +18,8 @@ MOST_KEY_LINES = 32
 
 def read_heads(case: Case) -> Iterator[Line]:
     """Read every log's checkpoint, signed or not. Told under `signature`."""
+    for name in case.record.unsigned:
+        yield cannot(case.record.name, "log_unsigned", log=name[:64])
     for log in case.logs.values():
         where = case.record.where(log.id, "checkpoint")
         try:

@@ -24,6 +24,8 @@ _INDEX = re.compile(r"(0|[1-9][0-9]{0,15})\.json", re.ASCII)
 class Bundle:
     """A record out of a bundle's files."""
 
+    unsigned = ()
+
     def __init__(self, files: ZipFiles | FolderFiles) -> None:
         self._files = files
         self.name = files.name

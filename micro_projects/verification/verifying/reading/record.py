@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple, Protocol
 
 from micro_projects.verification.verifying.reading.files import Files
@@ -31,6 +31,10 @@ class Record(Protocol):
     @property
     def files(self) -> Files | None:
         """The bundle's files; None at an address, where there is no list of them."""
+
+    @property
+    def unsigned(self) -> Sequence[str]:
+        """The ids of further logs, which are said to have no signed head."""
 
     def logs(self) -> list[str]:
         """The logs' ids."""

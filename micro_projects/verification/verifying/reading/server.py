@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import tempfile
 from collections.abc import Iterator
+from itertools import chain, repeat
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -25,7 +26,7 @@ from micro_projects.verification.verifying.reading import bounded
 from micro_projects.verification.verifying.reading.bundle import Bundle
 from micro_projects.verification.verifying.reading.record import LOG_NAME, PART_NAME, Record, Told
 from micro_projects.verification.verifying.reading.zip_file import ZipFiles
-from micro_projects.verification.verifying.report import Broken, Unreadable
+from micro_projects.verification.verifying.report import Broken, Unreadable, fault
 
 try:
     import httpx
@@ -121,15 +122,13 @@ class Server:
             raw = site.get("/log", MOST_DISCLOSURE, "application/json")
             told = shape.load(raw)
             listed = [shape.mapping(one) for one in (told if isinstance(told, list) else [])]
-            # one that ended before it was ever signed has no checkpoint; the next one says so
-            logs = {
-                shape.text(one, "id") for one in listed if one.get("size") != 0 or not one.get("successor")
-            }
+            logs = {shape.text(one, "id") for one in listed}
+            self.unsigned = sorted({shape.text(one, "id") for one in listed if one.get("size") == 0})
         except Broken as broken:
             raise Unreadable(site.base + "/log", broken.fault.code, **broken.fault.facts) from None
         except shape.Malformed as wrong:
             raise Unreadable(site.base + "/log", "malformed", key=wrong.key) from None
-        self._logs = sorted(logs) if not only or only in logs else []
+        self._logs = sorted(logs.difference(self.unsigned)) if not only or only in logs else []
         if not 0 < len(self._logs) <= MOST_LOGS or not all(LOG_NAME.fullmatch(log) for log in self._logs):
             raise Unreadable(site.base + "/log", "no_logs", most=MOST_LOGS)
 
@@ -167,7 +166,7 @@ class Server:
         return size
 
     def disclosures(self, log: str, size: int) -> Iterator[Told]:
-        """Every disclosure, batch by batch; a line that is none ends its batch with what is wrong."""
+        """Every disclosure, batch by batch; an application has them all, so one that it leaves out is a fault."""
         for batch in range(-(-size // BATCH)):
             path = f"/disclosures/{log}/batch/{batch}.jsonl"
             first = batch * BATCH
@@ -176,9 +175,11 @@ class Server:
             except Broken as broken:
                 yield Told(first, path, broken.fault)
                 continue
-            for place, raw in enumerate(lines[: min(BATCH, size - first)]):
-                if raw:
-                    yield Told(first + place, f"/disclosures/{log}/{first + place}.json", raw)
+            for index, raw in zip(
+                range(first, min(first + BATCH, size)), chain(lines, repeat(b"")), strict=False
+            ):
+                where = f"/disclosures/{log}/{index}.json"
+                yield Told(index, where, raw or fault(where, "missing"))
 
     def part(self, log: str, index: int, name: str, file: str) -> bytes:
         """``/disclosures/<log>/<index>/parts/<name>``: nowhere else, whatever its disclosure says."""
