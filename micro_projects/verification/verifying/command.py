@@ -89,11 +89,13 @@ def lines(report: Report, language: str) -> list[str]:
         f"{words.say(words.CHECKS, name, language, {})} {report.checked[name]}" for name in NAMES
     )
     found.append(f"{words.say(words.FRAME, 'checked', language, {})}{colon}{counted}")
-    unproved = any(c.code == "key_unproved" for _check, c in report.cannots)
-    but = "clean_unproved" if unproved else "clean_but"
+    said = {c.code for _check, c in report.cannots}
+    but = "clean_unproved" if "key_unproved" in said else "clean_but"
     verdict = "faults" if report.faults else but if report.cannots else "clean"
     count = len(report.faults) or len(report.cannots)
-    found.append(words.say(words.FRAME, verdict, language, {"count": count}))
+    reach = "unsigned_missing" if report.faults else "only_hashes"  # what the verdict may be due to
+    last = [words.say(words.FRAME, code, language, {"count": count}) for code in (verdict, *said & {reach})]
+    found.append(("" if language == "zh" else " ").join(last))
     return found
 
 

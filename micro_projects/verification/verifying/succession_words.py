@@ -40,3 +40,17 @@ SUCCESSION: Mapping[str, tuple[str, str]] = {
         "only since the next log began",
     ),
 }
+REACH: Mapping[str, tuple[str, str]] = {
+    "only_hashes": (
+        "证据包只有日志的一部分，有没有漏掉该有的条目（比如最后一笔付款、一件异议），单凭它看不出来；"
+        "要查这一点，请对系统的网址运行 verify。",
+        "Whether an entry that belongs here was left out (a last payment, an objection) cannot be told from a part "
+        "of the log: for that, run verify on the application's address.",
+    ),
+    "unsigned_missing": (
+        "旧日志有从未签名的条目不在这里（见上），问题可能由此而来，也可能不是；请到系统的网页上逐条查看，另找凭证核实。",
+        "Entries that an old log never signed are not here (see above) and may or may not account for that: read "
+        "them on the application's pages, and ask for other evidence of them.",
+    ),
+}
+"""What follows the verdict, by the line that limits it."""

@@ -6,7 +6,7 @@ import os
 from collections.abc import Mapping
 
 from micro_projects.verification.verifying.readable_words import READABLE
-from micro_projects.verification.verifying.succession_words import SUCCESSION
+from micro_projects.verification.verifying.succession_words import REACH, SUCCESSION
 
 LANGUAGES = ("zh", "en")
 
@@ -371,6 +371,7 @@ FRAME: Mapping[str, tuple[str, str]] = {
         "log %(log)s: %(size)s entries, %(seen)s of them here, root %(root)s",
     ),
     "unreadable": ("读不了", "unreadable"),
+    **REACH,
 }
 
 

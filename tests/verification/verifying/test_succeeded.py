@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any
 
 import pytest
-from verification.verifying.bench import SIGNER, Bench, Edit, with_manifest
+from verification.verifying.bench import SIGNER, Bench, Edit, with_manifest, zipped
 from verification.verifying.conftest import Ask, found
 from verification.verifying.story import CYCLE, story
 from verification.verifying.test_tampered import put
 
 from micro_projects.kernel.tlog import note
+from micro_projects.verification.verifying.command import lines, verify
 
 AT = "2026-12-02T09:00:00+08:00"
 Edits = Mapping[tuple[str, int], Edit]
@@ -132,3 +134,13 @@ def test_the_tenth_log_comes_after_the_ninth(ask: Ask) -> None:
         logs.append(going_on(logs[-1], f"QH-{number}"))
     status, report = ask(together(*logs))
     assert (status, list(report["logs"])) == (0, [one.log for one in logs])
+
+
+def test_the_last_line_says_what_the_verdict_does_not_cover(tmp_path: Path) -> None:
+    def last(files: dict[str, bytes]) -> str:
+        return lines(verify(str(zipped(with_manifest(files), tmp_path / "b.zip"))), "en")[-1]
+
+    whole, gone = story().files(), ("/1.json", "/2.json", "index.html", "ledger.csv")
+    assert "left out" not in last(whole)
+    assert "left out" in last({path: body for path, body in whole.items() if not path.endswith(gone)})
+    assert "never signed" in last(succeeded(named=False))
