@@ -30,8 +30,10 @@ def evidence(code: str, output: Path, size: int | None) -> None:
     part.replace(output)
     newest = heads[-1]
     lines = [c.line for c in log_queries.cosignatures(newest.log.id, newest.checkpoint.size)]
+    beside = output.with_name(f"{output.name}.cosignatures")
+    beside.unlink(missing_ok=True)  # those of another head would be wrong on this one
     if lines:
-        output.with_name(f"{output.name}.cosignatures").write_text("".join(lines), "utf-8")
+        beside.write_text("".join(lines), "utf-8")
     click.echo(f"{output}: {output.stat().st_size:,} bytes, {newest.log.code} {newest.checkpoint.size}")
 
 

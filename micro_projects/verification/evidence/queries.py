@@ -103,8 +103,10 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     if size is not None:
         log = rows[-1][0]
         rows[-1] = (log, found(db.session.get(LogCheckpoint, (log.id, size)), NO_SIZE))
-    redacted = last_redaction()
-    require(rows[-1][1].size > redacted, BEFORE_REDACTION, least=redacted + 1)
+    log_id, redacted = _last_redaction()
+    covered = (log_id, redacted) < (rows[-1][0].id, rows[-1][1].size)
+    require(covered or size is not None, NOT_SIGNED)
+    require(covered, BEFORE_REDACTION, least=redacted + 1)
     keys = db.session.scalars(select(LogKey).where(LogKey.log_id.in_([log.id for log, _ in rows]))).all()
     made = [Head(log, signed, [key.public for key in keys if _signs(key, signed)]) for log, signed in rows]
     ended = [_Named(*head) if _is_named(head, later.log) else head for head, later in pairwise(made)]
@@ -125,13 +127,16 @@ def _signs(key: LogKey, head: LogCheckpoint) -> bool:
 
 
 def last_redaction() -> int:
-    """Where in the newest log the last redaction stands; -1 when there is none."""
-    newest = select(func.max(Log.id)).scalar_subquery()
-    query = select(func.max(LogEntry.index)).where(
-        LogEntry.log_id == newest, LogEntry.kind.in_(("redaction", "redaction.appeal_decided"))
+    """Where in its log the last redaction stands; -1 when there is none."""
+    return _last_redaction()[1]
+
+
+def _last_redaction() -> tuple[int, int]:
+    query = select(LogEntry.log_id, LogEntry.index).where(
+        LogEntry.kind.in_(("redaction", "redaction.appeal_decided"))
     )
-    at = db.session.scalar(query)
-    return -1 if at is None else at
+    # of the few that there are; sorted by the database, the whole log might be read from its end
+    return max(((row[0], row[1]) for row in db.session.execute(query)), default=(0, -1))
 
 
 def within(about: Scope) -> ColumnElement[bool]:

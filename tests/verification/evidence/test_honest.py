@@ -11,6 +11,7 @@ from typing import Any
 from zipfile import ZipFile
 
 import pytest
+from click.testing import CliRunner
 from verification.verifying.bench import with_manifest, zipped
 from verification.verifying.conftest import asked, found
 
@@ -24,7 +25,9 @@ from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import succession
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
+from micro_projects.verification.evidence.commands import evidence
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -161,3 +164,26 @@ def test_what_was_disclosed_while_the_key_was_lost_is_in_the_bundle(
         assert report["findings"] == []
         cannot = {code for _check, code in found(report, "cannot")}
         assert cannot & {"unsigned_named", "unsigned_missing", "postings_missing"} == {"unsigned_named"}
+
+
+def test_no_bundle_is_made_before_the_log_that_names_a_redaction_is_signed(
+    works: Works, verify: Verify, inside
+) -> None:
+    settings = inside.extensions["settings"]
+    assert verify(YEAR)["findings"] == []
+    log_keys.destroy(settings.keys, "QH", 1)
+    withhold(works, log.entry_of(log.notice("FT-LH-2026-C1")), ["text"])
+    succession.after_loss(settings.keys, settings.base_url)
+    with pytest.raises(Refused, match="not_signed_yet"):
+        bundle.make(YEAR)
+    assert verify(YEAR)["findings"] == []
+
+
+def test_a_bundle_written_anew_keeps_no_cosignatures_of_the_one_before(
+    works: Works, inside, tmp_path: Path
+) -> None:
+    sign_due(inside)
+    beside = tmp_path / "b.zip.cosignatures"
+    beside.write_text("of an earlier head")
+    assert CliRunner().invoke(evidence, [YEAR, "-o", str(tmp_path / "b.zip")]).exit_code == 0
+    assert not beside.exists()
