@@ -28,16 +28,22 @@ class Proof:
     size: int
     root: bytes
     key: bytes
-    """The public key that signed `size` and `root`."""
+    """The public key that signed `size` and `root`; empty where the log ended without a signed head."""
 
     @property
     def short_address(self) -> str:
         """What can be typed."""
-        return readable(f"{self.base_url}/v/{self.log}/{self.index}")
+        return readable(self._page)
+
+    @property
+    def _page(self) -> str:
+        return f"{self.base_url}/{'v' if self.key else 'disclosures'}/{self.log}/{self.index}"
 
     @property
     def address(self) -> str:
         """What the square code holds: its fragment stays on the phone (docs/evidence.md)."""
+        if not self.key:
+            return self._page
         return checking.address(
             self.base_url, self.log, self.index, self.content, self.size, self.root, self.key
         )
@@ -61,6 +67,8 @@ def qr(proof: Proof) -> Data:
             _(
                 "扫左边的码，手机会把这张纸同公开日志逐项核对：纸被换过，或者网页被改过，都看得出来。不会扫码的，可以请窗口代为核对。"
             )
+            if proof.key
+            else _("这本日志停用以前没有签过名，手机不能替您核对。请扫左边的码打开公开记录，自己对照。")
         ),
     }
 
@@ -71,12 +79,15 @@ def evidence(proof: Proof, code: str = "") -> list[list[str]]:
     lines += [
         (_("公开日志"), _("%(log)s 第 %(n)s 条", log=proof.log, n=proof.index)),
         (_("内容校验值"), grouped(proof.content.hex())),
-        (_("检查点"), _("日志前 %(n)s 条，根值如下", n=proof.size)),
-        (_("日志根值"), grouped(proof.root.hex())),
-        (_("公钥指纹"), grouped(checking.fingerprint(proof.key))),
-        (_("核对页校验值"), grouped(checking.page_hash())),
-        (_("核对网址"), proof.short_address),
     ]
+    if proof.key:
+        lines += [
+            (_("检查点"), _("日志前 %(n)s 条，根值如下", n=proof.size)),
+            (_("日志根值"), grouped(proof.root.hex())),
+            (_("公钥指纹"), grouped(checking.fingerprint(proof.key))),
+            (_("核对页校验值"), grouped(checking.page_hash())),
+        ]
+    lines.append((_("核对网址"), proof.short_address))
     return [[str(label), str(value)] for label, value in lines]
 
 

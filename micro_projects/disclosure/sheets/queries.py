@@ -13,9 +13,11 @@ from micro_projects.disclosure.log.models import ContentPart, Log, Notice
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.sheets.models import FORMS, NoticeSheet
 from micro_projects.disclosure.sheets.rules import NOT_SIGNED_YET
+from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require
+from micro_projects.kernel.tlog import merkle
 
 
 class Signed(NamedTuple):
@@ -24,6 +26,10 @@ class Signed(NamedTuple):
     size: int
     root: bytes
     key: bytes
+
+
+NEVER_SIGNED = Signed(0, merkle.EMPTY_ROOT, b"")
+"""Of a log that ended without a signed head."""
 
 
 def newest() -> tuple[int, int]:
@@ -67,7 +73,7 @@ def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, s
         .correlate(Notice)
         .scalar_subquery()
     )
-    ready = (head > Notice.log_index) | (head.is_not(None) & (Notice.log_id < _current()))
+    ready = (head > Notice.log_index) | (Notice.log_id < _current())
     query = (
         select(Notice.id, Notice.code, func.coalesce(ready, False))
         .where(Notice.id > after, made < len(FORMS))
@@ -87,12 +93,11 @@ def newest_head(log_id: int, index: int) -> Signed:
 
 
 def first_head(log_id: int, index: int) -> Signed:
-    """The first signed head that covers the entry; refused when none does yet."""
+    """The first signed head that covers the entry, or the last of a log that ended before it; refused else."""
     return _head(log_id, index, newest=False)
 
 
 def _head(log_id: int, index: int, *, newest: bool) -> Signed:
-    covers = LogCheckpoint.size > index
     query = (
         select(LogCheckpoint.size, LogCheckpoint.root, LogKey.public)
         .join(
@@ -101,11 +106,14 @@ def _head(log_id: int, index: int, *, newest: bool) -> Signed:
             & (LogKey.from_size < LogCheckpoint.size)
             & or_(LogKey.until_size.is_(None), LogKey.until_size >= LogCheckpoint.size),
         )
-        .where(LogCheckpoint.log_id == log_id, covers | (_current() > log_id) if newest else covers)
+        .where(LogCheckpoint.log_id == log_id, LogCheckpoint.size > index)
         .order_by(LogCheckpoint.size.desc() if newest else LogCheckpoint.size, LogKey.number.desc())
         .limit(1)
     )
-    return Signed(*found(db.session.execute(query).first(), NOT_SIGNED_YET))
+    if row := db.session.execute(query).first():
+        return Signed(*row)
+    require(log_queries.has_ended(log_id), NOT_SIGNED_YET)
+    return _head(log_id, 0, newest=True) if index else NEVER_SIGNED
 
 
 def forms_made(notice_id: int) -> dict[str, int]:

@@ -224,7 +224,7 @@ async function headThere({ source, paper }) {
   try {
     return await source.checkpoint();
   } catch (fault) {
-    throw fault.word === "absent" && !paper ? new Fault("open", "notYetSigned") : fault;
+    throw fault.word === "absent" && !paper ? await unsignedIn(source) : fault;
   }
 }
 
@@ -278,8 +278,12 @@ async function inclusionOf({ checkpoint, source, index, paper }) {
   const { size } = await checkpoint();
   if (size > index) return source.inclusion(size);
   if (paper?.size > index) throw new Fault("bad", "logShorter", { then: paper.size, now: size });
-  if (await source.successor().catch(() => null)) throw new Fault("open", "neverSigned");
-  throw new Fault("open", "notYetSigned");
+  throw await unsignedIn(source);
+}
+
+async function unsignedIn(source) {
+  const ended = await source.successor().catch(() => null);
+  return ended ? new Fault("open", "neverSigned") : new Fault("open", "notYetSigned");
 }
 
 /** The key of a fingerprint and all it handed over to: each is disclosed in a tree that one before it signed. */

@@ -138,6 +138,29 @@ def test_a_notice_posted_while_the_key_was_lost_gets_its_sheets_once_a_new_log_g
     assert sheet_queries.incomplete(0) == []
 
 
+@pytest.mark.each_database
+def test_what_an_ended_log_never_signed_is_printed_all_the_same(story, client) -> None:
+    settings = story.app.extensions["settings"]
+    print_all(story)
+    log_keys.destroy(settings.keys, "QH", 1)
+    beyond = story.notice(story.post("D1", story.subjects(1), **facts(1))).log_index
+    assert client.get(f"/disclosures/QH/{beyond}.pdf").status_code == 409
+    succession.after_loss(settings.keys, settings.base_url)
+    settings.keys.chmod(0o755)  # others may read it: the new log is never signed
+    code = story.post("D1", story.subjects_again(1), **facts(1))
+    print_all(story)
+    assert not stored(code)
+    settings.keys.chmod(0o700)
+    succession.after_loss(settings.keys, settings.base_url)
+    assert print_all(story) == 1
+    index = story.notice(code).log_index
+    for address in (f"/notices/{code}.pdf", f"/disclosures/QH-2/{index}.pdf"):
+        text = read(client.get(address).data)
+        assert ("没有签过名" in text, "公钥指纹" in text) == (True, False)
+        assert f"/disclosures/QH-2/{index}" in text
+    assert "公钥指纹" in read(client.get(f"/disclosures/QH/{beyond}.pdf").data)
+
+
 def test_two_processes_at_once_and_somebody_else(story) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)
