@@ -98,7 +98,10 @@ def prepare(
 
 
 def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
-    """Enter the public number; the second, equal entry by somebody else draws: True. The clock goes on with many."""
+    """Enter the public number; the second, equal entry by somebody else draws: True. The clock goes on with many.
+
+    Until then, who made the first entry can put it right.
+    """
     permit(by, "lot.enter_number", lot.place_id, lot.path)
     require(lot.second_entered_by is None, rules.ALREADY_DRAWN)
     require(now >= lot.number_due_at, rules.NUMBER_EARLY, due=lot.number_due_at)
@@ -107,7 +110,7 @@ def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
     for one in alike:
         ref = Subject(one.subject_kind, one.subject_id)
         journal.write(by, "lot.enter_number", ref, now, lot=one.code, number=number)
-    if lot.first_entered_by is None:
+    if lot.first_entered_by is None or (lot.first_entered_by == by.id and lot.first_number != number):
         for one in alike:
             one.first_entered_by, one.first_number = by.id, number
         return False

@@ -50,7 +50,7 @@ NUMBER_EARLY = Refusal(
 NUMBER_DIFFERS = Refusal(
     "number_differs",
     N_("两个人录入的号码不一致，没有抽签。"),
-    N_("请两人对照约定的来源重新核对；第一人录入的是%(first)s。"),
+    N_("请两人对照约定的来源重新核对；第一人录入的是%(first)s，录错了的由本人重录。"),
     422,
 )
 SECOND_PERSON = Refusal(

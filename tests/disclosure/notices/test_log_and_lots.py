@@ -25,6 +25,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support.ballot import stamp
+from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
 
@@ -381,3 +382,14 @@ def test_of_many_lots_of_one_number_the_clock_draws_those_that_nobody_could_wait
     db.session.rollback()
     db.session.expire_all()
     assert all(one.drawn_at for one in made)
+
+
+def test_who_mistyped_the_first_entry_puts_it_right(story, lot, client):
+    story.do(lots.enter_number, "worker1", lot, "350")
+    refused("number_differs", story.do, lots.enter_number, "moderator", lot, "305")
+    client.post("/sign-in", data={"login": "worker1", "password": PASSWORD, "next": ""})
+    assert f'action="/lots/{lot.code}/number"' in client.get(f"/lots/{lot.code}").get_data(as_text=True)
+    assert client.post(f"/lots/{lot.code}/number", data={"number": "305"}).status_code == 303
+    db.session.rollback()
+    assert db.session.get_one(lots.Lot, lot.id).drawn_at is None
+    assert story.do(lots.enter_number, "moderator", lot, "305") is True
