@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from datetime import datetime
 from typing import IO, Any, NamedTuple
 
@@ -25,12 +26,15 @@ NOTHING = Told()
 
 def told(stream: IO[bytes]) -> Told:
     """What the photo in `stream` says; nothing for what is no photo. The stream is left where it began."""
+    found = NOTHING
     try:
         with opening.opened(stream) as opened:
             exif = opened.getexif()
-            return Told(_taken(exif.get_ifd(_EXIF)), _spot(exif.get_ifd(_GPS)))
-    except Exception:  # whatever a camera, or somebody, wrote there: then it says nothing
-        return NOTHING
+            with suppress(Exception):  # a clock that was never set
+                found = Told(_taken(exif.get_ifd(_EXIF)))
+            return found._replace(spot=_spot(exif.get_ifd(_GPS)))
+    except Exception:  # whatever a camera, or somebody, wrote there: then it says no more
+        return found
     finally:
         stream.seek(0)
 
@@ -47,12 +51,13 @@ def _taken(said: Any) -> datetime | None:
 
 
 def _spot(said: Any) -> tuple[int, int] | None:
+    """A phone without a fix, or told to keep it to itself, writes noughts."""
     if not {1, 2, 3, 4} <= set(said):
         return None
     north, east = _degrees(said[2]), _degrees(said[4])
     lat = -north if str(said[1]).startswith("S") else north
     lon = -east if str(said[3]).startswith("W") else east
-    return (lon, lat) if abs(lat) <= 90 * MICRO and abs(lon) <= 180 * MICRO else None
+    return (lon, lat) if (lon or lat) and abs(lat) <= 90 * MICRO and abs(lon) <= 180 * MICRO else None
 
 
 def _degrees(parts: Any) -> int:

@@ -1,0 +1,26 @@
+"""When and where a photo was taken: a camera may know the one without the other."""
+
+from io import BytesIO
+
+import pytest
+from PIL import Image
+from PIL.TiffImagePlugin import IFDRational
+
+from makers.pictures import picture
+from micro_projects.community.files import exif
+
+
+@pytest.mark.parametrize("nothing", [IFDRational(0, 0), IFDRational(0, 1)])
+def test_a_photo_without_a_fix_says_when_and_not_where(nothing):
+    said = Image.Exif()
+    said.get_ifd(0x8769)[0x9003] = "2026:04:03 14:02:11"
+    said.get_ifd(0x8825).update({1: "N", 2: (nothing,) * 3, 3: "E", 4: (nothing,) * 3})
+    told = exif.told(BytesIO(picture(exif=said)))
+    assert (str(told.taken_at), told.spot) == ("2026-04-03 14:02:11+08:00", None)
+
+
+def test_a_photo_whose_clock_was_not_set_says_where():
+    said = Image.Exif()
+    said.get_ifd(0x8769)[0x9003] = "0000:00:00 00:00:00"
+    said.get_ifd(0x8825).update({1: "N", 2: (22.0, 33.0, 0.0), 3: "E", 4: (114.0, 6.0, 0.0)})
+    assert exif.told(BytesIO(picture(exif=said))) == (None, (114_100_000, 22_550_000))
