@@ -15,7 +15,7 @@ from threading import BoundedSemaphore
 from typing import IO, Any
 from zipfile import BadZipFile, ZipFile
 
-from PIL import Image, ImageOps
+from PIL import ExifTags, Image, ImageOps
 
 from micro_projects.community.files import opening, rules, storage
 from micro_projects.community.files.models import DOCUMENT, PHOTO, WORKBOOK, File
@@ -148,7 +148,7 @@ def _redrawn(body: bytes) -> tuple[dict[str, bytes], tuple[int, int]]:
             require(width * height <= rules.MOST_PIXELS[kind or ""], rules.TOO_MANY_PIXELS)
             largest = rules.WIDTHS[-1]
             opened.draft("RGB", (largest, largest))  # a JPEG is decoded no larger than needed
-            picture = _on_white(ImageOps.exif_transpose(opened))
+            picture = _on_white(_upright(opened))
         sizes = {w: rules.shown_size(*picture.size, w) for w in rules.WIDTHS}
         return {str(w): _encoded(picture, size) for w, size in sizes.items()}, sizes[largest]
     except Refused:
@@ -157,7 +157,18 @@ def _redrawn(body: bytes) -> tuple[dict[str, bytes], tuple[int, int]]:
         raise Refused(rules.NOT_A_PHOTO) from broken
 
 
+def _upright(picture: Image.Image) -> Image.Image:
+    """Of all that a camera wrote only the way up is looked at: the library would write the rest anew, or fail to."""
+    said = picture.getexif()
+    for tag in set(said) - {ExifTags.Base.Orientation}:
+        del said[tag]
+    ImageOps.exif_transpose(picture, in_place=True)
+    return picture
+
+
 def _on_white(picture: Image.Image) -> Image.Image:
+    if picture.mode == "I;16":  # a scanner's grey, which would be cut off at 255: all white
+        picture = picture.point(lambda shade: shade / 256).convert("L")
     if picture.mode in ("RGBA", "LA", "PA") or "transparency" in picture.info:
         seen = picture.convert("RGBA")
         white = Image.new("RGB", seen.size, "white")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import struct
 import zlib
 from io import BytesIO
 from pathlib import Path
@@ -179,3 +180,18 @@ def test_a_field_for_documents_takes_no_iphones_photo_either():
     body = (Path(__file__).parent / "phone.heic").read_bytes()
     assert refused(body, prepare_document) == "not_a_document"
     assert prepare_photo(BytesIO(body)).media == "image/jpeg"
+
+
+def test_a_scan_in_sixteen_bits_of_grey_keeps_its_shades():
+    made = BytesIO()
+    Image.new("I;16", (40, 40), 0x4000).save(made, "PNG")
+    with Image.open(storage.part(prepare(BytesIO(made.getvalue())).token, "480")) as shown:
+        assert shown.getpixel((20, 20)) == pytest.approx((64, 64, 64), abs=2)
+
+
+def test_a_photo_is_turned_upright_whatever_else_its_camera_wrote():
+    turned = struct.pack("<HHII", 0x0112, 3, 1, 6)
+    resolution_in_words = struct.pack("<HHI4s", 0x011A, 2, 4, b"n/a\0")
+    said = b"Exif\0\0II*\0" + struct.pack("<IH", 8, 2) + turned + resolution_in_words + bytes(4)
+    kept = prepare(BytesIO(picture(size=(300, 200), exif=said, dpi=(72, 72))))
+    assert (kept.width, kept.height) == (200, 300)
