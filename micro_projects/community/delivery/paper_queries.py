@@ -88,7 +88,8 @@ def printed(announcement: Announcement, at: datetime) -> list[OnPaper]:
     return _at_their_doors(
         select(RollEntry)
         .join(Dispatch, Dispatch.person_id == RollEntry.person_id)
-        .where(RollEntry.removed_at.is_(None), *_slips_of(announcement.key), Dispatch.at == at)
+        .where(RollEntry.place_id == announcement.place_id, RollEntry.removed_at.is_(None))
+        .where(*_slips_of(announcement.key), Dispatch.at == at)
     )
 
 

@@ -14,6 +14,7 @@ from micro_projects.community.delivery import adapters, sending
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
@@ -105,3 +106,18 @@ def test_only_who_keeps_the_roll_prints(client, story):
     for wrong in ({}, {"occasion": "x"}, {"occasion": "1-proposing-began", "again": "yesterday"}):
         answer = client.post(AT, data=wrong)
         assert (answer.status_code, "现在要印哪些" in answer.text) == (409, True)
+
+
+def test_a_file_printed_again_has_no_door_of_another_community(client, story):
+    sent(story)
+    client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
+    pressed(client)
+    with act() as at:
+        moves = db.session.query(RollEntry).filter_by(household="9-901").first()
+        moves.removed_at, moves.removed_reason = at, "moved"
+        db.session.flush()
+        people.enrol(places.place("FT-XM").id, None, moves.person_id, "77-707", at)
+    said = words(
+        pressed(client, again=db.session.query(Dispatch).filter_by(channel="paper")[0].at.isoformat())
+    )
+    assert ("9-901" in said, "77-707" in said) == (True, False)
