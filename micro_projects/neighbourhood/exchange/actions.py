@@ -78,6 +78,8 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
     partner.signed_at = now
     partner.due_at = datetime.combine(partner.until_on, time(), ZONE)
     db.session.flush()
+    for earlier in queries.ended_before(partner):
+        _hand_on(earlier)
     letters.about_partner([partner.drafted_by], letters.SIGNED, partner, now)
     place = db.session.get_one(Place, partner.place_id)
     words = say(

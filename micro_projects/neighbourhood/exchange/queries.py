@@ -85,9 +85,15 @@ def renewal_of(partner: Partner) -> Partner | None:
         Partner.name == partner.name,
         Partner.state == "in_force",
         Partner.from_on <= _over_on(partner) + timedelta(days=1),
-        Partner.until_on > partner.until_on,
+        Partner.until_on > _over_on(partner),
     )
     return db.session.scalar(query.order_by(Partner.from_on, Partner.id).limit(1))
+
+
+def ended_before(partner: Partner) -> list[Partner]:
+    """The same partner's agreements that are over, and that this one goes on from."""
+    query = _of_person(partner.person_id, partner.place_id).where(Partner.ended_at.is_not(None))
+    return [one for one in db.session.scalars(query.order_by(Partner.id)) if _goes_on(one, partner)]
 
 
 class Offered(NamedTuple):
