@@ -38,8 +38,10 @@ _PLANES = 0x30000
 """Code points that are looked at: no packaged font reaches beyond the first three planes."""
 _PAGES = re.compile(rb"/Type/Pages/Count (\d+)")
 _LINE_ENDS = re.compile("\r\n|[\r\u2028\u2029]")
-_MIXED = re.compile(r"(?<=\d)(?=[\u2150-\u215f])")
-"""Between a whole number and a fraction that is spelled out: 1⅓ is not 11/3."""
+_MIXED = re.compile(r"(?<=[\d\u2150-\u215e])(?=[\u2150-\u215f\u2189])|(?<=[\u2150-\u215e\u2189])(?=\d)")
+"""Between a number and a fraction that is spelled out: 1⅓ is not 11/3."""
+_OFF_THE_LINE = re.compile(r"(?:([¹²³\u2070-\u207f]+)|(?<=\d)[\u2080-\u208e]+)(?=(\d)?)")
+"""A power, or an index of a number: 10⁵ is not 105."""
 
 
 def typeset(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
@@ -115,10 +117,18 @@ def _clean(data: Any) -> Any:
 
 def printable(text: str) -> str:
     """`text` as it can be printed: what has no shape (controls, direction marks) is left out, what the fonts lack
-    is spelled in plainer characters (⅔ as 2/3) or replaced by `SUBSTITUTE`, and words too long for a line may break.
+    is spelled in plainer characters (⅔ as 2/3, 10⁵ as 10^5) or replaced by `SUBSTITUTE`, and words too long for a
+    line may break.
     """
     lines = _MIXED.sub(" ", _LINE_ENDS.sub("\n", text).replace("\t", " "))
+    lines = _OFF_THE_LINE.sub(_on_the_line, lines)
     return _NO_BREAK.sub(lambda word: word.group() + _BREAK, "".join(map(_shape, lines)))
+
+
+def _on_the_line(found: re.Match[str]) -> str:
+    if all(map(_has, found[0])):
+        return found[0]
+    return ("^" if found[1] else "_") + unicodedata.normalize("NFKC", found[0]) + (" " if found[2] else "")
 
 
 @cache
