@@ -23,6 +23,16 @@ _JOINER = "\u200d"
 _SELECTORS = re.compile("[\ufe00-\ufe0f\U000e0100-\U000e01ef]")
 _ORDINARY = re.compile("[ -~\u4e00-\u9fff\u3001\u3002\uff08\uff09\uff0c\uff1a\uff1b]*")
 _BREAKS = re.compile("\r\n|[\r\x0b\x0c\x85\u2028\u2029]")
+_LIKE_DIGITS = "¹²³¼-¾\u2070\u2074-\u2079\u2080-\u2089\u2150-\u215f\u2189①-⒛⓪㉑-㉟㊱-㊿"
+_BESIDE_DIGITS = re.compile(
+    rf"((?<=[\d.{_LIKE_DIGITS}])[{_LIKE_DIGITS}]|[{_LIKE_DIGITS}](?=[\d{_LIKE_DIGITS}]))"
+)
+
+
+def narrowed(typed: str) -> str:
+    """Wide signs as plain ones (NFKC). A power, fraction or circled number beside a digit stays: 10² is not 102."""
+    parts = _BESIDE_DIGITS.split(typed)
+    return "".join(part if place % 2 else normalize("NFKC", part) for place, part in enumerate(parts))
 
 
 def line(typed: str) -> str:

@@ -10,7 +10,6 @@ from collections.abc import Callable, Mapping
 from datetime import date, datetime
 from functools import partial
 from typing import Any
-from unicodedata import normalize
 
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
@@ -83,7 +82,7 @@ def compact(value: Value) -> str:
         return str(int(value))
     if isinstance(value, str) and value.isascii():
         return "".join(value.split())
-    return "".join(normalize("NFKC", str(value)).translate(_DASHES).split())
+    return "".join(text.narrowed(str(value)).translate(_DASHES).split())
 
 
 def is_like_date(typed: str) -> bool:
@@ -154,7 +153,7 @@ def _day(value: Value, _: Written) -> date:
         return value.date()
     if isinstance(value, date):
         return value
-    typed = normalize("NFKC", str(value)).strip().lstrip(_APOSTROPHES)
+    typed = text.narrowed(str(value)).strip().lstrip(_APOSTROPHES)
     match = _DATE.fullmatch(compact(value) if isinstance(value, int | float) else typed)
     if match:
         if match[3] and _FURTHER_DAY.match(typed, match.end(3)):

@@ -7,7 +7,6 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from functools import cache, lru_cache
 from typing import Any
-from unicodedata import normalize
 
 from babel import Locale
 from babel.support import NullTranslations, Translations
@@ -125,7 +124,7 @@ def _line(value: Any) -> Any:
 
 def narrow(value: Any) -> Any:
     """A filter for what is written in ASCII, as codes and numbers are: a Chinese keyboard may make it wide."""
-    return _line(normalize("NFKC", value) if isinstance(value, str) else value)
+    return _line(text.narrowed(value) if isinstance(value, str) else value)
 
 
 def capitals(value: Any) -> Any:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from typing import Any
-from unicodedata import normalize
 
 from werkzeug.routing import IntegerConverter, Map
+
+from micro_projects.kernel.text import narrowed
 
 LARGEST = 2**31 - 1
 """What the narrowest column of a number holds."""
@@ -20,7 +21,7 @@ def whole(typed: str) -> int | None:
 
 def as_typed(typed: str) -> int | None:
     """The same of what a person typed: also in the wide digits of a Chinese keyboard, or with spaces around it."""
-    return whole(normalize("NFKC", typed).strip())
+    return whole(narrowed(typed).strip())
 
 
 class _Number(IntegerConverter):

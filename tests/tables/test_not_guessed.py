@@ -184,3 +184,14 @@ def test_a_foot_may_begin_in_the_column_that_counts_the_rows():
 def test_a_price_is_read_with_the_same_feet(rows):
     found = read_prices(pasted("\n".join([rows, *FEET])))
     assert ([row.cells["item"] for row in found.rows], found.faults) == (["扶手"], [])
+
+
+@pytest.mark.parametrize("cell", ["10²", "10⁵", "1200①", "①200", "1½", "1.²", "¹²"])
+def test_a_power_or_a_footnote_is_no_further_digit(cell):
+    assert (why(kinds.AMOUNT, cell), why(kinds.WHOLE, cell)) == (kinds.NOT_AMOUNT, kinds.NOT_WHOLE)
+
+
+def test_a_circled_number_joins_no_door_and_no_day():
+    doors = [kinds.HOUSEHOLD.read(cell, kinds.Written("")) for cell in ("１２①", "①栋１０１")]
+    assert doors == ["12①", "1栋101"]
+    assert why(kinds.DAY, "2026-03-1②") == kinds.NOT_DAY

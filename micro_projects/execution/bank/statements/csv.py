@@ -20,6 +20,7 @@ from micro_projects.execution.bank.statements.rules import Line, Read, Statement
 from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.kernel.text import narrowed
 from micro_projects.tables import Note, kinds, read_workbook
 from micro_projects.tables.columns import plain
 from micro_projects.tables.reading import UNREAD
@@ -277,7 +278,7 @@ def _amount(cells: Mapping[str, str]) -> Money:
 
 
 def _sum(typed: str) -> Money:
-    plain = normalize("NFKC", typed).replace(" ", "")
+    plain = narrowed(typed).replace(" ", "")
     if plain in ("", "-", "--", "—"):
         return ZERO
     try:
