@@ -70,6 +70,8 @@ _LIKE_DATE = re.compile(
     re.IGNORECASE,
 )
 _SUM = re.compile(r"([0-9]{1,3}(?:,[0-9]{3})+|[0-9]{1,13})(?:\.([0-9]+))?")
+_TWO_NUMBERS = re.compile(r"\d(?:\s*[\r\n]\s*|\d{3}\s+|\s+(?!\d{3}(?!\d)))\d")
+"""Digits that stand apart otherwise than thousands do."""
 _CHINESE_GAP = re.compile(f"(?<=[{text.CJK}]) (?=[{text.CJK}])")
 _KNOWN_REMARK = re.compile(r"\s*[(（](?:户主|本人)[)）]\s*$")  # zh only
 _NAME = re.compile(r"[^\W\d_]([^\W\d_]|[ ·•.\-'’]){0,38}[^\W\d_]|[^\W\d_]")
@@ -179,6 +181,7 @@ def money(value: Value, heading: str = "") -> Money | None:
     typed = compact(value)
     if typed in ("-", "--"):
         return None
+    _require_one(value, NOT_AMOUNT)
     bare = typed.lstrip(_APOSTROPHES)
     below = bare.startswith(("-", "¥-")) or (bare.startswith("(") and bare.endswith(")"))
     scale = _scale(bare.strip("()"), heading)
@@ -193,6 +196,11 @@ def money(value: Value, heading: str = "") -> Money | None:
     if rest:
         raise Wrong(NOT_AMOUNT, typed)
     return Money(-fen if below else fen)
+
+
+def _require_one(value: Value, why: str) -> None:
+    if isinstance(value, str) and _TWO_NUMBERS.search(value):
+        raise Wrong(why, text.line(value))
 
 
 def _scale(typed: str, heading: str) -> int:
@@ -213,6 +221,7 @@ def _whole(value: Value, _: Written) -> int:
         raise Wrong(BECAME_DATE, _day_words(value) if isinstance(value, date) else typed)
     if EXPONENT.fullmatch(typed):
         raise Wrong(LOST, typed)
+    _require_one(value, NOT_WHOLE)
     match = _SUM.fullmatch(typed)
     if not match or (match[2] or "").strip("0") or isinstance(value, bool):
         raise Wrong(NOT_WHOLE, typed)

@@ -195,3 +195,13 @@ def test_a_circled_number_joins_no_door_and_no_day():
     doors = [kinds.HOUSEHOLD.read(cell, kinds.Written("")) for cell in ("１２①", "①栋１０１")]
     assert doors == ["12①", "1栋101"]
     assert why(kinds.DAY, "2026-03-1②") == kinds.NOT_DAY
+
+
+@pytest.mark.parametrize("cell", ["1200\n300", "200\n300", "1200 300", "12 5", "１２　５０"])
+def test_two_numbers_in_a_cell_are_not_one(cell):
+    assert (why(kinds.AMOUNT, cell), why(kinds.WHOLE, cell)) == (kinds.NOT_AMOUNT, kinds.NOT_WHOLE)
+
+
+@pytest.mark.parametrize("cell", ["1 200 300", "¥ 1 200 300.00\n", "1\u00a0200\u00a0300 元"])
+def test_thousands_may_stand_apart(cell):
+    assert kinds.money(cell) == Money.yuan(1_200_300)
