@@ -58,9 +58,16 @@ def _page(place: Place, **forms: Any) -> str:
         roles=rules.ROLES,
         extra=forms.get("extra", {}),
         sends=codes.open_channels(),
-        without=len(codes.officials(place.path, now())),
+        without=len(codes.own_officials(me(), place.path, now())),
+        helped=_helped(place, terms),
         **made,
     )
+
+
+def _helped(place: Place, terms: list[queries.RoleTerm]) -> set[str]:
+    """The tokens of those holders whom the reader may let into their account."""
+    people = codes.of_tokens([one.token for one in terms])
+    return {people[one] for one in codes.helped_by(me(), place.path, list(people), now())}
 
 
 @bp.post("/people/<place>/give")

@@ -15,10 +15,10 @@ from micro_projects.community.people.activation import rules
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.rules import ADDRESSES, LIFE
 from micro_projects.community.people.models import Account, Person, PersonSecret, RoleHolding, RollEntry
-from micro_projects.community.people.queries import in_force
-from micro_projects.community.people.rules import Ties
+from micro_projects.community.people.rules import Ties, may_help
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
 from micro_projects.web.show import ZONE
 
 
@@ -178,9 +178,7 @@ def _undelivered(now: datetime) -> ColumnElement[bool]:
 
 def _residents(now: datetime, *columns):  # type: ignore[no-untyped-def]
     """People on a roll without an account and without a role, whose slips come with their office."""
-    offices = select(RoleHolding.id).where(
-        RoleHolding.person_id == RollEntry.person_id, in_force(now.astimezone(ZONE).date())
-    )
+    offices = select(RoleHolding.id).where(RoleHolding.person_id == RollEntry.person_id, _not_over(now))
     # Account and slip hang on the entry: else PostgreSQL expects few without them, and begins with all people.
     account = select(Account.person_id).where(Account.person_id == RollEntry.person_id, ~without_account())
     return (
@@ -209,6 +207,28 @@ def ties(person_ids: Sequence[int], now: datetime) -> dict[int, Ties]:
         ):
             rolls[person_id] = path
     return {one: Ties(tuple(roles[one]), rolls.get(one)) for one in person_ids}
+
+
+def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:
+    """Whom of these people a worker or an administrator of the place of `path` may let into their account."""
+    if by.holds(frozenset({"admin"}), queries.above(path)[0]):
+        return set(person_ids)
+    return {one for one, theirs in ties(person_ids, now).items() if may_help(by, path, theirs)}
+
+
+def of_tokens(tokens: Sequence[str]) -> dict[int, str]:
+    """These tokens by their person."""
+    return {
+        row[0]: row[1]
+        for row in db.session.execute(select(Person.id, Person.token).where(Person.token.in_(tokens)))
+    }
+
+
+def own_officials(by: Actor, path: str, now: datetime) -> list[Waiting]:
+    """Those of `officials` whom `by` may help."""
+    every = officials(path, now)
+    helped = helped_by(by, path, [one.person_id for one in every], now)
+    return [one for one in every if one.person_id in helped]
 
 
 def without_account() -> ColumnElement[bool]:

@@ -37,7 +37,7 @@ def print_slips(place: str) -> Any:
     try:
         require(form.seen.data == str(codes.newest(where.id)), code_rules.SLIPS_AGAIN)
         if form.who.data == "office":
-            waiting = [one for one in codes.officials(where.path, now()) if not one.slip_until]
+            waiting = [one for one in codes.own_officials(me(), where.path, now()) if not one.slip_until]
         else:
             waiting = codes.residents(where.id, now(), code_rules.MOST)
         return printed(where, [one.person_id for one in waiting[: code_rules.MOST]])
@@ -62,7 +62,7 @@ def send_codes(place: str) -> Any:
         require(form.seen.data == str(codes.newest(where.id)), code_rules.SLIPS_AGAIN)
         if form.who.data == "office":
             with act() as at:
-                waiting = [one for one in codes.officials(where.path, at) if not one.slip_until]
+                waiting = [one for one in codes.own_officials(me(), where.path, at) if not one.slip_until]
                 reached = [one.person_id for one in waiting if not one.undelivered]
                 sent = message_actions.send(me(), where, reached, at, waited_for=False)
         else:
@@ -116,7 +116,7 @@ def printed(place: Place, person_ids: Sequence[int]) -> Response:
 
 def _page(place: Place, extra: Sequence[str] = ()) -> str:
     administers = may(me(), "people.give_role", place.id, place.path)
-    officials = codes.officials(place.path, now()) if administers else []
+    officials = codes.own_officials(me(), place.path, now()) if administers else []
     waiting = [one.person_id for one in officials if not (one.slip_until or one.undelivered)]
     return render_template(
         "community/people/activation/slips.html",

@@ -23,7 +23,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me
+from micro_projects.web.acting import act, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
@@ -100,6 +100,7 @@ def _entry_page(community: Place, code: str, **more: Any) -> str:
         listed=listed,
         who=search.listed(community.id, code),
         reached=codes.reached_by([listed.entry.person_id]),
+        helps=bool(codes.helped_by(me(), community.path, [listed.entry.person_id], now())),
         mending=mending,
         reasons=REASONS,
         **shown | more,

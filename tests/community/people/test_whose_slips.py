@@ -1,0 +1,61 @@
+"""Whose account somebody may open is asked alike by every page that offers it and every act that does it."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from makers import counter
+from makers.counter import NUMBER
+from makers.visits import Visits
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation import queries as codes
+
+pytestmark = pytest.mark.founded
+CHOSEN = "一句又长又好记的话可以吗"
+
+
+def entry_page(person: int) -> str:
+    return f"/c/FT-LH/roll/{queries.entry_of(person).code}"
+
+
+def next_week(visits: Visits) -> str:
+    return (visits.clock.now() + timedelta(days=7)).date().isoformat()
+
+
+def test_an_entry_offers_a_slip_to_who_may_print_it(visits: Visits) -> None:
+    at = entry_page(counter.person_of("resident05"))
+    assert "印一张开通单</button>" in visits.opens("worker1", at).html
+    counter.give(visits, "resident05", "mediator")
+    page = visits.opens("worker1", at)
+    assert "/slips/" not in page.html
+    assert "请找管理员办理" in page.text
+    assert "/slips/" in visits.opens("admin", at).html
+
+
+def test_a_term_to_come_keeps_nobody_else_from_their_slip(visits: Visits) -> None:
+    elected = counter.add(visits)
+    counter.give(visits, NUMBER, "mediator", from_on=next_week(visits))
+    other = "110105194912310038"
+    counter.add(visits, national_id=other, name="周一", phone="")
+    seen = codes.newest(queries.entry_of(elected).place_id)
+    answer = visits.browser("worker1").post("/people/FT-LH/slips", data={"who": "roll", "seen": seen})
+    assert answer.mimetype == "application/pdf"
+    counter.fresh()
+    assert codes.last_code(queries.person_with("national_id", other))
+    assert codes.last_code(elected) is None
+
+
+def test_an_administrator_of_one_community_is_offered_their_own_people_only(visits: Visits) -> None:
+    counter.give(visits, "worker9", "admin", "FT-XM")
+    lives_elsewhere = counter.add(visits)
+    counter.give(visits, NUMBER, "mediator", "FT-XM")
+    counter.give(visits, "110105194912310038", "counsel", "FT-XM", name="周一")
+    token = queries.persons([lives_elsewhere])[0].token
+    assert token not in visits.opens("worker9", "/people/FT-XM").html
+    assert token in visits.opens("admin", "/people/FT-XM").html
+    answer = visits.browser("worker9").post("/people/FT-XM/slips", data={"who": "office", "seen": 0})
+    assert answer.mimetype == "application/pdf"
+    counter.fresh()
+    assert codes.last_code(lives_elsewhere) is None
