@@ -14,6 +14,7 @@ from sqlalchemy import delete, select
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import office_queries, queries, rules
 from micro_projects.community.people.activation import ending
+from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.community.people.models import (
     Account,
     Person,
@@ -201,10 +202,7 @@ def open_account(
 def reset_password(by: Actor, place: Place, account: Account, new_hash: str, now: datetime) -> None:
     """A forgotten password, at the counter: a worker for a resident without a role, an administrator for anybody."""
     permit(by, "people.reset_password", place.id, place.path)
-    theirs = queries.actor(account.person_id, now)
-    assert theirs is not None
-    ties = rules.Ties(tuple(h.path for h in theirs.holdings), next((r.path for r in theirs.rolls), None))
-    require(rules.may_help(by, place.path, ties), rules.NOT_THEIR_ACCOUNT)
+    require(helped_by(by, place.path, [account.person_id], now), rules.NOT_THEIR_ACCOUNT)
     set_anew(by, place, account, new_hash, now)
 
 

@@ -59,3 +59,15 @@ def test_an_administrator_of_one_community_is_offered_their_own_people_only(visi
     assert answer.mimetype == "application/pdf"
     counter.fresh()
     assert codes.last_code(lives_elsewhere) is None
+
+
+def test_a_worker_chooses_no_first_password_for_who_is_in_office(visits: Visits) -> None:
+    at = entry_page(counter.add(visits))
+    counter.give(visits, NUMBER, "admin", "QH")
+    visits.sends("worker1", f"{at}/account", 403, login="xiulan", password=CHOSEN)
+    visits.sends("admin", f"{at}/account", login="xiulan", password=CHOSEN)
+
+
+def test_a_worker_sets_no_password_for_who_is_about_to_take_office(visits: Visits) -> None:
+    counter.give(visits, "resident05", "finance", from_on=next_week(visits))
+    visits.sends("worker1", f"{entry_page(counter.person_of('resident05'))}/password", 403, password=CHOSEN)

@@ -10,6 +10,7 @@ from sqlalchemy import update
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries, rules
 from micro_projects.community.people.activation import ending
+from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.community.people.roll import clues, comparing, renewal_actions, sealing
 from micro_projects.community.people.roll import rules as roll_rules
@@ -60,6 +61,7 @@ def open_resident_account(
     """An account for a resident on the roll, at the counter, with their document on the table."""
     permit(by, "people.open_resident_account", place.id, place.path)
     require(entry.place_id == place.id and entry.removed_at is None, rules.NO_ENTRY)
+    require(helped_by(by, place.path, [entry.person_id], now), rules.NOT_THEIR_ACCOUNT)
     require(db.session.get(Account, entry.person_id) is None, rules.HAS_ACCOUNT)
     require(not queries.login_taken(login), rules.LOGIN_TAKEN)
     account = Account(person_id=entry.person_id, login=rules.typed_login(login), password_hash=password_hash)
