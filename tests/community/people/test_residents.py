@@ -193,3 +193,8 @@ def test_who_moves_in_has_what_the_worker_typed(visits, typed, name, phone, lett
     assert (queries.secret(person, "name"), queries.secret(person, "phone")) == (name, phone)
     assert queries.names([person])[person] == "王**"
     assert db.session.query(Letter).filter_by(person_id=person).count() == letters
+
+
+def test_a_number_with_a_birthday_that_never_was_is_refused(visits) -> None:
+    typed = {"national_id": "110105194902300020", "name": "周一", "household": "3-101", "grid": ""}
+    assert "出生日期" in visits.sends("worker1", "/c/FT-LH/roll/new", 422, **typed)

@@ -6,7 +6,7 @@ from datetime import date
 
 from micro_projects.community.people.roll import rules
 from micro_projects.community.people.roll.clue_rules import PART, part_of
-from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 WHY_NUMBER = {
     "miscopied": N_("原来抄错了"),
@@ -28,6 +28,9 @@ ON_ANOTHER_ROLL = Refusal(
     N_("请联系%(place)s先移出，再在这里列入。"),
 )
 UNDER_AGE = Refusal("under_age", N_("未满 18 周岁，不能列入名册。"), N_("满 18 周岁以后再来登记。"), 422)
+NO_BIRTHDAY = Refusal(
+    "no_birthday", N_("身份证号码里的出生日期不存在。"), N_("请对照证件，核对第 7 到 14 位。"), 422
+)
 NUMBER_OF_ANOTHER = Refusal(
     "number_of_another",
     N_("这个证件号码登记在另一位居民名下，没有更正。"),
@@ -42,7 +45,10 @@ def known_of(national_id: str, today: date) -> tuple[str | None, str | None]:
     part = part_of(national_id)
     if len(part) != PART:
         return None, None
-    born = date(int(part[:4]), int(part[4:6]), int(part[6:8]))
+    try:
+        born = date(int(part[:4]), int(part[4:6]), int(part[6:8]))
+    except ValueError:
+        raise Refused(NO_BIRTHDAY) from None
     age = today.year - born.year - ((today.month, today.day) < (born.month, born.day))
     require(age >= rules.OF_AGE, UNDER_AGE)
     return rules.age_band(age), "male" if int(national_id[16]) % 2 else "female"
