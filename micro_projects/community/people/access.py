@@ -17,6 +17,7 @@ ACTS = {
     "people.own_data": SIGNED_IN,
     "people.forget_contacts": SIGNED_IN,
     "people.close_account": SIGNED_IN,
+    "people.close_account_for": role("admin"),
     "people.forget_person": THE_CLOCK,
     "people.decide_request": role("worker", "admin"),
     "people.lapse_request": THE_CLOCK,

@@ -152,6 +152,13 @@ class EndRole(Form):
     submit = SubmitField(_l("结束任期"))
 
 
+class CloseAccount(Form):
+    """Whose account is closed."""
+
+    login = StringField(_l("账号或证件号码"), [required(), at_most(80)])
+    submit = SubmitField(_l("注销账号"))
+
+
 class AddAccount(Form):
     """An account for a new person."""
 

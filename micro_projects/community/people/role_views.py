@@ -12,8 +12,9 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.forms import AddAccount, EndRole, GiveRole, ResetAccount
+from micro_projects.community.people.forms import AddAccount, CloseAccount, EndRole, GiveRole, ResetAccount
 from micro_projects.community.people.identity import Newcomer, person_for, recognised
+from micro_projects.community.people.own_data.actions import close_account_for
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, found, require
@@ -46,7 +47,7 @@ def place_roles(place: str) -> Any:
 
 
 def _page(place: Place, **forms: Any) -> str:
-    blank = {"giving": GiveRole, "ending": EndRole}
+    blank = {"giving": GiveRole, "ending": EndRole, "closing": CloseAccount}
     made = {name: forms.get(name) or form(None, prefix=name) for name, form in blank.items()}
     terms = queries.terms_in(place.id, now())
     made["ending"].holding.choices = _choices(terms)
@@ -113,6 +114,30 @@ def end_role(place: str) -> Any:
         lambda refused: _page(found_place, ending=form, extra={"ending": lines(refused)}),
         lambda _: _back(found_place),
     )
+
+
+@bp.post("/people/<place>/close")
+@allow("people.close_account_for")
+def close_account(place: str) -> Any:
+    """The account of somebody who died or left."""
+    found_place, form = _mine(place), CloseAccount(prefix="closing")
+    return handle_form(
+        form,
+        lambda at: close_account_for(me(), found_place, _known(form.login.data), at),
+        lambda refused: _page(found_place, closing=form, extra={"closing": lines(refused)}),
+        url_for("people.place_roles", place=found_place.code, closed=1),
+    )
+
+
+def _known(typed: str) -> int:
+    """The person of an account, or of an identity number."""
+    if (account := queries.account(typed)) is not None:
+        return account.person_id
+    try:
+        number = kinds.IDENTITY.read(typed, Written("", typed=True))
+    except Wrong as wrong:
+        raise Refused(rules.NO_ACCOUNT) from wrong
+    return found(queries.person_with("national_id", number), rules.NO_ACCOUNT)
 
 
 @bp.post("/people/<place>/accounts")

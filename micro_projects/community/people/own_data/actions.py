@@ -12,8 +12,10 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import FORMER_PHONE, Account, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.own_data import rules
+from micro_projects.community.people.own_data.queries import ever_at, is_gone
 from micro_projects.community.people.roll import clues
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
+from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -33,12 +35,30 @@ def close_account(by: Actor, now: datetime) -> None:
     """No password opens it any more, as before the first code; the place on the roll is the community's, and stays."""
     permit(by, "people.close_account", 0, "")
     require(not by.bound_by, rules.HOLDS_OFFICE)
-    account = db.session.get_one(Account, by.id)
-    account.password_hash, account.epoch = "", account.epoch + 1
-    _forget(by.id, rules.CONTACTS)
-    forget_two_step(by.id)
-    ending.end_codes([by.id], now)
+    _close(by.id, now)
     journal.write(by, "people.close_account", None, now)
+
+
+def close_account_for(by: Actor, place: Place, person_id: int, now: datetime) -> None:
+    """The same for somebody who died or left, by an administrator of all places where they lived or held a role."""
+    permit(by, "people.close_account_for", place.id, place.path)
+    require(all(by.holds(frozenset({"admin"}), path) for path in ever_at(person_id)), rules.NOT_OF_HERE)
+    require(is_gone(person_id, now), rules.STILL_HERE)
+    let_go(by, place, person_id, now)
+
+
+def let_go(by: Actor, place: Place, person_id: int, now: datetime) -> None:
+    """What `close_account_for` does; taking the dead off the roll does it too."""
+    _close(person_id, now)
+    journal.write(by, "people.close_account_for", None, now, on_behalf_of=person_id, place=place.id)
+
+
+def _close(person_id: int, now: datetime) -> None:
+    if (account := db.session.get(Account, person_id)) is not None:
+        account.password_hash, account.epoch = "", account.epoch + 1
+    _forget(person_id, rules.CONTACTS)
+    forget_two_step(person_id)
+    ending.end_codes([person_id], now)
 
 
 def forget_person(by: Actor, person_id: int, now: datetime) -> None:

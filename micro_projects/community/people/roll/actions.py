@@ -12,8 +12,11 @@ from micro_projects.community.people import queries, rules
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.community.people.own_data.actions import let_go
+from micro_projects.community.people.own_data.queries import is_gone
 from micro_projects.community.people.roll import clues, comparing, renewal_actions, sealing
 from micro_projects.community.people.roll import rules as roll_rules
+from micro_projects.community.people.roll.resident_rules import DIED
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -42,7 +45,7 @@ def enrol_all(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime)
 
 
 def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now: datetime) -> None:
-    """Take somebody off the roll, with a reason; the row stays."""
+    """Take somebody off the roll, with a reason; the row stays. Of the dead who hold no office the account closes."""
     permit(by, "people.remove_from_roll", place.id, place.path)
     changed = db.session.execute(
         update(RollEntry)
@@ -53,6 +56,8 @@ def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now
     require(changed, rules.REMOVED_ALREADY)
     clues.forget([entry.id])
     journal.write(by, "people.remove_from_roll", None, now, entry=entry.id, place=place.id)
+    if DIED.fullmatch(reason) and is_gone(entry.person_id, now):
+        let_go(by, place, entry.person_id, now)
 
 
 def open_resident_account(

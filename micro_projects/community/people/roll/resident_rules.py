@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import date
 
 from micro_projects.community.people.roll import rules
@@ -16,6 +17,11 @@ WHY_NUMBER = {
 """Why an identity number is corrected; the journal keeps the code."""
 REASONS = (N_("迁出本社区"), N_("去世"), N_("重复登记"))
 """What is usually written when somebody leaves the roll."""
+DIED = re.compile(
+    r"(本人)?(已经?|因病)?(去世|死亡|过世|逝世|病故|身故)了?。?|已故|(died|dead|deceased)\.?",  # zh only
+    re.IGNORECASE,
+)
+"""A whole reason that says so; a longer one may be about somebody else."""
 
 HERE_ALREADY = Refusal(
     "on_this_roll",

@@ -144,6 +144,7 @@ WORDS = talking_acts.WORDS | {
     "proposal.correct": N_("初审以前改正提案的文字"),
     "proposal.remove_photo": N_("去掉提案的照片"),
     "people.close_account": N_("注销自己的账号"),
+    "people.close_account_for": N_("注销去世或离开的人的账号"),
     "people.forget_contacts": N_("删除自己的联系方式"),
     "people.forget_person": N_("销毁离开多年的人的个人信息"),
     "people.activate": N_("凭开通单开通账号"),

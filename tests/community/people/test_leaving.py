@@ -1,0 +1,89 @@
+"""Who died or left is let go: somebody can close their account, and some years after their name is gone."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers import counter
+from makers.counter import NAME, NUMBER, PHONE
+from makers.visits import Visits
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation import actions as activating
+from micro_projects.demo.founding import Founded
+from micro_projects.web.acting import act
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+YEARS = 3 * 365
+
+
+def takes_off(visits: Visits, person: int, reason: str) -> None:
+    visits.sends("worker1", f"/c/FT-LH/roll/{queries.entry_of(person).code}/remove", reason=reason)
+    counter.fresh()
+
+
+def closes(visits: Visits, who: str, status: int = 303, by: str = "admin", place: str = "FT-LH") -> str:
+    said = visits.sends(by, f"/people/{place}/close", status, **{"closing-login": who})
+    counter.fresh()
+    return said
+
+
+def leaves_office(visits: Visits, login: str) -> int:
+    person, now = counter.person_of(login), visits.clock.now()
+    ending = {"ending-holding": queries.holdings(person, now)[0].id, "ending-on": now.date().isoformat()}
+    visits.sends("admin", "/people/FT-LH/end", **ending)
+    counter.fresh()
+    return person
+
+
+def is_in(visits: Visits, login: str) -> bool:
+    return visits.browser(login).get("/account").status_code == 200
+
+
+@pytest.mark.parametrize(("reason", "died"), [("去世", True), ("Died", True), ("配偶去世，搬走", False)])
+def test_the_account_of_who_died_is_closed_with_the_roll(visits: Visits, reason: str, died: bool) -> None:
+    person = counter.person_of("resident05")
+    assert is_in(visits, "resident05")
+    takes_off(visits, person, reason)
+    assert is_in(visits, "resident05") != died
+    visits.days(YEARS)
+    assert (queries.secret(person, "name") is None) == died
+
+
+def test_nothing_reaches_or_opens_for_who_died_without_an_account(visits: Visits, founded: Founded) -> None:
+    person = counter.add(visits)
+    with act() as now:
+        drawn = activating.draw([person])
+        activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
+    takes_off(visits, person, "已去世")
+    assert queries.secret(person, "phone") is None
+    assert "已经作废" in visits.sends("", "/activate", 409, code=drawn[person])
+
+
+def test_a_worker_closes_no_account_of_who_is_in_office(visits: Visits) -> None:
+    person = counter.person_of("resident05")
+    counter.give(visits, "resident05", "mediator")
+    assert "注销账号" in visits.sees("worker1", f"/c/FT-LH/roll/{queries.entry_of(person).code}")
+    takes_off(visits, person, "去世")
+    assert is_in(visits, "resident05")
+
+
+def test_an_administrator_closes_the_account_of_who_left(visits: Visits) -> None:
+    assert is_in(visits, "resident05")
+    for login in ("resident05", "worker2"):
+        assert "还在名册上，或者还有任职" in closes(visits, login, 409)
+    counter.remove(visits, counter.person_of("resident05"))
+    closes(visits, "resident05", 403, by="worker1")
+    closes(visits, "nobody", 422)
+    done = visits.presses("admin", "/people/FT-LH", "/close", **{"closing-login": "resident05"})
+    assert "账号已经注销" in done.text
+    assert not is_in(visits, "resident05")
+
+
+def test_who_left_is_found_by_their_number_and_by_their_own_administrator_only(visits: Visits) -> None:
+    person = counter.add(visits)
+    counter.remove(visits, person)
+    counter.give(visits, "worker9", "admin", "FT-XM")
+    closes(visits, NUMBER, 403, by="worker9", place="FT-XM")
+    assert queries.secret(person, "phone") == PHONE
+    closes(visits, NUMBER.lower())
+    assert (queries.secret(person, "phone"), queries.secret(person, "name")) == (None, NAME)
