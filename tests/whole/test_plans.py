@@ -15,6 +15,7 @@ from micro_projects.community.delivery import paper_queries as slips
 from micro_projects.community.delivery import queries as messages
 from micro_projects.community.people import joining_actions, office_queries
 from micro_projects.community.people.activation import queries as activation
+from micro_projects.community.people.own_data import queries as own_data
 from micro_projects.deliberation.viewpoints.arguments import queries as arguments
 from micro_projects.disclosure import desk_queries as desk
 from micro_projects.disclosure.log import queries as notices
@@ -48,6 +49,7 @@ ALL_OF_IT = re.compile(
 WORKER = Actor(1, "", (Holding("worker", 3, "QH/FT/FT-LH/"),), ())
 ASKED = {
     "letters to send on": lambda: list(delivery.letters(now())),
+    "staff to forget": lambda: db.session.scalars(own_data.select_forgotten_staff(now().date())).all(),
     "whether somebody has acted": lambda: joining_actions.has_acted(1),
     "who set a payer's password": lambda: office_queries.password_set_by_others(1, now()),
     "what became of a draft": lambda: proposals.submitted_from("draft", 1),

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from functools import partial
 
-from sqlalchemy import select
+from sqlalchemy import select, true
 
 from micro_projects import early
 from micro_projects.community.journal.waiting import NOW, TODAY, any_of
@@ -74,10 +74,12 @@ def lapse_request(due: Due, now: datetime) -> None:
 def forgotten(now: datetime) -> Iterator[Due]:
     """People whose secrets nobody needs any more."""
     left = now - data_rules.KEPT
-    query = data_queries.select_forgotten(left, left.astimezone(ZONE).date()).limit(AT_ONCE)
-    for person_id, since in db.session.execute(query):
+    day = left.astimezone(ZONE).date()
+    for person_id, since in db.session.execute(data_queries.select_forgotten(left, day).limit(AT_ONCE)):
         assert since is not None
         yield Due(str(person_id), since + data_rules.KEPT)
+    for person_id in db.session.scalars(data_queries.select_forgotten_staff(day).distinct().limit(AT_ONCE)):
+        yield Due(str(person_id), now)
 
 
 def forget(due: Due, now: datetime) -> None:
@@ -85,6 +87,8 @@ def forget(due: Due, now: datetime) -> None:
     data_actions.forget_person(CLOCK_ACTOR, int(due.key), now)
 
 
+_RESIDENTS = any_of(data_queries.select_forgotten(NOW - data_rules.KEPT, TODAY - data_rules.KEPT))
+_STAFF = any_of(data_queries.select_forgotten_staff(TODAY - data_rules.KEPT))
 JOBS = (
     Job(
         "roll.clues",
@@ -99,6 +103,6 @@ JOBS = (
         "people.forget",
         forgotten,
         forget,
-        among=any_of(data_queries.select_forgotten(NOW - data_rules.KEPT, TODAY - data_rules.KEPT)),
+        among=any_of(select(true()).where(_RESIDENTS | _STAFF)),
     ),
 )

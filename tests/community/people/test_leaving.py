@@ -87,3 +87,25 @@ def test_who_left_is_found_by_their_number_and_by_their_own_administrator_only(v
     assert queries.secret(person, "phone") == PHONE
     closes(visits, NUMBER.lower())
     assert (queries.secret(person, "phone"), queries.secret(person, "name")) == (None, NAME)
+
+
+def test_staff_who_were_on_no_roll_are_forgotten_three_years_after_their_last_term(visits: Visits) -> None:
+    closed, open_ = leaves_office(visits, "worker2"), leaves_office(visits, "worker3")
+    assert queries.entry_of(closed) is None
+    closes(visits, "worker2")
+    visits.days(YEARS - 1)
+    assert queries.secret(closed, "name")
+    visits.days(1)
+    assert queries.secret(closed, "name") is None
+    assert not queries.login_taken("worker2")
+    assert queries.secret(open_, "name")
+    assert queries.secret(counter.person_of("worker1"), "name")
+
+
+def test_who_is_on_a_roll_is_not_forgotten_for_a_term_long_over(visits: Visits) -> None:
+    person = counter.person_of("resident05")
+    counter.give(visits, "resident05", "mediator")
+    leaves_office(visits, "resident05")
+    visits.sends("resident05", "/account/data/close")
+    visits.days(YEARS + 1)
+    assert queries.secret(person, "name")

@@ -129,8 +129,8 @@ def test_where_somebody_lived_and_their_account_go_with_the_name(visits: Visits)
     assert queries.account(db.session.get_one(Account, person).login) is None  # nobody opens it again
 
 
-def test_who_was_never_on_a_roll_is_promised_no_erasure(visits: Visits) -> None:
-    assert "从没上过名册的人，姓名和账号不会自动销毁" in visits.sees("officer", "/account/data")
+def test_who_was_never_on_a_roll_is_told_from_when_the_years_count(visits: Visits) -> None:
+    assert "从没上过名册的人，从最后一段任职结束算起" in visits.sees("officer", "/account/data")
 
 
 def test_who_left_the_roll_is_not_told_that_they_can_still_vote(visits: Visits) -> None:

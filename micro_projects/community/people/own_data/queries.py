@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import Select, exists, or_, select, union
+from sqlalchemy import ColumnElement, Select, exists, or_, select, union
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.waiting import Day, Moment
@@ -36,6 +36,22 @@ def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:
         other.person_id == entry.person_id,
         or_(other.removed_at.is_(None), other.removed_at > entry.removed_at),
     )
+    return (
+        select(PersonKey.person_id, entry.removed_at)
+        .join(entry, entry.person_id == PersonKey.person_id)
+        .where(entry.removed_at <= left, ~later, *_not_needed(on))
+    )
+
+
+def select_forgotten_staff(on: Day) -> Select[int]:
+    """The same of who never stood on a roll: their last term ended by a day."""
+    term = aliased(RoleHolding)
+    listed = exists().where(RollEntry.person_id == PersonKey.person_id)
+    ended = select(PersonKey.person_id).join(term, term.person_id == PersonKey.person_id)
+    return ended.where(term.until_on <= on, ~listed, *_not_needed(on))
+
+
+def _not_needed(on: Day) -> tuple[ColumnElement[bool], ...]:
     office = exists().where(
         RoleHolding.person_id == PersonKey.person_id,
         or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > on),
@@ -43,8 +59,4 @@ def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:
     account = exists().where(
         Account.person_id == PersonKey.person_id, Account.closed_at.is_(None), Account.password_hash != ""
     )
-    return (
-        select(PersonKey.person_id, entry.removed_at)
-        .join(entry, entry.person_id == PersonKey.person_id)
-        .where(entry.removed_at <= left, PersonKey.destroyed_at.is_(None), ~later, ~office, ~account)
-    )
+    return PersonKey.destroyed_at.is_(None), ~office, ~account
