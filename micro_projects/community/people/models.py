@@ -89,6 +89,12 @@ class RoleHolding(Base):
     __tablename__ = "role_holding"
     __table_args__ = (
         Index("ix_role_holding_place_id_role", "place_id", "role"),
+        Index(
+            "ix_role_holding_until_on",
+            "until_on",
+            sqlite_where=text("until_on IS NOT NULL"),
+            postgresql_where=text("until_on IS NOT NULL"),
+        ),
         CheckConstraint("until_on IS NULL OR until_on >= from_on", name="term"),
     )
 

@@ -1,0 +1,38 @@
+"""Whom an earlier release erased is left as this one would leave them; nobody else loses anything."""
+
+from __future__ import annotations
+
+import pytest
+import sqlalchemy as sa
+
+from micro_projects import migrating
+from support.old_rows import AT, old_rows
+
+pytestmark = pytest.mark.each_database
+ERASED, MOVED, DEAD = PEOPLE = 1, 2, 3
+
+
+def test_the_erased_lose_door_and_login(databases, database_kind) -> None:
+    engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
+    migrating.upgrade(engine, "0039")
+    with old_rows(engine) as rows:
+        rows.put("place", id=1, level="community", path="QH/")
+        for one in PEOPLE:
+            rows.put("person", id=one, token=str(one))
+            rows.put("person_key", person_id=one, destroyed_at=AT if one == ERASED else None)
+            rows.put("account", person_id=one, login=f"1380000000{one}")
+            left = {"removed_at": AT, "removed_reason": "搬走" if one in (ERASED, MOVED) else "去世"}
+            rows.put(
+                "roll_entry", id=one, code=str(one), person_id=one, household="3-101", sex="male", **left
+            )
+    migrating.upgrade(engine)
+    with engine.connect() as connection:
+
+        def whose(table: str, condition: str) -> list[int]:
+            return list(connection.scalars(sa.text(f"SELECT person_id FROM {table} WHERE {condition}")))
+
+        assert whose("roll_entry", "household = '' AND sex IS NULL") == [ERASED]
+        assert (
+            whose("account", "login NOT LIKE '138%'") == whose("account", "closed_at IS NOT NULL") == [ERASED]
+        )
+        assert whose("account", "password_hash = ''") == []
