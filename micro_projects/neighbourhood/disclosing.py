@@ -28,6 +28,7 @@ CLOSED = {
     "joined": N_("%(matter)s和%(other)s是同一件事，并在一起办理。"),
     "built": N_("%(matter)s要花钱，提成的提案%(proposal)s由居民选上，已经立项。"),
 }
+ORDERED = N_("%(matter)s等不到投票，街道已经按应急立项，编号%(proposal)s。")
 COSTLY = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前谁都可以把它提成提案。")
 COSTLY_WHILE = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前，只要在征集提案期间，谁都可以把它提成提案。")
 PROPOSED = N_("%(matter)s提成了提案，由居民商议和投票决定办不办。")
@@ -87,9 +88,9 @@ def resumed(matter: Matter, now: datetime) -> None:
     _disclose("matter.resumed", matter, words, now, until=_until(matter))
 
 
-def built(matter: Matter, proposal: str, now: datetime) -> None:
+def built(matter: Matter, proposal: str, now: datetime, *, urgent: bool = False) -> None:
     """It is a project now."""
-    words = say(CLOSED["built"], matter=matter.code, proposal=proposal)
+    words = say(ORDERED if urgent else CLOSED["built"], matter=matter.code, proposal=proposal)
     _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=None, became=proposal)
 
 

@@ -116,7 +116,7 @@ ACTS = {
     "propose": N_("提成提案"),
     "expire": N_("没有人提成提案，继续办理"),
     "resume": N_("提案没有办成，继续办理"),
-    "build": N_("居民选上了，已经立项"),
+    "build": N_("已经立项"),
 }
 """The turns of a matter's course."""
 

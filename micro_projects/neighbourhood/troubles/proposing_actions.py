@@ -11,11 +11,10 @@ from micro_projects.community.journal.actions import move
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import found, require
 from micro_projects.neighbourhood import disclosing, letters, queries
 from micro_projects.neighbourhood import rules as matter_rules
 from micro_projects.neighbourhood.actions import fit
@@ -31,10 +30,6 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT, LONGEST_TITLE, Text
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-
-ORDERED = N_("%(matter)s等不到投票，街道已经按应急立项，编号%(proposal)s。")
-YOURS_ORDERED = N_("您反映的“%(title)s”的问题等不到投票，街道已经按应急立项。")
 
 
 def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
@@ -139,15 +134,9 @@ def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
     """It is a project now: chosen by the residents, or ordered as urgent."""
     note(matter, "build", CLOCK_ACTOR, now, proposal.code)
     move(matter, MACHINE, "build", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
-    if proposal.state == "approved":
-        letters.to(queries.reporters(matter), letters.BUILT, matter, now)
-        disclosing.built(matter, proposal.code, now)
-        return
-    letters.to(queries.reporters(matter), YOURS_ORDERED, matter, now)
-    known = {"matter": matter.code, "kind": matter.kind, "held_by": matter.office, "state": matter.state}
-    facts = {**known, "joined_to": None, "became": proposal.code}
-    said = say(ORDERED, matter=matter.code, proposal=proposal.code)
-    disclose_about(matter, "matter.closed", said, at=now, facts=facts)
+    urgent = proposal.state != "approved"
+    letters.to(queries.reporters(matter), letters.ORDERED if urgent else letters.BUILT, matter, now)
+    disclosing.built(matter, proposal.code, now, urgent=urgent)
 
 
 def _go_on(matter: Matter, act: str, office: str, now: datetime) -> None:

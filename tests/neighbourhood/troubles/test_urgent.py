@@ -286,3 +286,5 @@ def test_nobody_is_told_that_residents_chose_it(here: Neighbourhood, client) -> 
     closed = next(one for one in notices.entries_of(matter.ref) if one.kind == "matter.closed")
     for told in (db.session.scalars(letters).all()[-1], closed.sentence):
         assert "按应急立项" in told
+    page = text(client.get(f"/matters/{matter.code}"))
+    assert ("已经立项" in page, "居民选上" in page) == (True, False)
