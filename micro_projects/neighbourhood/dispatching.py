@@ -61,8 +61,8 @@ def invite(matter: Matter, office: str, by: Actor, now: datetime) -> bool:
 
 
 def _days(matter: Matter) -> int:
-    """Working days until the answer: by the duty list where a line of it fits, else by the rule pack."""
-    duty = lists.line(matter.line_id) if matter.kind != "signal" else None
+    """Working days until the answer: by the duty list where a line fits and nothing is dangerous, else by rule."""
+    duty = lists.line(matter.line_id) if matter.topic != "danger" else None
     if duty is not None and duty.days is not None:
         return duty.days
     pack = pack_of(matter)

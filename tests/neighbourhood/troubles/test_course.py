@@ -92,6 +92,15 @@ def test_who_has_it_sorts_what_no_word_fits(here: Neighbourhood) -> None:
     assert here.read(matter).office == "district"
 
 
+def test_what_is_dangerous_keeps_its_one_day_when_it_is_sorted(here: Neighbourhood) -> None:
+    matter = here.trouble("灯杆要倒了", duty="danger")
+    due = matter.due_at
+    with act() as now:
+        joint_actions.sort(here.as_("worker1"), matter, "FT-D1", now)
+    matter = here.read(matter)
+    assert (matter.office, matter.due_at) == ("officer", due)
+
+
 def test_two_levels_handle_it_together(here: Neighbourhood) -> None:
     matter = here.trouble("井盖没了")
     assert acts(matter) == ["report", "invite"]
