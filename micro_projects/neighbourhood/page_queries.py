@@ -13,7 +13,7 @@ from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.models import Matter, MatterTurn
-from micro_projects.neighbourhood.queries import OPEN, unseen
+from micro_projects.neighbourhood.queries import OPEN, stands, unseen
 from micro_projects.neighbourhood.rules import HOLDING
 from micro_projects.statements import another
 
@@ -28,7 +28,7 @@ PROJECTS = 20
 
 
 class Figures(NamedTuple):
-    """How many, of one kind; what was joined to another counts once."""
+    """How many, of one kind; what was joined to another counts once, what is hidden not at all."""
 
     kind: str
     reported: int
@@ -68,7 +68,7 @@ def figures(place_id: int) -> list[Figures]:
             n(unseen()),
         )
         .join(SubjectRow, SubjectRow.id == Matter.id)
-        .where(SubjectRow.place_id == place_id, Matter.joined_id.is_(None))
+        .where(SubjectRow.place_id == place_id, Matter.joined_id.is_(None), stands())
         .group_by(Matter.kind)
         .order_by(Matter.kind)
     )

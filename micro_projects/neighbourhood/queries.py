@@ -344,6 +344,16 @@ def unseen() -> ColumnElement[bool]:
     return Matter.id.in_(turns)  # asked once, for however many matters
 
 
+def stands() -> ColumnElement[bool]:
+    """That a matter's report is not hidden, or that a neighbour has the same trouble."""
+    hidden = select(MatterTurn.matter_id).where(
+        MatterTurn.id.in_(conduct.hidden_ids("matter")), MatterTurn.act == "report"
+    )
+    neighbour = another(Matter, "neighbour")
+    joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.id.not_in(hidden))
+    return Matter.id.not_in(hidden) | joined.correlate(Matter).exists()
+
+
 def to_look(offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
     """Matters with words from somebody without an account that nobody looked at: `offices` are (role, path)."""
     held = tuple(Holding(role, 0, path) for role, path in offices if role in ("worker", "moderator"))

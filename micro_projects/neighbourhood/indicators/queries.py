@@ -14,7 +14,6 @@ from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.periods.models import NoticeExtension
@@ -26,7 +25,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
 from micro_projects.neighbourhood.indicators.rules import Cell, Figures, enough
 from micro_projects.neighbourhood.lists.models import ServiceRating
-from micro_projects.neighbourhood.models import Matter, MatterTurn
+from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.queries import stands
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once
@@ -135,7 +135,7 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
     carried = select(later.id).where(later.carried_from_id == Proposal.id).correlate(Proposal).exists()
     done = Milestone.state.in_(("delivered", "inspected", "verified"))
     judged = and_(Evaluation.number == 1, Evaluation.solved.is_not(None))
-    reported = and_(_in_year(Matter.reported_at, years_), Matter.joined_id.is_(None), _stands())
+    reported = and_(_in_year(Matter.reported_at, years_), Matter.joined_id.is_(None), stands())
     rated = _newest_word(years_)
     voted = select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id)
     newest = voted.where(SubjectRow.cycle_id == Cycle.id, Round.state != "void").correlate(Cycle)
@@ -162,16 +162,6 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
         "solved": _of_project(Evaluation, judged, Evaluation.solved.is_(True)),
         "of_solved": _of_project(Evaluation, judged),
     }
-
-
-def _stands() -> ColumnElement[bool]:
-    """That a matter's report is not hidden, or that a neighbour has the same trouble."""
-    hidden = select(MatterTurn.matter_id).where(
-        MatterTurn.id.in_(conduct.hidden_ids("matter")), MatterTurn.act == "report"
-    )
-    neighbour = aliased(Matter)
-    joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.id.not_in(hidden))
-    return Matter.id.not_in(hidden) | joined.correlate(Matter).exists()
 
 
 def _asked(query: Select[Any]) -> ScalarSelect[Any]:

@@ -182,7 +182,9 @@ def test_who_holds_a_signal_sees_where_each_report_was_marked(here: Neighbourhoo
 def test_a_hidden_report_is_in_no_figure_unless_a_neighbour_has_the_same(here: Neighbourhood) -> None:
     def reported() -> int:
         db.session.rollback()
-        return indicators.of_year(2026)[0].figures.counts["of_matters_solved"]
+        counted = indicators.of_year(2026)[0].figures.counts["of_matters_solved"]
+        assert f"居民反映过 {counted} 件事" in Visits(here.app, here.clock).sees("", "/c/FT-LH/matters")
+        return counted
 
     here.begin().trouble()
     advert = here.trouble("低价装修，欢迎来店", "resident07")
