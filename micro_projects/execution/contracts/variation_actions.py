@@ -146,7 +146,9 @@ def _known(project: Project, variation: Variation) -> dict[str, object]:
 
 
 def _facts(variation: Variation) -> dict[str, object]:
+    milestone = _milestone_of(variation)
     return {
+        **({"milestone": milestone.number} if milestone else {}),
         "council": variation.council,
         "days": variation.days,
         "fen": variation.amount.fen,

@@ -124,3 +124,11 @@ def test_a_notice_posted_again_leaves_the_outcome_of_screening() -> None:
     row = rows(log, "proposals")[0]
     assert (row["screening"], row["stage"], row["version"]) == ("screened_in", "deliberating", "2")
     assert as_before(log, "proposals", "screening")[0] == "deliberating"
+
+
+@pytest.mark.parametrize(("named", "late"), [(1, ["3", "4"]), (2, ["10", "0"])])
+def test_a_variation_gives_its_days_to_the_milestone_that_it_names(named: int, late: list[str]) -> None:
+    log = signed().tell("project.variation", number=1, fen=0, days=7, scope=False, milestone=named)
+    log.tell("project.milestone", after=19, milestone=1, percent=50)
+    log.tell("project.milestone", after=4, milestone=2, percent=100)
+    assert [row["days_late"] for row in rows(log, "milestones")] == late

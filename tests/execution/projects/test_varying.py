@@ -10,6 +10,7 @@ import pytest
 from makers.pressing import published
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from micro_projects.disclosure.open_data import producing
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import rescope_actions
@@ -114,3 +115,16 @@ def test_an_amount_is_not_dropped_for_want_of_its_direction(works: Works, pages:
     one = queries.milestone(works.to_execution().project.id, 2)
     typed = {"milestone": one.id, "direction": "same", "amount": "500", "days": "5", "reason": "多装一张"}
     assert "追加还是核减" in pages.press("worker1", "/vary", 422, **typed)
+
+
+@pytest.mark.parametrize("yuan", [0, 100, -100])
+def test_the_log_says_which_milestone_got_more_days(works: Works, yuan: int) -> None:
+    project = building(works.registered()).project
+    with act() as now:
+        second = queries.milestones(queries.contract(project.id).id)[1]
+        variation_actions.propose_variation(
+            works.as_("worker1"), project, second, Money.yuan(yuan), 7, False, "下雨", now
+        )
+        variation_actions.confirm_variation(works.as_("officer"), project, now)
+    life = producing.dataset(works.founded.place(), 2026).lives[works.code]
+    assert [one.moved for one in life.contract.milestones] == [0, 7]

@@ -256,7 +256,10 @@ def _varied(life: Life, told: Disclosure) -> None:
         why = variation.seen.text if variation else ""
         change = Change(f"V{told.facts['number']}", told, why, fen, days, bool(scope))
         life.running.changes.append(change)
-        if len(left := _to_do(life, life.running)) == 1:  # of several the log does not say which
+        left = [
+            one for one in _to_do(life, life.running) if told.facts.get("milestone") in (None, one.number)
+        ]
+        if len(left) == 1:  # older entries do not say which of several
             left[0].moved += days
 
 
