@@ -53,6 +53,7 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
     permit(by, "forum.feedback", forum.place_id, forum.path)
     who = rules.RESPONSIBLE[forum.responsible]
     require(by.holds(frozenset({forum.responsible}), forum.path), refusals.NOT_RESPONSIBLE, who=_named(who))
+    rules.FORUM.target(forum.state, "answer")
     points = queries.points(forum.id)
     for point in points:
         outcome, why = answers.get(point.number, ("", ""))

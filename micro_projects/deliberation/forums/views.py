@@ -101,6 +101,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
     listed = bool(who and who.roll_entry(place.id) is not None)
     inside = [p for p in rows if p.row.state == "taking_part"]
     signing = own.chosen in ("open", "affected") and own.state in ("called", "open")
+    signing = signing and len(inside) < own.places
     return render_template(
         "deliberation/forums/forum.html",
         forum=own,
@@ -115,7 +116,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
         came=sum(p.row.came_at is not None for p in rows),
         mine=mine,
         my_code=queries.my_code(own.lot_id, who.id) if own.lot_id and who and listed else None,
-        may_sign_up=signing and listed and mine is None and len(inside) < own.places,
+        may_sign_up=signing and listed and mine is None,
         at_counter=signing and bool(who and who.holds(frozenset({"worker"}), place.path)),
         runs=may(who, "forum.open", place.id, place.path),
         owes=own.state == "held" and bool(who and who.holds(frozenset({own.responsible}), place.path)),

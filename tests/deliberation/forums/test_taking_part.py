@@ -8,11 +8,12 @@ from typing import TYPE_CHECKING
 import pytest
 
 from makers.pressing import Person, unfolded
+from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
-from micro_projects.deliberation.forums import actions, queries
+from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart
@@ -129,3 +130,35 @@ def test_programs_unpack_a_participant_as_they_always_did(inside: Flask, founded
     Person(inside, "resident01").press(HERE, "报名")
     ((row, _public, _entry),) = queries.participants(queries.forum(CODE).id)
     assert row.state == "taking_part"
+
+
+def test_nobody_is_offered_a_place_that_is_not_there(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    call(founded, "affected")
+    with act() as now:
+        forum, worker = queries.forum(CODE), founded.actor("worker1", now)
+        people_ = [founded.actor(f"resident0{n}", now) for n in range(1, 8)]
+        rows = [part_actions.sign_up(one, forum, "住在楼上", now) for one in people_]
+        for row in rows[:6]:
+            part_actions.confirm(worker, forum, row, "take", now)
+    visits = Visits(inside, clock)
+    assert "核实，参加" not in visits.sees("worker1", RUN)
+    assert "名额已报满" in visits.sees("worker1", HERE)
+    visits.presses("resident01", HERE, "/reply")
+    assert "核实，参加" in visits.sees("worker1", RUN)
+    assert "还空1个" in visits.sees("worker1", HERE)
+
+
+def test_feedback_that_comes_second_is_told_so(inside: Flask, clock: ManualClock, founded: Founded) -> None:
+    call(founded, "open")
+    clock.forward(timedelta(days=10))
+    with act() as now:
+        forum, worker = queries.forum(CODE), founded.actor("worker1", now)
+        actions.open_forum(worker, forum, now)
+        feedback_actions.note(worker, forum, "先清三号楼。", "resident", "", now)
+        actions.hold(worker, forum, now)
+        feedback_actions.feedback(founded.actor("committee", now), forum, {1: ("not", "没有人手。")}, now)
+    typed = {"outcome-1": "taken_up", "why-1": "本月清完。"}
+    assert "反馈已经公开" in Visits(inside, clock).sends("committee", f"{HERE}/feedback", 409, **typed)
+    assert kinds().count("forum.feedback") == 1
