@@ -69,10 +69,16 @@ def words_changed(kind: str, said_id: int, now: datetime) -> None:
 def _hand_on(review: WordsReview, said: rules.Said, now: datetime) -> None:
     """To the next office, when nobody of this one may decide any more."""
     free = _deciders(review, said, now)
-    if not free.holders[review.office] - free.apart:
-        review.office = free.office(review.office)
-        db.session.flush()
-        letters.to_office(review, free, letters.REPORTED, now)
+    if review.office != rules.CHAIN[-1] and not free.holders[review.office] - free.apart:
+        _to_next(review, free, letters.REPORTED, now)
+
+
+def _to_next(review: WordsReview, free: queries.Deciders, letter: str, now: datetime) -> None:
+    """The next office that is free has it, and its days anew."""
+    review.office = free.office(review.office)
+    review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
+    db.session.flush()
+    letters.to_office(review, free, letter, now)
 
 
 def _open(words: Contribution, said: rules.Said, by: Actor, now: datetime) -> WordsReview:
@@ -181,10 +187,7 @@ def note_overdue(by: Actor, review: WordsReview, now: datetime) -> None:
     journal.write(by, "conduct.overdue", _ref(review), now, office=office, until=until.isoformat())
     if office != rules.CHAIN[-1]:
         free = _deciders(review, queries.said(review.kind, review.said_id), now)
-        review.office = free.office(office)
-        review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
-        db.session.flush()
-        letters.to_office(review, free, letters.OVERDUE, now)
+        _to_next(review, free, letters.OVERDUE, now)
     disclosing.overdue(review, office, until, now)
 
 

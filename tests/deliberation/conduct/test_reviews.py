@@ -375,3 +375,14 @@ def test_words_changed_to_speak_of_who_decides_go_to_the_next_office(story: Stor
     assert review.office == "affairs"
     assert told(story.as_("affairs").id, letters.REPORTED) == 1
     assert hidden(story, review, "affairs").state == "hidden"
+
+
+def test_an_office_that_takes_over_has_its_days_anew(story: Story) -> None:
+    words = said(story, story.deliberating())
+    review = reported(story, words, "moderator")
+    story.clock.move_to(review.due_at - timedelta(hours=1))
+    assert reported(story, words, "moderator2").office == "affairs"
+    story.clock.forward(timedelta(hours=2))
+    tick(story.app)
+    db.session.rollback()
+    assert disclosed("conduct.overdue") == []
