@@ -167,7 +167,7 @@ def read_hidden(by: Actor, review: WordsReview, reason: str, now: datetime) -> s
     permit(by, "conduct.read_hidden", review.place_id, review.path)
     require(review.state in rules.HIDING, WRONG_STATE)
     reason = _fit(reason)
-    require(_may_read(by, review, now), rules.NOT_YOURS)
+    require(may_read(by, review, now), rules.NOT_YOURS)
     db.session.add(HiddenReading(review_id=review.id, by_id=by.id, reason=reason, at=now))
     journal.write(by, "conduct.read_hidden", _ref(review), now)
     return queries.in_all(review, queries.said(review.kind, review.said_id)).text
@@ -209,7 +209,8 @@ def _deciders(review: WordsReview, said: rules.Said, now: datetime) -> queries.D
     return queries.deciders(review.path, said, (*queries.reporters(review.id), *before), now)
 
 
-def _may_read(by: Actor, review: WordsReview, now: datetime) -> bool:
+def may_read(by: Actor, review: WordsReview, now: datetime) -> bool:
+    """Whether hidden words are somebody's to look at: who decided or decides on them, an auditor during an audit."""
     if by.holds(frozenset({"auditor"}), review.path):
         return bool(calls("audit_covers", "place", by, review.path, now))
     decided = {row.by_id for row in queries.decisions(review.id).values()}

@@ -104,6 +104,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     handles = deciding or _decided(actor, decisions)
     said = queries.said(review.kind, review.said_id)
     shows(said.edition)
+    reads = review.state in rules.HIDING and may(actor, "conduct.read_hidden", review.place_id, review.path)
     withholds = was_hidden and may(actor, "redaction.request", review.place_id, review.path)
     return render_template(
         "deliberation/review.html",
@@ -121,7 +122,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
         deciding=deciding,
         author=author,
         may_appeal=author and review.state == "hidden" and at < review.due_at,
-        may_read=handles or (actor is not None and actor.holds(frozenset({"auditor"}), review.path)),
+        may_read=reads and actions.may_read(_sure(actor), review, at),
         hiding=review.state in rules.HIDING,
         words=words,
         late=review.due_at <= at,

@@ -235,3 +235,14 @@ def test_words_that_were_kept_are_not_offered_for_reporting(story: Story, client
     page = client.get(f"/words/{token}/report").text
     assert "处理决定已经作出" in page
     assert "提交举报" not in page
+
+
+def test_an_auditor_without_an_audit_is_not_offered_hidden_words(story: Story, client: Client) -> None:
+    token = said(story, story.deliberating())
+    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    with act() as now:
+        review_actions.report(story.as_("resident08"), words, "personal", "有电话", now)
+        review = db.session.scalars(sa.select(WordsReview)).one()
+        review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话。", now)
+    sign_in(client, "auditor")
+    assert "查看并记下" not in client.get(f"/words/reviews/{review.token}").text
