@@ -154,3 +154,16 @@ def test_d2_holds_the_card(story: Story) -> None:
     card = json.loads(parts["facts"])["proposals"][0]["card"]
     text = card["reasons_for"][0]["text"]["part"]
     assert parts[text].decode() == "老人要坐。"
+
+
+def test_what_the_convener_takes_uses_up_nobodys_own_arguments(story: Story) -> None:
+    p, author = story.deliberating(), story.as_("resident05")
+    with act() as now:
+        for n in range(rules.OWN_ARGUMENTS):
+            comment = comment_actions.comment(author, p, "against", f"评论{n}。", now)
+            argument_actions.pick(story.as_("moderator"), p, comment, "against", f"评论{n}。", now)
+    story.pass_days(1)
+    with act() as now:
+        for n in range(rules.OWN_ARGUMENTS):
+            argument_actions.write(author, p, "against", f"理由{n}", now)
+    refused("enough_said", lambda now: argument_actions.write(author, p, "against", "再来", now))

@@ -69,7 +69,7 @@ def _add(
     there = argument_queries.words(proposal.id)
     require(words not in [text for _, text in there], rules.SAID_ALREADY)
     if comment is None or comment.author_id == by.person_id:
-        written = sum(1 for other, _ in there if other == author)
+        written = argument_queries.written_by(proposal.id, author)
         require(written < rules.OWN_ARGUMENTS, rules.ENOUGH_SAID, most=rules.OWN_ARGUMENTS)
     if comment is None:
         pack = proposals.cycle_of(proposal).pack

@@ -135,6 +135,12 @@ def words(proposal_id: int) -> list[tuple[int, str]]:
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(Argument.number))]
 
 
+def written_by(proposal_id: int, person_id: int) -> int:
+    """How many arguments somebody put on a card; not what the convener took from their comments."""
+    own = (Argument.author_id == person_id) & (func.coalesce(Argument.picked_by, person_id) == person_id)
+    return db.session.scalar(select(func.count()).where(Argument.proposal_id == proposal_id, own)) or 0
+
+
 class Grouped(NamedTuple):
     """Which groups arguments are weighed by, and each roll entry's group."""
 
