@@ -8,8 +8,12 @@ import pytest
 from deliberation.viewpoints.conftest import SEEDS, Talk
 
 from makers.proposals import Story
+from micro_projects.deliberation.conduct import review_actions, review_queries
+from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.viewpoints import queries
+from micro_projects.extensions import db
 from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.web.acting import act
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
@@ -221,3 +225,16 @@ def test_a_comment_comes_on_the_card_once(story: Story, client: Client) -> None:
     sign_in(client, "moderator")
     late = client.post(pick, data={"side": "against", "text": "还挡路。"})
     assert (late.status_code, "这条评论已经列为理由" in late.text) == (409, True)
+
+
+def test_an_answer_to_a_hidden_statement_is_not_among_those_counted_as_given(
+    talk: Talk, client: Client
+) -> None:
+    talk.answer("resident01", s1="agree", s2="agree")
+    with act() as now:
+        words = db.session.get_one(Contribution, ("statement", queries.statement(talk.row.id, 2).id))
+        report = review_actions.report(talk.as_("resident08"), words, "advertising", "广告", now)
+        review = review_queries.by_id(report.review_id)
+        review_actions.decide(talk.as_("affairs"), review, True, "advertising", "是广告。", now)
+    sign_in(client, "resident01")
+    assert "已经答了 1 条，一共 7 条" in client.get(f"/conversations/{talk.code}").text
