@@ -15,7 +15,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.listing.models import ProposalNumber
@@ -82,6 +82,13 @@ def of_cycle(cycle_id: int, states: Sequence[str] = ()) -> Sequence[Proposal]:
     query = query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "proposal")
     query = query.where(Proposal.state.in_(states) if states else Proposal.submitted_at.is_not(None))
     return db.session.scalars(query.order_by(Proposal.number, Proposal.id)).all()
+
+
+def received(cycle_id: int) -> list[Proposal]:
+    """`of_cycle` without what the sub-district ordered as urgent: nobody proposed that."""
+    ordered = select(NoticeSubject.subject_id).join(Notice, Notice.id == NoticeSubject.notice_id)
+    ids = set(db.session.scalars(ordered.where(Notice.cycle_id == cycle_id, Notice.kind == "E8")))
+    return [one for one in of_cycle(cycle_id) if one.id not in ids]
 
 
 def urgent(place_id: int) -> Sequence[Proposal]:

@@ -13,6 +13,7 @@ from makers.troubles import Neighbourhood
 from micro_projects import doctor
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import handling
 from micro_projects.disclosure.objections.actions import Said, file_objection
 from micro_projects.disclosure.objections.models import Objection
@@ -276,6 +277,14 @@ def test_its_project_is_one_of_one_among_the_figures_before_the_council_met(
     ordered(here, client)
     here.pass_days(8)
     assert "approved,提案立了项,1,1" in text(client.get("/c/FT-LH/indicators.csv"))
+
+
+def test_it_is_not_among_the_proposals_received(here: Neighbourhood, client) -> None:
+    here.begin()
+    ordered(here, client)
+    here.pass_days(8)
+    (entry,) = db.session.scalars(select(LogEntry).where(LogEntry.kind == "notice.D1"))
+    assert "共收到0件提案" in text(client.get(f"/disclosures/QH/{entry.index}"))
 
 
 def test_nobody_is_told_that_residents_chose_it(here: Neighbourhood, client) -> None:
