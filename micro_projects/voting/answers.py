@@ -203,7 +203,8 @@ def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
         return {"now": _("上一轮作废，%(why)s", why=pages.waits_for_review(until))}
     if proposal.state != "not_funded":
         return {}
-    if any(entry.kind == rules.NOT_REPEATED for entry in entries_of(round_.ref)):
+    came_back = proposal.state_since >= round_.state_since
+    if came_back and any(entry.kind == rules.NOT_REPEATED for entry in entries_of(round_.ref)):
         return {"now": _("这一轮作废以后，资金池里已经没有钱办它，不再重新表决。")}
     return {"now": _("这一轮作废时，和它互斥的提案已经立项或者还可能经复议立项，所以它不参加重新表决。")}
 

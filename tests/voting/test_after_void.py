@@ -11,6 +11,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.checks import CHECKS
+from micro_projects.voting.groups import actions as groups
 from micro_projects.web.acting import act
 from support import voids
 from support.voting import Story
@@ -127,3 +128,19 @@ def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees)
     story.to(story.clock.now() + timedelta(days=30))
     page = sees("resident02", f"/proposals/{c}")
     assert (page.count("居民投票未入选"), page.count("没有重新表决，本周期不办")) == (1, 1)
+
+
+def test_what_its_group_keeps_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:
+    story.open_cycle(pool=100_000_00, caps=dict.fromkeys(("service", "goods", "works"), 90_000_00))
+    a, b, c = (one.code for one in story.advance({"花园凉亭": 85_000, "花园座椅": 3_000, "健身角": 15_000}))
+    with act() as now:
+        groups.make(story.actor("moderator"), story.cycle, "同一个花园", [a, b], now)
+    story.freeze()
+    notice = voids.adopted(story, [[a]] * 17)
+    voids.take_up_last(story, objection := voids.object_to(story, notice, c))
+    story.to(notice.gate_unconfirmed_at)
+    voids.approve(story, a)
+    voids.uphold(story, objection)
+    story.to(story.clock.now())
+    assert "没有钱办它" in sees("resident02", f"/proposals/{c}")
+    assert "和它互斥的提案已经立项" in sees("resident02", f"/proposals/{b}")
