@@ -41,6 +41,8 @@ ADOPT = N_("同意确认%(round)s按公布的规则计出的投票结果。")
 ADOPT_WITH = N_(
     "同意确认%(round)s按公布的规则计出的投票结果；票数少%(short)d张、多%(over)d张，已证明无论怎样都不改变入选项目。"
 )
+VOID = N_("%(round)s因程序问题作废：%(ground)s；30天内重新投票。")
+VOID_COUNCIL = N_("%(round)s因程序问题作废：%(ground)s；30天内重新表决。")
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
@@ -94,11 +96,7 @@ def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
                 round_.ref,
                 round_.code,
                 say(N_("作废%(round)s"), round=round_.code),
-                say(
-                    N_("%(round)s因程序问题作废：%(ground)s；30天内重新投票。"),
-                    round=round_.code,
-                    ground=ground,
-                ),
+                say(VOID_COUNCIL if round_.without_vote else VOID, round=round_.code, ground=ground),
             )
         )
     return found

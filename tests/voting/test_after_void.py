@@ -10,8 +10,10 @@ from micro_projects.execution.funds import queries as funds
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
+from micro_projects.voting import answers
 from micro_projects.voting.checks import CHECKS
 from micro_projects.voting.groups import actions as groups
+from micro_projects.voting.results import actions as results
 from micro_projects.web.acting import act
 from support import voids
 from support.voting import Story
@@ -144,3 +146,20 @@ def test_what_its_group_keeps_out_is_not_said_to_have_lacked_money(story: Story,
     story.to(story.clock.now())
     assert "没有钱办它" in sees("resident02", f"/proposals/{c}")
     assert "和它互斥的提案已经立项" in sees("resident02", f"/proposals/{b}")
+
+
+@pytest.mark.parametrize(("who", "again"), [("residents", "内重新投票"), ("council", "内重新表决")])
+def test_a_motion_to_void_and_the_log_promise_what_is_repeated(
+    story: Story, sees, who: str, again: str
+) -> None:
+    story.open_cycle(resolve_by=who)
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    assert again in sees("council01", FIRST)
+    with act() as now:
+        results.ask_void(story.actor("council01"), story.round, "list", "费用不符。", now)
+        [due] = answers.voids_due(story.round.place_id, now)
+        assert again in repr(due)
+        answers.void_decided(story.round.id, "carry", story.actor("moderator"), now)
+    story.to(story.clock.now())
+    assert again in sees("council01", "/log/QH/entries")

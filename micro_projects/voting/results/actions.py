@@ -46,6 +46,15 @@ VOIDED_IN_DOUBT = N_(
     "剩下的钱不够办其余提案中的任何一件，是否重新表决，另行公开。"
 )
 VOIDED_FOR_GOOD = N_("%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，没有提案回到待投票状态。")
+WITHOUT_VOTE = {
+    VOIDED: N_("%(round)s作废：%(ground)s。有关提案回到待表决状态，30天内重新表决。"),
+    VOIDED_IN_PART: N_(
+        "%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，被它们排除的互斥提案不再表决；"
+        "其余提案回到待表决状态，30天内重新表决。"
+    ),
+    VOIDED_FOR_GOOD: N_("%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，没有提案回到待表决状态。"),
+}
+"""Instead of those, where the pack has the council resolve."""
 VOID_ROOTS = N_("%(round)s作废前收到的选票和名册登记的指纹已公布；选票不开启，随即销毁。")
 RESULT = N_(
     "居民投票选出%(winners)d个项目，共%(spent)s，预算%(budget)s；收到选票%(ballots)d张，名册%(roll)d人，投票编号%(round)s。"
@@ -164,7 +173,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     disclose_step(
         round_,
         "round.voided",
-        words,
+        WITHOUT_VOTE.get(words, words) if round_.without_vote else words,
         now,
         {"ground": ground} | (roots(round_) if round_.sealed_root else {}),
         ground=rules.GROUNDS.get(ground, ground),
