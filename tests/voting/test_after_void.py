@@ -163,3 +163,10 @@ def test_a_motion_to_void_and_the_log_promise_what_is_repeated(
         answers.void_decided(story.round.id, "carry", story.actor("moderator"), now)
     story.to(story.clock.now())
     assert again in sees("council01", "/log/QH/entries")
+
+
+def test_the_auditors_journal_tells_of_no_vote_that_was_not_held(story: Story, sees) -> None:
+    five_thousand_left(story)
+    story.to(story.clock.now())
+    page = sees("auditor", "/audit/journal")
+    assert ("未入选" in page, "居民投票未入选" in page) == (True, False)
