@@ -214,3 +214,16 @@ def test_a_stack_comes_back_before_the_opening(frozen: Story, client, sign_in) -
     db.session.rollback()
     sheets = paper_queries.account(frozen.round.id)
     assert (frozen.round.state, sheets.returned, sheets.missing) == ("frozen", 3, 0)
+
+
+def test_no_figure_tells_a_reader_that_they_differ_while_they_can_undo(open_round: Story, sees) -> None:  # type: ignore[no-untyped-def]
+    [serial] = papers.handed_in(open_round, ["resident01"], spare=0)
+    papers.to_entering(open_round)
+    papers.read_by(open_round, "worker1", {serial: "1"})
+    papers.enter(open_round, "worker2", serial, "2")
+    page = sees("worker2", f"{PAPER}/differences")
+    assert ("等第三个人裁定" in page, "还有 1 个人的录入没有结束" in page) == (False, True)
+    for address in ("differences", "finish"):
+        assert "等待裁定 0" in sees("worker2", f"{PAPER}/{address}")
+    papers.read_by(open_round, "worker2", {})
+    assert "等待裁定 1" in sees("worker2", f"{PAPER}/differences")

@@ -152,7 +152,7 @@ def paper_differences(code: str) -> Any:
         differences=list(zip(there, flat[::2], flat[1::2], strict=False)),
         ends=ends,
         progress=paper_entry_queries.progress(round_.id),
-        entered=paper_queries.entered(round_.id),
+        entered=paper_queries.entered(round_.id, shown=True),
         once=paper_entry_queries.read_once(round_.id),
         until=paper_entry_queries.deadline(round_),
         finish=paper_queries.finish(round_.id),
@@ -231,7 +231,7 @@ def _finish(round_: Round, form: FinishForm, refused: Refused | None) -> Any:
         form=form,
         extra=lines(refused),
         sheets=paper_queries.account(round_.id),
-        entered=paper_queries.entered(round_.id),
+        entered=paper_queries.entered(round_.id, shown=True),
         until=paper_entry_queries.deadline(round_),
         finish=paper_queries.finish(round_.id),
     )

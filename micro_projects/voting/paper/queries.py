@@ -11,7 +11,7 @@ from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.extensions import db
 from micro_projects.statements import built_once
-from micro_projects.voting.paper.models import PaperEntry, PaperFinish, PaperSettlement, PaperStub
+from micro_projects.voting.paper.models import PaperEntry, PaperFinish, PaperPass, PaperSettlement, PaperStub
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.record_content import Content
@@ -65,15 +65,19 @@ def _number_of(condition: ColumnElement[bool]) -> ColumnElement[int]:
     return func.coalesce(func.sum(case((condition, 1), else_=0)), 0)
 
 
-def entered(round_id: int) -> Entered:
-    """How far entry is."""
-    twice, valid, invalid = map(int, db.session.execute(*_entered(round_id)).one())
+def entered(round_id: int, *, shown: bool = False) -> Entered:
+    """How far entry is. As it is `shown`, without sittings that go on: their readers could adapt to the other's."""
+    twice, valid, invalid = map(int, db.session.execute(*_entered(round_id, shown=shown)).one())
     return Entered(valid, invalid, twice - valid - invalid, account(round_id).used - twice)
 
 
 @built_once
-def _entered(round_id: int) -> Select[int, int, int]:
-    read = _readings(round_id).subquery()
+def _entered(round_id: int, *, shown: bool) -> Select[int, int, int]:
+    query = _readings(round_id)
+    if shown:
+        query = query.join(PaperPass, PaperPass.id == PaperEntry.pass_id)
+        query = query.where(PaperPass.finished_at.is_not(None))
+    read = query.subquery()
     return select(func.count(), _number_of(read.c.content != ""), _number_of(read.c.reason != ""))
 
 
