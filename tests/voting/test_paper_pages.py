@@ -227,3 +227,15 @@ def test_no_figure_tells_a_reader_that_they_differ_while_they_can_undo(open_roun
         assert "等待裁定 0" in sees("worker2", f"{PAPER}/{address}")
     papers.read_by(open_round, "worker2", {})
     assert "等待裁定 1" in sees("worker2", f"{PAPER}/differences")
+
+
+def test_entry_can_be_ended_when_the_one_ballot_never_reached_the_box(
+    open_round: Story, client, sign_in
+) -> None:  # type: ignore[no-untyped-def]
+    papers.handed_in(open_round, ["resident01"], spare=0)
+    papers.to_entering(open_round)
+    sign_in("worker1")
+    assert f'href="{PAPER}/finish"' in client.get(f"{PAPER}/differences").text
+    assert client.post(f"{PAPER}/finish", data={"in_box": "0"}).status_code == 303
+    open_round.to(open_round.clock.now())
+    assert "少 1 张" in client.get("/rounds/FT-LH-2026-R1/reconciliation").text
