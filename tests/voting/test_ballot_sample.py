@@ -21,6 +21,7 @@ from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples.models import MarkSample
 from micro_projects.web.acting import act
+from support import voids
 from support.voting import Story
 
 
@@ -199,3 +200,16 @@ def test_one_answer_serves_every_sample_that_waits_for_it(closed: Story, client:
     db.session.expire_all()
     assert [row.answer for row in rows] == ["no", "no", "yes"]
     assert client.post(here, data={"answer": "yes"}).status_code == 409
+
+
+def test_a_sample_is_still_found_and_finished_after_a_void(closed: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+    drawn(closed, 1)
+    own = f"/rounds/{closed.round.code}"
+    voids.void(closed, "roll")
+    assert f'href="{own}/samples"' in client.get(own).text
+    assert f'href="{own}/samples/1"' not in client.get(f"{own}/samples").text
+    sign_in("auditor")
+    page = client.get(f"{own}/samples").text
+    assert (f'href="{own}/samples/1"' in page, "再抽一次" in page) == (True, False)
+    assert client.post(f"{own}/samples/1/1/no").status_code == 303
+    assert client.post(f"{own}/samples/1/report").status_code == 303

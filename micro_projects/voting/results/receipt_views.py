@@ -120,18 +120,20 @@ def mine() -> Any:
 
 def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:
     """On a round's page: where one's own ballot can be looked for."""
-    if round_.imported or round_.resolve_by != "residents" or round_.state in ("frozen", "void"):
+    if round_.imported or round_.resolve_by != "residents" or round_.state == "frozen":
         return None
-    find_ = round_.receipts and round_files.records_public(round_)
-    closed = round_.state in AFTER
-    if not find_ and not closed and actor is None:
+    void = round_.state == "void"
+    find_ = not void and round_.receipts and round_files.records_public(round_)
+    closed = round_.state in AFTER or (void and round_.closes_at <= round_.state_since)
+    mine_ = actor is not None and not void
+    if not (find_ or closed or mine_):
         return None
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "voting/results/_mine_panel.html",
             round=round_,
             find=find_,
-            mine=actor is not None,
+            mine=mine_,
             sampled=closed,
         )
     )

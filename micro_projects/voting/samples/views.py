@@ -51,7 +51,7 @@ def samples(code: str) -> Any:
 
 
 def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> Any:
-    actor = me_or_none()
+    audits = may(me_or_none(), "sample.draw", round_.place_id, round_.path)
     page = render_template(
         "voting/sample.html",
         round=round_,
@@ -61,9 +61,8 @@ def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) ->
         form=form,
         refused=words(refused.refusal, refused.facts) if refused else (),
         marks=sum(queries.turnout(round_.id).values()),
-        may_draw=round_.state in sample_rules.AFTER
-        and not round_.imported
-        and may(actor, "sample.draw", round_.place_id, round_.path),
+        audits=audits,
+        may_draw=audits and round_.state in sample_rules.AFTER and not round_.imported,
     )
     return page, refused.refusal.status if refused else 200
 
