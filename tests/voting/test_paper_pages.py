@@ -239,3 +239,16 @@ def test_entry_can_be_ended_when_the_one_ballot_never_reached_the_box(
     assert client.post(f"{PAPER}/finish", data={"in_box": "0"}).status_code == 303
     open_round.to(open_round.clock.now())
     assert "少 1 张" in client.get("/rounds/FT-LH-2026-R1/reconciliation").text
+
+
+def test_a_voter_is_found_by_a_number_typed_in_groups_or_wide(open_round: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+    entry = papers.entry_of(open_round, "resident01")
+    number, phone = "DEMO00000000", "00000000000"
+    wide = "".join(chr(ord(sign) + 0xFEE0) for sign in number)
+    sign_in("worker1")
+    for typed in (f"{number[:6]} {number[6:]}", wide):
+        assert entry.code in client.post(f"{PAPER}/hand-in", data={"who": typed}).text
+        assert (
+            entry.code in client.post("/rounds/FT-LH-2026-R1/letters/find", data={"national_id": typed}).text
+        )
+    assert entry.code in client.post(f"{PAPER}/hand-in", data={"who": f"{phone[:3]} {phone[3:]}"}).text

@@ -27,6 +27,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import another, built_once
+from micro_projects.tables.kinds import compact
 from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
@@ -240,9 +241,14 @@ class Voter(NamedTuple):
     """By which channel a ballot is recorded, if one is: never what it says."""
 
 
+def _person_with(number: str) -> int | None:
+    """As it was typed; else without spaces and with narrow signs."""
+    return people.person_with("national_id", number) or people.person_with("national_id", compact(number))
+
+
 def voters(round_id: int, *, household: str = "", national_id: str = "", code: str = "") -> list[Voter]:
     """Those of a household, with that document's number, or of that entry."""
-    person = people.person_with("national_id", national_id) if national_id else None
+    person = _person_with(national_id) if national_id else None
     if not (household or code or person):
         return []
     grid = another(Place, "grid")

@@ -9,11 +9,13 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found
 from micro_projects.statements import another
+from micro_projects.tables.kinds import compact
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperRun, PaperSerial, PaperStub
 from micro_projects.voting.paper.queries import PaperAccount
@@ -151,7 +153,8 @@ def find_voters(round_: Round, typed: str) -> list[Found]:
         .where(RollEntry.place_id == round_.place_id)
     )
     vault = people.vault()
-    hashes = [vault.index("national_id", typed.upper()), vault.index("phone", typed)]
+    hashes = [vault.index("national_id", one) for one in (typed, compact(typed))]
+    hashes += [vault.index("phone", one) for one in phone_forms(typed)]
     by_secret = select(PersonSecret.person_id).where(
         PersonSecret.kind.in_(("national_id", "phone")), PersonSecret.blind_index.in_(hashes)
     )
