@@ -20,6 +20,7 @@ from micro_projects.voting import answers
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import casting, queries
 from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
 from support import papers
 from support.voting import Story
 
@@ -250,3 +251,17 @@ def test_the_notice_to_object_to_is_that_of_todays_station(story: Story, client)
     assert "同意交付投票的提案" in page
     offered = re.search(r'href="/notices/([^"]+)"[^>]*>看公示<', page)
     assert offered[1] == notices.newest(one.id, "D2")[0].code
+
+
+def test_where_the_council_resolves_nobody_is_called_to_a_booth_or_sent_a_code(
+    story: Story, client, sign_in
+) -> None:
+    story.open_cycle(resolve_by="council")
+    story.advance({"长者饭堂": 60_000})
+    own = f"/rounds/{story.freeze().code}"
+    starts = story.round.opens_at.astimezone(ZONE) + timedelta(days=2)
+    booth = {"venue": "南门", "starts": f"{starts:%Y-%m-%dT09:00}", "ends": f"{starts:%Y-%m-%dT12:00}"}
+    entry = papers.entry_of(story, "resident01").code
+    sign_in("worker1")
+    assert "这一轮没有投票点" in client.post(f"{own}/booths", data=booth).text
+    assert "这一轮不能用投票信投票" in client.post(f"{own}/letters/one", data={"entry": entry}).text

@@ -35,7 +35,7 @@ def open_shift(
 ) -> BoothShift:
     """Announce a booth: where, from when, until when."""
     permit(by, "booth.open", round_.place_id, round_.path)
-    require("booth" in round_.channels.split(), code_rules.NO_BOOTHS)
+    require("booth" in round_.channels.split() and not round_.without_vote, code_rules.NO_BOOTHS)
     require(round_.state != "void", rules.ROUND_VOID)
     require(round_.state in ("frozen", "open"), rules.ROUND_CLOSED, closes=round_.closes_at)
     code_rules.require_hours(starts, ends, round_.opens_at, closing(round_, now), now)

@@ -46,7 +46,7 @@ def _mine(code: str) -> Round:
     """The round, when its booths are mine to run; refused otherwise."""
     round_ = queries.round_or_404(code)
     permit(me(), "booth.check_in", round_.place_id, round_.path)
-    require("booth" in round_.channels.split(), code_rules.NO_BOOTHS)
+    require("booth" in round_.channels.split() and not round_.without_vote, code_rules.NO_BOOTHS)
     return round_
 
 

@@ -41,6 +41,7 @@ def issue(
     `again` allows voters who have one, whose earlier code it cancels; else whoever has one is refused.
     """
     permit(by, "code.issue", round_.place_id, round_.path)
+    require(not round_.without_vote, code_rules.NO_LETTERS)
     code_rules.require_letters(round_.channels, round_.state, closing(round_, now), now)
     require(0 < len(codes) <= code_rules.MOST_LETTERS, code_rules.NOTHING_TO_PRINT)
     require(_may_have(round_.id, list(codes)) == len(codes), code_rules.HAS_PAPER)

@@ -38,7 +38,7 @@ def _mine(code: str) -> Round:
     """The round, when its letters are mine to print; refused otherwise."""
     round_ = queries.round_or_404(code)
     permit(me(), "code.issue", round_.place_id, round_.path)
-    require("letter_code" in round_.channels.split(), code_rules.NO_LETTERS)
+    require("letter_code" in round_.channels.split() and not round_.without_vote, code_rules.NO_LETTERS)
     enrolment.require_whole(round_)
     return round_
 
