@@ -69,7 +69,8 @@ def _letters_wait() -> ColumnElement[bool]:
 
 
 def _ballots_printed() -> ColumnElement[bool]:
-    return exists().where(PaperRun.round_id == Round.id, PaperRun.given_up_at.is_(None))
+    printed = PaperRun.printed_at.is_not(None) & PaperRun.given_up_at.is_(None)
+    return exists().where(PaperRun.round_id == Round.id, printed)
 
 
 def _booth_announced() -> ColumnElement[bool]:

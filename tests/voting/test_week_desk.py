@@ -10,9 +10,10 @@ from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes.queries import TO_PRINT, _recipients
 from micro_projects.voting.codes.rules import MOST_LETTERS
+from micro_projects.voting.paper import numbers, run_actions
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.web.acting import act
-from support import voids
+from support import papers, voids
 from support.voting import Story
 
 
@@ -49,3 +50,21 @@ def test_and_for_a_motion_to_void_once_the_council_may_vote_on_it(voting: Story,
     with act() as now:
         result_actions.consent_void(voting.actor("district"), voting.round, asked, now)
     assert "请议事会表决FT-LH-2026-R2的作废动议" in sees("moderator", "/desk")
+
+
+def test_ballots_that_are_only_ordered_are_still_to_be_printed(voting: Story) -> None:
+    with act() as now:
+        run_actions.order(voting.actor("worker1"), voting.round, 10, now)
+    assert week.BALLOTS in due(voting, "worker1")
+
+
+def test_entering_is_one_task_however_many_runs_were_never_counted(voting: Story, sees) -> None:
+    voting.cast_many([voting.codes[:1]] * 20)
+    papers.handed_in(voting, ["resident01"], spare=0)
+    by = voting.actor("worker1")
+    for _ in range(2):
+        with act() as now:
+            [run] = run_actions.order(by, voting.round, 1, now)
+            run_actions.print_run(by, voting.round, run, numbers.draw_serials(1, ()), now)
+    papers.to_entering(voting)
+    assert sees("worker1", "/desk").count("每张由两个人各录一遍") == 1

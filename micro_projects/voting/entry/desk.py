@@ -61,6 +61,7 @@ def _with_paper(actor: Actor) -> Executable:
         .outerjoin(
             PaperRun,
             (PaperRun.round_id == Round.id)
+            & (Round.state != "entering")
             & PaperRun.printed_at.is_not(None)
             & PaperRun.counted_at.is_(None)
             & PaperRun.given_up_at.is_(None),
