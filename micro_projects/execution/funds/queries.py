@@ -215,7 +215,7 @@ class Rest(NamedTuple):
 
 
 def rests() -> Sequence[Rest]:
-    """Cycles whose reserved money may go back: D3 let go after the reserving, and no proposal waits."""
+    """Cycles whose reserved money may go back: D3 let go after the reserving or the round void, and no proposal waits."""
     return [Rest(row[0], row[1], row[2]) for row in db.session.execute(*_rests()) if row[2] is not None]
 
 
@@ -243,7 +243,8 @@ def _rests() -> Select[int, int, datetime | None]:
         .correlate(Notice, Posting)
         .scalar_subquery()
     )
-    over = func.coalesce(NoticeSubject.released_at, all_deferred)
+    voided = select(Round.state_since).where(Round.id == Posting.subject_id, Round.state == "void")
+    over = func.coalesce(voided.correlate(Posting).scalar_subquery(), NoticeSubject.released_at, all_deferred)
     return (
         select(LedgerAccount.cycle_id, Posting.id, func.max(over))
         .select_from(LedgerAccount)

@@ -122,6 +122,30 @@ def test_the_year_closes_when_no_round_follows_and_the_refusal_stands(year: Stor
     assert (year.cycle.state, held(year, "pool", "reserved")) == ("ended", [0, 0])
 
 
+def test_and_when_a_second_round_is_voided_before_its_notice_let_anything_go(year: Story) -> None:
+    year.open_cycle(pool=100_000_00, caps=dict.fromkeys(("service", "goods", "works"), 90_000_00))
+    year.advance({"长者饭堂": 85_000, "夜间照明": 4_000, "健身角": 15_000})
+    year.freeze()
+    a, b, _ = year.codes
+    notice = voids.adopted(year, [[a]] * 17)
+    voids.take_up_last(year, objection := voids.object_to(year, notice, b))
+    year.to(notice.gate_unconfirmed_at)
+    ruled(year, a, False, "officer")
+    with act() as now:
+        decision_actions.asked(proposals.by_code(a).id, True, year.actor("moderator"), now)
+    voids.uphold(year, objection)
+    year.pass_days(1)
+    notice = voids.adopted(year, [[b]] * 17)
+    own, whole = voids.object_to(year, notice, b), voids.object_to(year, notice, who="resident03")
+    voids.uphold(year, own, "substance")
+    voids.uphold(year, whole)
+    year.to(year.clock.now() + timedelta(days=30))
+    assert (year.cycle.state, held(year, "reserved")) == ("open", [85_000])
+    ruled(year, a, False)
+    year.pass_days(2)
+    assert (year.cycle.state, held(year, "pool", "reserved")) == ("ended", [0, 0])
+
+
 # -- beyond the budget, and while the money is frozen ----------------------------------------------------
 
 
