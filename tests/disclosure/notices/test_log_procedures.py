@@ -16,7 +16,7 @@ from flask import Flask
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects import keeping
+from micro_projects import keeping, schema
 from micro_projects.app import create_app
 from micro_projects.commands import attach
 from micro_projects.community.people import queries as people
@@ -47,7 +47,7 @@ WITNESS = cosignature.Verifier(NAME, note.public_of(SEED))
 @pytest.fixture(autouse=True)
 def newest(monkeypatch: pytest.MonkeyPatch) -> None:
     """These databases are made from the models, without a migration's mark."""
-    monkeypatch.setattr(keeping.schema, "is_newest", lambda engine: True)
+    monkeypatch.setattr(schema, "is_newest", lambda engine: True)
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects import keeping, serving
+from micro_projects import keeping, schema, serving
 from micro_projects.app import create_app
 from micro_projects.community.letters.models import Letter
 from micro_projects.cycles import actions as cycles
@@ -161,7 +161,7 @@ def test_nobody_else_may_ask(story):
 @pytest.fixture
 def no_mark(monkeypatch):
     """These databases are made from the models, without a migration's mark."""
-    monkeypatch.setattr(keeping.schema, "is_newest", lambda engine: True)
+    monkeypatch.setattr(schema, "is_newest", lambda engine: True)
 
 
 def test_restoring_withholds_again_before_anything_is_served(story, clock, tmp_path, databases, no_mark):
