@@ -5,7 +5,6 @@ Each is named MICRO_PROJECTS_<NAME>. A wrong value stops the start with one line
 
 from __future__ import annotations
 
-import errno
 import logging
 import os
 import re
@@ -17,7 +16,7 @@ from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import kept_file, shared_folder
 from micro_projects.kernel.clock import Clock, KeptClock, clock_from
 from micro_projects.kernel.domain import exchanged
 
@@ -95,7 +94,7 @@ class Settings:
     """SIGNER: ``0`` leaves signing the log to ``micro-projects signer``, under an account of its own (default 1)."""
     shared: str = ""
     """SHARED: a folder that all machines of the district mount, for what they need in common: keys, what is withheld,
-    files that wait for a confirmation (default HOME). It holds ``keys/`` before the first start."""
+    files that wait for a confirmation (default HOME)."""
     storage_endpoint: str = ""
     """STORAGE_ENDPOINT: where that storage is reached: ``https://HOST:PORT``."""
     storage_key: str = ""
@@ -132,12 +131,8 @@ class Settings:
 
     @property
     def common(self) -> Path:
-        """What all machines share, or HOME. OSError while it is not mounted: no key may be taken for lost then."""
-        if self.shared and not Path(self.shared, "keys").is_dir():
-            raise OSError(
-                errno.EIO, f"{PREFIX}SHARED has no folder keys; mount it, or make one (mode 700) if it is new"
-            )
-        return Path(self.shared).resolve() if self.shared else self.home
+        """What all machines share, or HOME. OSError while its keys are away: none may be taken for lost then."""
+        return shared_folder.mounted(self.shared, self.home) if self.shared else self.home
 
     @property
     def keys(self) -> Path:

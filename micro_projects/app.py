@@ -18,6 +18,7 @@ from micro_projects import packages
 from micro_projects.community.people.vault import Vault
 from micro_projects.disclosure.signing.queries import signing_failed
 from micro_projects.extensions import db
+from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import Clock, SystemClock
 from micro_projects.kernel.steady import Steady
 from micro_projects.layout import top
@@ -75,6 +76,8 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     )
     clock = clock or settings.clock_now()
     app.extensions.update(settings=settings, clock=clock, vault=Vault.at(settings.keys))
+    if settings.shared:
+        shared_folder.note_seen(settings.shared, settings.home)
     if isinstance(clock, SystemClock) and not (settings.clock or settings.demo):
         app.extensions["steady"] = Steady(settings.home / CLOCK_MARK)  # others are moved on purpose
     if settings.trusted_proxies:

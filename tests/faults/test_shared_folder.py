@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
@@ -14,12 +17,31 @@ from makers.projects import Works
 from micro_projects.commands import cli
 from micro_projects.execution.procurement import actions, opening_actions
 from micro_projects.execution.project import queries
+from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from micro_projects.web.refusals import is_unavailable
+from support import ballot
 
 pytestmark = pytest.mark.founded
+
+
+@contextmanager
+def unmounted(shared: Path) -> Iterator[None]:
+    """An empty folder stands in its place."""
+    away = shared.rename(shared.with_name("away"))
+    shared.mkdir()
+    yield
+    away.replace(shared)
+
+
+@pytest.fixture
+def init(environment: dict[str, str]):
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    return lambda shared: CliRunner().invoke(
+        cli, ["init"], env=environment | {"MICRO_PROJECTS_SHARED": str(shared)}
+    )
 
 
 def test_quotations_wait_for_it(
@@ -29,21 +51,44 @@ def test_quotations_wait_for_it(
     with act() as now:
         actions.quote(works.as_("contractor1"), works.project, Money.yuan(16_000), 30, "含安装", now)
     clock.forward(queries.procurement(works.project.id).opens_at - clock.now())
+    shared = tmp_path / "shared"
+    shutil.copytree(settings.keys, shared / "keys")
+    inside.extensions["settings"] = replace(settings, shared=str(shared))
+    shared_folder.note_seen(str(shared), settings.home)
 
-    def open_with(shared: Path) -> None:
-        inside.extensions["settings"] = replace(settings, shared=str(shared))
+    def open_them() -> None:
         with act() as now:
             opening_actions.open_quotations(works.as_("worker1"), works.project, now)
 
-    with pytest.raises(OSError, match="MICRO_PROJECTS_SHARED", check=is_unavailable):
-        open_with(tmp_path)
-    open_with(settings.home)
+    with unmounted(shared), pytest.raises(OSError, match="MICRO_PROJECTS_SHARED", check=is_unavailable):
+        open_them()
+    open_them()
     invitation = queries.procurement(works.project.id)
     assert (invitation.opened_at, invitation.void_at) == (clock.now(), None)
 
 
-def test_a_start_stops_and_makes_no_key_of_its_own(environment: dict[str, str], tmp_path: Path) -> None:
-    stopped = CliRunner().invoke(cli, ["tick"], env=environment | {"MICRO_PROJECTS_SHARED": str(tmp_path)})
-    assert (stopped.exit_code, len(stopped.output.splitlines())) == (2, 1)
-    assert "MICRO_PROJECTS_SHARED" in stopped.output
-    assert list(tmp_path.iterdir()) == []
+def test_a_start_stops_and_makes_no_key_of_its_own(init, tmp_path: Path) -> None:
+    shared = tmp_path / "shared"
+    assert init(shared).exit_code == 0
+    with unmounted(shared):
+        stopped = init(shared)
+        assert (stopped.exit_code, len(stopped.output.splitlines())) == (2, 1)
+        assert "MICRO_PROJECTS_SHARED" in stopped.output
+        assert list(shared.iterdir()) == []
+    assert init(shared).exit_code == 0
+
+
+def test_a_new_folder_gets_its_keys_at_the_first_start(init, settings: Settings, tmp_path: Path) -> None:
+    for shared in (tmp_path / "one", tmp_path / "another"):
+        shared.mkdir()
+        assert replace(settings, shared=str(shared)).keys == shared / "keys"
+        assert init(shared).exit_code == 0
+        assert (shared / "keys" / "people-1.key").is_file()
+
+
+def test_a_folder_that_is_lost_for_good_is_begun_anew_as_the_start_says(init, tmp_path: Path) -> None:
+    shared = tmp_path / "shared"
+    init(shared)
+    shutil.rmtree(shared / "keys")
+    Path(init(shared).output.rpartition("remove ")[2].strip()).unlink()
+    assert init(shared).exit_code == 0
