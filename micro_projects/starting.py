@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+from contextlib import suppress
 from pathlib import Path
 
 import click
@@ -21,14 +23,16 @@ def migrate() -> None:
 
 def upgrade() -> bool:
     """To the newest schema; whether `derive` is still to come."""
-    mark = _underived()
-    mark.parent.mkdir(parents=True, exist_ok=True)
-    if not schema.is_newest(db.engine):
+    mark, older = _underived(), not schema.is_newest(db.engine)
+    with suppress(OSError):  # who only migrates may have no data folder to write to
+        mark.parent.mkdir(parents=True, exist_ok=True)
+        if older:
+            mark.touch()
+    if older:
         from micro_projects import migrating  # Alembic takes its time to load, and is seldom needed
 
-        mark.touch()
         migrating.upgrade(db.engine)
-    return mark.exists()
+    return older or os.path.exists(mark)  # pathlib raises where it may not look
 
 
 def _underived() -> Path:
@@ -78,4 +82,5 @@ def derive() -> None:
         settlement_actions.draft_missing(now)
         library_actions.enter_missing(now)
         closing_actions.close_past_years(CLOCK_ACTOR, now)
-    _underived().unlink(missing_ok=True)
+    with suppress(OSError):
+        _underived().unlink()

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import fcntl
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
 from flask import Flask
-from sqlalchemy import delete, text
+from sqlalchemy import delete, event, text
 from sqlalchemy.exc import DBAPIError
 
 from config import Settings
@@ -74,3 +75,14 @@ def test_doctor_names_a_folder_of_another_account(inside: Flask, settings: Setti
     inside.extensions["settings"] = replace(settings, storage_url=str(files))
     (said,) = named()
     assert str(files) in said
+
+
+def test_a_machine_that_only_migrates_need_not_write_to_its_data_folder(environment, tmp_path):
+    (tmp_path / "no folder").touch()
+    there = environment | {
+        "MICRO_PROJECTS_HOME": str(tmp_path / "no folder" / "home"),
+        "MICRO_PROJECTS_SHARED": str(tmp_path),
+        "MICRO_PROJECTS_DATABASE_URL": f"sqlite:///{tmp_path}/district.sqlite3",
+    }
+    (tmp_path / "keys").mkdir(mode=0o700)
+    assert CliRunner().invoke(cli, ["init"], env=there).exit_code == 0
