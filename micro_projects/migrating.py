@@ -16,7 +16,7 @@ from sqlalchemy import event, inspect
 from sqlalchemy.engine import Connection, Engine
 from sqlalchemy.exc import OperationalError
 
-from micro_projects import packages
+from micro_projects import packages, sqlite
 from micro_projects.extensions import TRIGGERS, Base, MoneyType, Trigger, UtcDateTime
 from micro_projects.layout import top
 from micro_projects.turns import ACTS, turn
@@ -40,7 +40,7 @@ def upgrade(engine: Engine, to: str = "head") -> None:
     Acts wait meanwhile. For a table that a page is being made from it waits a moment only, since other pages
     would wait behind it: then the migration is taken back and tried again.
     """
-    with turn(engine, ACTS):
+    with sqlite.queue(engine.url.database) if engine.dialect.name == "sqlite" else turn(engine, ACTS):
         for left in reversed(range(TRIES)):
             try:
                 return _upgrade(engine, to)

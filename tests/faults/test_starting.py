@@ -86,3 +86,21 @@ def test_a_machine_that_only_migrates_need_not_write_to_its_data_folder(environm
     }
     (tmp_path / "keys").mkdir(mode=0o700)
     assert CliRunner().invoke(cli, ["init"], env=there).exit_code == 0
+
+
+def test_acts_wait_in_their_queue_while_a_sqlite_database_is_migrated(inside, settings):
+    ballot.stamp(settings.database_url)
+    migrating.downgrade(db.engine, "-1")
+    had_to_wait = set()
+
+    @event.listens_for(db.engine, "before_cursor_execute")
+    def an_act_comes(*_) -> None:
+        with Path(f"{db.engine.url.database}.queue").open("a") as queue:
+            try:
+                fcntl.flock(queue, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                had_to_wait.add(False)
+            except BlockingIOError:
+                had_to_wait.add(True)
+
+    migrating.upgrade(db.engine)
+    assert had_to_wait == {True}
