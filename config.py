@@ -104,7 +104,7 @@ class Settings:
     storage_region: str = "us-east-1"
     """STORAGE_REGION: what the storage calls its region (default ``us-east-1``)."""
     listen: str = ""
-    """LISTEN: an address of this machine where `serve` listens too, for nginx on another one."""
+    """LISTEN: an address of this machine where `serve` listens too, for nginx on another one; ``0.0.0.0``: all."""
 
     def clock_now(self) -> Clock:
         """The clock to read; a demo that was loaded lives in a time of its own, which a file in HOME keeps."""

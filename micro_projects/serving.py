@@ -12,6 +12,7 @@ import sys
 import threading
 from collections.abc import Callable
 from functools import partial
+from ipaddress import ip_address
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -199,7 +200,18 @@ def threads(database_url: str) -> int:
 def _addresses(settings: Settings) -> list[str]:
     """This machine asks itself whether pages are served; whoever stands in front may be another."""
     told = f"[{settings.listen}]" if ":" in settings.listen else settings.listen
-    return ["127.0.0.1", told] if told not in ("", "127.0.0.1") else ["127.0.0.1"]
+    if not told:
+        return ["127.0.0.1"]
+    return [told] if _holds_loopback(settings.listen) else ["127.0.0.1", told]
+
+
+def _holds_loopback(listen: str) -> bool:
+    """Whether 127.0.0.1 is served by it, and so cannot be bound beside it."""
+    address = ip_address(listen)
+    if address.version == 6 and address.is_unspecified:
+        with socket.socket(socket.AF_INET6) as one:
+            return not one.getsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY)
+    return address.is_unspecified or listen == "127.0.0.1"
 
 
 def _greeting(settings: Settings) -> str:

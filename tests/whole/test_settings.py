@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
+import socket
+from dataclasses import replace
+
 import pytest
 from click.testing import CliRunner
+from flask import Flask
 
 from config import from_environment
+from micro_projects import serving
 from micro_projects.commands import cli
+from support import ballot
 
 
 @pytest.mark.parametrize(
@@ -40,3 +46,26 @@ def test_a_secret_that_was_left_empty_is_made_again(tmp_path):
     secret = from_environment(home).secret_key
     assert (len(secret), from_environment(home).secret_key) == (64, secret)
     assert (tmp_path / "secret_key").stat().st_mode & 0o077 == 0
+
+
+@pytest.mark.parametrize(
+    ("listen", "bound"),
+    [
+        ("", ["127.0.0.1"]),
+        ("127.0.0.1", ["127.0.0.1"]),
+        ("10.0.0.5", ["127.0.0.1", "10.0.0.5"]),
+        ("fd00::5", ["127.0.0.1", "[fd00::5]"]),
+        ("0.0.0.0", ["0.0.0.0"]),
+    ],
+)
+def test_no_address_is_bound_twice(settings, listen, bound):
+    assert serving._addresses(replace(settings, listen=listen)) == bound
+
+
+def test_all_ipv6_addresses_hold_the_loopback_where_the_system_says_so(settings):
+    try:
+        with socket.socket(socket.AF_INET6) as one:
+            apart = one.getsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY)
+    except OSError:
+        pytest.skip("this machine has no IPv6")
+    assert serving._addresses(replace(settings, listen="::")) == ["127.0.0.1"] * apart + ["[::]"]
