@@ -35,7 +35,8 @@ class Settings:
     home: Path
     """HOME: the data folder (default ``var/``): database, files, keys. No ``?`` or ``%XX`` in a new one's path."""
     database_url: str
-    """DATABASE_URL: ``sqlite:///…`` or ``postgresql+psycopg://…`` (default a SQLite file in HOME)."""
+    """DATABASE_URL: ``sqlite:///…`` or ``postgresql+psycopg://…`` (default a SQLite file in HOME). Name a file by its
+    whole path, ``sqlite:////srv/…``: another lies in Flask's instance folder, by the checkout or in the environment."""
     secret_key: str
     """SECRET_KEY: signs sessions and forms; made and kept in HOME in development, required in production."""
     base_url: str

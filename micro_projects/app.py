@@ -11,7 +11,7 @@ from typing import Any
 from flask import Flask, request, url_for
 from flask_login import LoginManager, current_user
 from flask_wtf.csrf import CSRFProtect
-from sqlalchemy import make_url
+from sqlalchemy.exc import ArgumentError
 from werkzeug.middleware.proxy_fix import ProxyFix
 
 from micro_projects import packages
@@ -22,7 +22,7 @@ from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import Clock, SystemClock
 from micro_projects.kernel.steady import Steady
 from micro_projects.layout import top
-from micro_projects.settings import Settings, from_environment
+from micro_projects.settings import Settings, WrongSetting, from_environment
 from micro_projects.statements import Compiled
 from micro_projects.web import (
     access,
@@ -84,11 +84,9 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
         app.wsgi_app = ProxyFix(  # type: ignore[method-assign]
             app.wsgi_app, x_for=settings.trusted_proxies, x_proto=settings.trusted_proxies
         )
-    if settings.database_url.startswith("sqlite:///"):
-        Path(make_url(settings.database_url).database or "").parent.mkdir(parents=True, exist_ok=True)
     app.url_map.converters.update(numbers.CONVERTERS)
     packages.load_models()
-    db.init_app(app)
+    _database(app)
     app.before_request(_limit_text)  # before anything reads the form
     CSRFProtect(app)
     receiving.init(app)
@@ -114,6 +112,20 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
         guide.init(app)
     app.extensions["unready"] = lambda: _unready(app)
     return app
+
+
+def _database(app: Flask) -> None:
+    """Nothing is connected yet. What the library says of a wrong address may hold its password."""
+    try:
+        db.init_app(app)
+    except (ArgumentError, TypeError, ValueError):
+        raise WrongSetting(
+            "MICRO_PROJECTS_DATABASE_URL cannot be read; give sqlite:////FOLDER/FILE or "
+            "postgresql+psycopg://USER:PASSWORD@HOST:PORT/NAME, and in a password write @ as %40"
+        ) from None
+    with app.app_context():
+        if db.engine.dialect.name == "sqlite":
+            Path(str(db.engine.url.database)).parent.mkdir(parents=True, exist_ok=True)
 
 
 def _engine_options(url: str) -> dict[str, Any]:

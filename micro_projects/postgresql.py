@@ -150,7 +150,10 @@ class Connection(psycopg.Connection[Any]):
         """Connect. We say BEGIN ourselves; what is prepared on a server is not there behind a pooler."""
         given = {**NETWORK, "application_name": "micro-projects", **arguments}
         given |= {"client_encoding": "utf8", "autocommit": True, "prepare_threshold": None}
-        made = cls.connect(**given)
+        try:
+            made = cls.connect(**given)
+        except psycopg.ProgrammingError as wrong:  # an option that there is not: told like a wrong host
+            raise psycopg.OperationalError(str(wrong)) from wrong
         made.direct = made.execute(f"SELECT pg_backend_pid();{_AND_BACK}").fetchone() == (
             made.info.backend_pid,
         )

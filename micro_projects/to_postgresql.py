@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from typing import Any, NamedTuple
 
 import psycopg
 import sqlalchemy as sa
 from alembic import command
 from sqlalchemy.engine import Connection, Engine
-from sqlalchemy.exc import DBAPIError
+from sqlalchemy.exc import ArgumentError, DBAPIError
 
 from micro_projects import migrating, schema, sqlite
 from micro_projects.disclosure.log.models import Log, LogEntry
@@ -93,8 +94,10 @@ def move(source: Engine, url: str) -> list[Proved]:
 
 
 def _target(url: str) -> Engine:
-    require(url.startswith("postgresql+psycopg://"), NOT_THERE, what="postgresql+psycopg://…")
-    return sa.create_engine(url, hide_parameters=True)
+    if url.startswith("postgresql+psycopg://"):
+        with suppress(ArgumentError, ValueError):
+            return sa.create_engine(url, hide_parameters=True)
+    raise Refused(NOT_THERE, what="postgresql+psycopg://USER:PASSWORD@HOST:PORT/NAME")
 
 
 def _copied(rows: Connection, into: Connection) -> list[Proved]:

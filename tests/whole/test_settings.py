@@ -69,3 +69,41 @@ def test_all_ipv6_addresses_hold_the_loopback_where_the_system_says_so(settings)
     except OSError:
         pytest.skip("this machine has no IPv6")
     assert serving._addresses(replace(settings, listen="::")) == ["127.0.0.1"] * apart + ["[::]"]
+
+
+UNREADABLE = (
+    "postgresql+psycopg://district:never-shown/district",
+    "postgresql+psycopg://district:never-shown@/district?host=/nowhere:port&host=/nowhere:1",
+)
+
+
+@pytest.mark.parametrize("url", [*UNREADABLE, "sqlite:///", "sqlite:///:memory:"])
+def test_a_database_address_that_cannot_be_read_is_one_line(environment, url):
+    done = CliRunner().invoke(cli, ["init"], env=environment | {"MICRO_PROJECTS_DATABASE_URL": url})
+    assert (done.exit_code, len(done.output.splitlines())) == (2, 1)
+    assert "MICRO_PROJECTS_DATABASE_URL" in done.output
+    assert "never-shown" not in done.output
+
+
+def test_so_is_one_with_an_option_that_there_is_not(environment, tmp_path):
+    url = f"postgresql+psycopg:///district?host={tmp_path}&ssl=true"
+    done = CliRunner().invoke(cli, ["init"], env=environment | {"MICRO_PROJECTS_DATABASE_URL": url})
+    assert (done.exit_code, len(done.output.splitlines()), '"ssl"' in done.output) == (1, 1, True)
+
+
+@pytest.mark.parametrize("url", UNREADABLE)
+def test_so_is_one_to_move_to(environment, url):
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    done = CliRunner().invoke(cli, ["move", url], env=environment)
+    assert (type(done.exception), len(done.output.splitlines())) == (SystemExit, 1)
+    assert "never-shown" not in done.output
+
+
+def test_a_relative_database_is_the_same_from_every_folder(environment, tmp_path, monkeypatch):
+    monkeypatch.setattr(Flask, "auto_find_instance_path", lambda _: str(tmp_path / "instance"))
+    told = environment | {"MICRO_PROJECTS_DATABASE_URL": "sqlite:///data/district.sqlite3"}
+    monkeypatch.chdir(tmp_path)
+    done = CliRunner().invoke(cli, ["doctor"], env=told)
+    assert "run micro-projects init" in done.output
+    assert (tmp_path / "instance" / "data" / "district.sqlite3").is_file()
+    assert not (tmp_path / "data").exists()
