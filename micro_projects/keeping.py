@@ -109,12 +109,13 @@ def restore(app: Flask, folder: Path) -> Log | None:
 
 
 def say_lost() -> bool:
-    """Say how many files the database names that are not stored; whether the storage has none at all."""
+    """Say how many files the database names that are not stored; whether the storage never held any."""
     if lost := queries.lost():
         click.echo(
             f"{len(lost)} of the files that the database names are missing; doctor names them", err=True
         )
-    return bool(lost) and not any(storage.tokens())
+    store = storage.store()  # a folder keeps the shelves of files that are gone
+    return bool(lost) and not any(store.root.glob("??") if isinstance(store, Folder) else store.tokens())
 
 
 def _copy_files(source: Store, target: Store) -> None:

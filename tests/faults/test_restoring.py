@@ -268,3 +268,11 @@ def test_a_database_that_was_moved_is_not_backed_up_for_the_district(copy, envir
 def test_a_file_is_no_folder_for_a_back_up(copy, environment):
     done = run(environment, "backup", copy / keeping.SQLITE)
     assert (done.exit_code, "is a file" in done.output) == (2, True)
+
+
+def test_a_district_that_lost_its_only_files_is_backed_up_as_ever(named, environment, settings, tmp_path):
+    ballot.stamp(settings.database_url)
+    for token in named:
+        storage.discard(token)
+    done = run(environment, "backup", tmp_path / "tonight")
+    assert (done.exit_code, done.stderr.startswith("2 of the files")) == (0, True)
