@@ -10,18 +10,20 @@ import filecmp
 import shutil
 import sqlite3
 from contextlib import closing, suppress
+from hashlib import sha256
 from pathlib import Path
 from urllib.parse import quote
 
 import click
 from flask import Flask
-from sqlalchemy import create_engine
+from sqlalchemy import create_engine, select
 from sqlalchemy.engine import Engine
 from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import Session
 
 from micro_projects import migrating, postgresql_tools, starting
 from micro_projects.community.files import copying, queries, storage
+from micro_projects.community.files.models import File
 from micro_projects.community.files.stores import Folder, Store
 from micro_projects.disclosure.checks import log_findings
 from micro_projects.disclosure.log.models import Log
@@ -77,7 +79,7 @@ def back_up(app: Flask, folder: Path) -> None:
                 target.execute("PRAGMA journal_mode=DELETE")  # one file, to be read wherever it is kept
         else:
             postgresql_tools.dump(engine, unfinished)
-        _copy_files(storage.store(), Folder(folder / "files"))
+        _copy_files(storage.store(), Folder(folder / "files"), engine)
     except BaseException:
         unfinished.unlink(missing_ok=True)
         if new:
@@ -118,7 +120,7 @@ def say_lost() -> bool:
     return bool(lost) and not any(store.root.glob("??") if isinstance(store, Folder) else store.tokens())
 
 
-def _copy_files(source: Store, target: Store) -> None:
+def _copy_files(source: Store, target: Store, engine: Engine) -> None:
     """What they hold, not who may write them: from a read-only medium they would come back read-only."""
     if not (isinstance(source, Folder) and isinstance(target, Folder)):
         copying.copy(source, target)
@@ -131,12 +133,24 @@ def _copy_files(source: Store, target: Store) -> None:
             if one.is_dir():
                 to.mkdir(parents=True, exist_ok=True)
                 waiting += [path / below.name for below in one.iterdir()]
-            elif not (to.exists() and filecmp.cmp(one, to, shallow=False)):
+            elif to.exists() and filecmp.cmp(one, to, shallow=False):
+                continue
+            elif not to.exists() or _mends(one, to, engine):
                 shutil.copyfile(one, to)
+            else:
+                click.echo(f"{one} may be damaged: it differs from {to}, which is kept", err=True)
 
 
-def _restore_files(kept: Path) -> None:
-    _copy_files(Folder(kept.with_name("files")), storage.store())
+def _mends(one: Path, to: Path, engine: Engine) -> bool:
+    """A stored file never changes. Its row's hash says which copy is whole; without one, only a cut one is known."""
+    with engine.connect() as connection:
+        whole = connection.scalar(select(File.sha256).where(File.token == to.parent.name))
+    new, old = one.read_bytes(), to.read_bytes()
+    return whole != sha256(old).digest() and (whole == sha256(new).digest() or new.startswith(old))
+
+
+def _restore_files(kept: Path, engine: Engine) -> None:
+    _copy_files(Folder(kept.with_name("files")), storage.store(), engine)
 
 
 def _go_on(app: Flask) -> Log | None:
@@ -164,11 +178,11 @@ def _restore_sqlite(engine: Engine, kept: Path) -> None:
     copy = create_engine("sqlite://", creator=lambda: sqlite3.connect(uri, uri=True))
     try:
         _check_log(copy)
+        _restore_files(kept, copy)
     except DatabaseError as broken:
         raise Refused(UNREADABLE, what=str(broken.orig)) from broken
     finally:
         copy.dispose()
-    _restore_files(kept)
     with closing(sqlite3.connect(uri, uri=True)) as source, closing(_open(engine)) as target:
         source.backup(target)
 
@@ -185,7 +199,7 @@ def _restore_postgres(engine: Engine, kept: Path) -> None:
         connection.exec_driver_sql("ANALYZE")  # a dump holds nothing of what the server plans by
     try:
         _check_log(engine)
-        _restore_files(kept)
+        _restore_files(kept, engine)
     except BaseException:
         migrating.clear(engine)
         raise

@@ -276,3 +276,35 @@ def test_a_district_that_lost_its_only_files_is_backed_up_as_ever(named, environ
         storage.discard(token)
     done = run(environment, "backup", tmp_path / "tonight")
     assert (done.exit_code, done.stderr.startswith("2 of the files")) == (0, True)
+
+
+@pytest.mark.each_database
+def test_a_restore_keeps_the_whole_one_of_two_copies(named, copy, emptied, capsys):
+    live = [storage.part(token, "document") for token in named]
+    whole = live[0].read_bytes()
+    (kept,) = copy.rglob(f"{named[0]}/document")
+    kept.write_bytes(whole + b"damaged")
+    live[1].write_bytes(b"damaged")
+    with emptied() as app:
+        keeping.restore(app, copy)
+    assert [one.read_bytes() for one in live] == [whole, whole]
+    assert str(kept) in capsys.readouterr().err
+
+
+def test_so_does_a_back_up_into_the_same_folder(named, copy, inside):
+    (kept,) = copy.rglob(f"{named[0]}/document")
+    whole = kept.read_bytes()
+    storage.part(named[0], "document").write_bytes(b"damaged")
+    keeping.back_up(inside, copy)
+    assert kept.read_bytes() == whole
+
+
+def test_a_part_without_a_hash_is_completed_and_never_cut(copy, inside, emptied):
+    (token,) = storage.tokens()
+    (kept,) = copy.rglob("document")
+    kept.write_bytes(b"%P")
+    with emptied() as app:
+        keeping.restore(app, copy)
+    assert storage.read(token, "document") == b"%PDF"
+    keeping.back_up(inside, copy)
+    assert kept.read_bytes() == b"%PDF"
