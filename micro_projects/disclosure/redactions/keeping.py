@@ -44,10 +44,10 @@ def lines(home: Path) -> list[Line]:
 
 
 def unlisted(home: Path) -> list[Redaction]:
-    """Redactions whose present state is not in the list yet: one statement."""
-    listed = {(line["code"], line["state"]) for line in lines(home)}
+    """Redactions whose present state is not in the list yet: one statement. After a restore a code may come again."""
+    listed = {(line["code"], _at(line["requested_at"]), line["state"]) for line in lines(home)}
     query = select(Redaction).where(Redaction.state.in_(rules.SHOWN_STATES)).order_by(Redaction.id)
-    return [row for row in db.session.scalars(query) if (row.code, row.state) not in listed]
+    return [row for row in db.session.scalars(query) if (row.code, row.requested_at, row.state) not in listed]
 
 
 def keep(home: Path, row: Redaction) -> None:
@@ -59,6 +59,7 @@ def keep(home: Path, row: Redaction) -> None:
         "state": row.state,
         "log": log.code,
         "index": row.index,
+        "issued_at": db.session.get_one(LogEntry, (row.log_id, row.index)).issued_at.isoformat(),
         "parts": sorted(names),
         **{name: getattr(row, name) for name in _PLAIN},
         **{name: at.isoformat() if (at := getattr(row, name)) else None for name in _INSTANTS},
@@ -78,15 +79,21 @@ _INSTANTS = ("requested_at", "confirmed_at", "appeal_until", "due_at")
 
 def undone(home: Path) -> list[Line]:
     """Listed ones that this database does not know or has not carried out: it is older than they are."""
-    newest: dict[str, Line] = {line["code"]: line for line in lines(home)}
-    if not newest:
+    if not (listed := lines(home)):
         return []
     carried = set(db.session.scalars(select(Redaction.code).where(Redaction.state.in_(rules.SHOWN_STATES))))
-    return [
-        line
-        for code, line in newest.items()
-        if line["state"] in ("hidden", "destroyed") and code not in carried
-    ]
+    newest = {line["code"]: line for line in listed if line["code"] not in carried and _entry(line)}
+    return [line for line in newest.values() if line["state"] in ("hidden", "destroyed")]
+
+
+def _entry(line: Line) -> LogEntry | None:
+    """None when the back-up is older than the entry itself, also if another has got its number since."""
+    if "issued_at" in line:
+        same = LogEntry.issued_at == _at(line["issued_at"])
+    else:  # listed by an older release
+        same = LogEntry.issued_at <= _at(line["requested_at"])
+    query = select(LogEntry).join(Log, Log.id == LogEntry.log_id)
+    return db.session.scalar(query.where(Log.code == line["log"], LogEntry.index == line["index"], same))
 
 
 def carry_out(home: Path) -> int:
@@ -104,10 +111,8 @@ def carry_out(home: Path) -> int:
 
 def again(line: Line, now: datetime) -> None:
     """Withhold once more what a restored back-up brought back, and disclose it anew; the clock."""
-    log = db.session.scalars(select(Log).where(Log.code == line["log"])).one_or_none()
-    entry = db.session.get(LogEntry, (log.id, line["index"])) if log else None
-    if log is None or entry is None:
-        return  # the back-up is older than the entry itself: nothing came back
+    if (entry := _entry(line)) is None:
+        return  # nothing came back
     permit(CLOCK_ACTOR, "redaction.again", entry.place_id, entry.path)
     row = db.session.scalar(select(Redaction).where(Redaction.code == line["code"]))
     if row is None:
@@ -122,7 +127,7 @@ def again(line: Line, now: datetime) -> None:
     journal.move(row, rules.MACHINE, "confirm", by=CLOCK_ACTOR, at=now, code=row.code)
     journal.write(CLOCK_ACTOR, "redaction.again", Subject("redaction", row.id), now, code=row.code)
     actions.hide(row)
-    actions.disclose_hidden(row, log, now)
+    actions.disclose_hidden(row, db.session.get_one(Log, entry.log_id), now)
 
 
 def _made(line: Line, entry: LogEntry, now: datetime) -> Redaction:

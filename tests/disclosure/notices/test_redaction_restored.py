@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from datetime import timedelta
 
 import pytest
 from disclosure.notices.test_redaction import LAW, Story
@@ -72,3 +73,35 @@ def test_what_the_backup_still_withholds_is_withheld_a_second_time(story):
     story.tick()
     assert {story.row(code).state for code in (first, second)} == {"destroyed"}
     assert story.findings() == []
+
+
+def grown_since(story: Story, *without: str) -> Story:
+    """The list names an entry that the back-up did not hold; another has got its number."""
+    home = story.app.extensions["settings"].common
+    story.confirm(story.ask())
+    story.tick()
+    (line,) = keeping.lines(home)
+    story.clock.forward(timedelta(hours=1))
+    other = Story(story.app, story.founded, story.clock)
+    lost = line | {"code": f"QH-{other.index}-R1", "index": other.index}
+    with (home / keeping.FILE).open("a") as file:
+        file.write(json.dumps({name: lost[name] for name in lost.keys() - set(without)}) + "\n")
+    return other
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("without", [(), ("issued_at",)], ids=["listed now", "listed by an older release"])
+def test_another_entry_under_the_same_number_stays_public(story, without):
+    other = grown_since(story, *without)
+    story.tick()
+    assert queries.content(other.log_id, other.index)["person-1"].body is not None
+    assert keeping.carry_out(story.app.extensions["settings"].common) == 0
+
+
+def test_what_is_withheld_under_a_code_that_was_lost_is_listed_too(story):
+    other = grown_since(story)
+    code = other.ask("text")
+    other.confirm(code)
+    story.tick()
+    line = keeping.lines(story.app.extensions["settings"].common)[-1]
+    assert (line["code"], line["parts"]) == (code, ["text"])
