@@ -25,7 +25,7 @@ _OPENED = "founding"
 def new_code() -> str:
     """A fresh code, in groups for reading; an earlier one serves no more."""
     code = base32.drawn(rules.LENGTH)
-    path = current_app.extensions["settings"].home / _FILE
+    path = current_app.extensions["settings"].common / _FILE
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     with os.fdopen(descriptor, "w", encoding="utf-8") as file:
         file.write(_hash(code))
@@ -62,7 +62,7 @@ def is_open() -> bool:
 def close() -> None:
     """The district is founded: the page opens no more."""
     session.pop(_OPENED, None)
-    (current_app.extensions["settings"].home / _FILE).unlink(missing_ok=True)
+    (current_app.extensions["settings"].common / _FILE).unlink(missing_ok=True)
 
 
 def _wait(key: bytes, at: datetime) -> int:
@@ -74,5 +74,5 @@ def _hash(code: str) -> str:
 
 
 def _kept() -> str:
-    path = current_app.extensions["settings"].home / _FILE
+    path = current_app.extensions["settings"].common / _FILE
     return str(path.read_text(encoding="utf-8")) if path.is_file() else ""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from datetime import date
 from functools import partial
 
@@ -19,7 +20,7 @@ from micro_projects.deliberation.council.seats.models import CouncilMember
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
-from micro_projects.founding import actions, queries
+from micro_projects.founding import actions, opening, queries
 from micro_projects.founding.plan import Plan
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
@@ -236,3 +237,17 @@ def test_the_administrators_desk_lists_what_is_left(client: Client, app: Flask) 
     assert brought.headers["Location"] == "/desk"
     with app.app_context():
         assert places.calendar().version != before
+
+
+def test_the_code_of_the_first_page_opens_it_on_every_machine(app: Flask, settings, tmp_path) -> None:
+    def on(machine: str) -> None:
+        (tmp_path / machine).mkdir()
+        app.extensions["settings"] = replace(settings, home=tmp_path / machine, shared=str(settings.home))
+
+    with app.test_request_context():
+        on("one")
+        code = opening.new_code()
+        on("other")
+        opening.typed(code, "127.0.0.1")
+        on("third")
+        assert opening.is_open()
