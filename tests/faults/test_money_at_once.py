@@ -51,17 +51,17 @@ def test_a_contribution_and_a_contract(works: Works) -> None:
         pledge_actions.agree(works.as_("officer"), subject, terms, now)
     finance, officer, words, parts = works.as_("finance"), works.as_("officer"), works.terms(), works.parts()
 
-    def contribute() -> None:
+    def contribute(reference: str) -> None:
         project = queries.project(works.code)
         with act() as now:
-            pledge_actions.contribute(finance, project.subject, 1, Money.yuan(500), "到账", now)
+            pledge_actions.contribute(finance, project.subject, 1, Money.yuan(500), reference, now)
 
     def sign() -> None:
         project = queries.project(works.code)
         with act() as now:
             contract_actions.contract(officer, project, words, parts, now)
 
-    said = codes(at_once(works.app, [contribute, sign, contribute]))
+    said = codes(at_once(works.app, [lambda: contribute("回单1"), sign, lambda: contribute("回单2")]))
     arrived = said[::2].count("done")
     assert said[1] == "done"
     assert set(said[::2]) <= {"done", "contract_signed"}

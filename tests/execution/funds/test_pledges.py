@@ -133,6 +133,13 @@ class TestPledges:
         assert refusal(lambda: arrived(works, other, 1)) == "contract_signed"
         assert refusal(lambda: agreed(works, 5)) == "contract_signed"
 
+    def test_one_arrival_is_recorded_once(self, works: Works) -> None:
+        number = agreed(works.born(), 6_000)
+        arrived(works, number, 2_000)
+        assert refusal(lambda: arrived(works, number, 2_000)) == "arrived_already"
+        arrived(works, agreed(works, 2_000, "莲花商会"), 2_000)
+        assert queries.balance(works.project.id, "contributed") == Money.yuan(-4_000)
+
     def test_over_the_pages(self, works: Works, client: Client) -> None:
         works.born()
         base = f"/projects/{works.code}/sources"

@@ -123,6 +123,7 @@ def contribute(
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
     within = arrived + amount <= row.amount
     require(within, pledge_rules.OVER_PLEDGED, agreed=row.amount, arrived=arrived, amount=amount)
+    require(not queries.has_arrived(row.id, amount, reference.strip()), pledge_rules.ARRIVED_ALREADY)
     move = _moved(row.id, "contribute", amount, reference.strip(), now)
     words = say(ARRIVED, code=project.code, number=number, amount=amount)
     moves = [Move("contributed", "committed", amount, move.id)]

@@ -64,6 +64,13 @@ def one(project_id: int, number: int) -> Pledged:
     return found(next((p for p in of_project(project_id) if p.pledge.number == number), None), NO_PLEDGE)
 
 
+def has_arrived(pledge_id: int, amount: Money, reference: str) -> bool:
+    """Whether that sum was recorded for a pledge under that number of the bank."""
+    query = select(PledgeMove.id).where(PledgeMove.pledge_id == pledge_id, PledgeMove.act == "contribute")
+    same = query.where(PledgeMove.amount == amount, PledgeMove.reference == reference)
+    return db.session.scalar(same.limit(1)) is not None
+
+
 def project(code: str) -> SubjectRow:
     """The project of that code; refused (404) when there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == "project", SubjectRow.code == code)

@@ -22,6 +22,11 @@ OVER_PLEDGED = Refusal(
     N_("约定出资%(agreed)s，已经到账%(arrived)s，这笔%(amount)s超出了约定。"),
     N_("请核对金额；出资人愿意多出的，先另外登记一份约定。"),
 )
+ARRIVED_ALREADY = Refusal(
+    "arrived_already",
+    N_("这笔钱已经登记过：回单号和金额都一样。"),
+    N_("请看资金来源页；确实是另一笔的，请填它自己的回单号。"),
+)
 MONEY_ARRIVED = Refusal(
     "money_arrived",
     N_("这份约定已经有钱到账，不能撤销。"),
