@@ -55,7 +55,8 @@ def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> li
     made = []
     for n, one in enumerate(found):
         wrapped = people.vault().new_key()
-        digest = hashlib.sha256(hashlib.sha256(data).digest() + bytes([n % 256, n // 256])).digest()
+        day = b"" if one.lines else one.until.isoformat().encode()  # headings alone are the same every month
+        digest = hashlib.sha256(hashlib.sha256(data).digest() + bytes([n % 256, n // 256]) + day).digest()
         lines = [
             _columns(wrapped, line, mark, number)
             for number, (line, mark) in enumerate(zip(one.lines, marks(one.lines), strict=True), 1)

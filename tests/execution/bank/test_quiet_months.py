@@ -1,0 +1,28 @@
+"""A month without a line is a file of headings alone, the same in every such month."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.bank import Bank, refused
+from micro_projects.execution.bank import refusals
+from micro_projects.execution.bank.statements import actions, columns, file
+from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def test_each_quiet_month_is_brought_in_once(bank: Bank) -> None:
+    def brought() -> int:
+        data, balance = columns.SAMPLE.encode(), Money.yuan(100)
+        ready = file.ready(bank.account, data, file.read(data, bank.today(), balance, balance).statements)
+        with act() as now:
+            return actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now).number
+
+    bank.with_account()
+    assert brought() == 1
+    with refused(refusals.KNOWN_STATEMENT.code):
+        brought()
+    bank.pass_days(31)
+    assert brought() == 2
