@@ -52,7 +52,7 @@ KINDS = (
     DisclosureKind(
         "proposal.refused",
         N_("不予审定的决定"),
-        N_("街道不予审定时公开依据、理由和会议文号。"),
+        N_("街道或区不予审定时公开依据、理由和会议文号。"),
         "proposal.decide",
         days="approval_days",
     ),

@@ -279,6 +279,16 @@ def test_what_the_district_approves_is_not_told_as_the_subdistricts(story: Story
     assert ("已由区里审定立项" in read, "已由街道审定立项" in read) == (True, False)
 
 
+def test_nor_is_what_it_refuses_in_its_place(story: Story) -> None:
+    proposal, visits = story.selected(), Visits(story.app, story.clock)
+    story.pass_days(18)
+    with act() as now:
+        decision_actions.decide(story.as_("district"), proposal, NO, now)
+    for login in ("resident01", "moderator"):
+        assert "区里不予审定" in visits.sees(login, "/letters")
+    assert "街道不予审定" not in visits.sees("resident01", f"/proposals/{proposal.code}")
+
+
 def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
     proposal = story.selected()
     with act() as now:

@@ -27,6 +27,7 @@ TAKEN_BACK = N_("提案《%(title)s》的一份书面同意或承诺被收回，
 APPROVED = N_("提案《%(title)s》已由街道审定立项，接下来进入实施。")
 APPROVED_BY_DISTRICT = N_("提案《%(title)s》已由区里审定立项，接下来进入实施。")
 REFUSED = N_("提案《%(title)s》街道不予审定，依据写在提案页；议事会可以提请区里复议一次。")
+REFUSED_BY_DISTRICT = N_("提案《%(title)s》区里不予审定，依据写在提案页；议事会可以提请区里复议一次。")
 DISTRICT_ASKED = N_("议事会已把提案《%(title)s》提请区里复议，区里决定以后再告诉您。")
 DISTRICT_NOT_ASKED = N_("议事会表决过，不把提案《%(title)s》提请区里复议。")
 REFUSED_FINALLY = N_("提案《%(title)s》终局不予审定。")
@@ -39,6 +40,9 @@ TO_CARRY = N_(
 )
 ASK_COMES = N_(
     "提案《%(title)s》街道不予审定。议事会要提请区里复议的，应在%(until)s前表决，请列入下一次会议。"
+)
+ASK_COMES_AFTER_DISTRICT = N_(
+    "提案《%(title)s》区里不予审定。议事会要提请区里复议的，应在%(until)s前表决，请列入下一次会议。"
 )
 URGENT = N_("“%(title)s”等不到投票，街道已按应急立项。下次议事会要决定是否追认，请先看一看。")
 CARRIED = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")

@@ -106,7 +106,7 @@ ANSWERS_NOW = {
     "selected": N_("居民投票入选，等待决议公开期满和街道审定。"),
     "not_funded": N_("居民投票没有入选；为什么，见投票结果页的说明。"),
     "approved": N_("已经审定立项。"),
-    "refused": N_("街道不予审定，依据和理由见下；议事会可以在%(until)s前提请区里复议一次。"),
+    "refused": N_("不予审定，依据和理由见下；议事会可以在%(until)s前提请区里复议一次。"),
     "reconsidering": N_("议事会已提请区里复议，等待区里决定。"),
     "refused_finally": N_("终局不予审定，依据和理由见下。"),
     "withdrawn": N_("提案人已经撤回。"),
@@ -123,9 +123,7 @@ AFTER = {
         N_("对应急立项的异议成立，立项作废；原来反映的事继续按反映办理。"),
     ),
     ("lapsed", "proposal.expire"): N_("异议成立以后，到期没有新的文本，提案失效。"),
-    ("refused", "proposal.not_ask_district"): N_(
-        "街道不予审定，依据和理由见下；议事会表决过，不提请区里复议。"
-    ),
+    ("refused", "proposal.not_ask_district"): N_("不予审定，依据和理由见下；议事会表决过，不提请区里复议。"),
     ("on_ballot", "proposal.void"): N_("上一轮投票作废，这件提案重新交付表决。"),
 }
 """A state, and a step that was taken → the first sentence, where the usual one would tell of another way."""

@@ -80,7 +80,7 @@ STATES = {
     "selected": N_("入选，待街道审定"),
     "not_funded": N_("未入选"),
     "approved": N_("已立项"),
-    "refused": N_("街道不予审定"),
+    "refused": N_("未予审定"),
     "reconsidering": N_("区里复议"),
     "refused_finally": N_("终局不予审定"),
     "withdrawn": N_("已撤回"),

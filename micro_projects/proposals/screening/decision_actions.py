@@ -59,15 +59,18 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     row = _write(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
     take(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
-    officer = by.holds(frozenset({"officer"}), proposal.path)
-    approved = letters.APPROVED if officer else letters.APPROVED_BY_DISTRICT
-    told = approved if ruling.approved else letters.REFUSED
+    approved, refused, ask = (
+        (letters.APPROVED, letters.REFUSED, letters.ASK_COMES)
+        if by.holds(frozenset({"officer"}), proposal.path)
+        else (letters.APPROVED_BY_DISTRICT, letters.REFUSED_BY_DISTRICT, letters.ASK_COMES_AFTER_DISTRICT)
+    )
+    told = approved if ruling.approved else refused
     letters.send([proposal.author_id, *queries.seconders(proposal.id)], told, proposal, now)
     if ruling.approved:
         calls.emit("proposal_approved", "proposal", proposal, by, now)
     else:
         conveners = [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
-        letters.send(conveners, letters.ASK_COMES, proposal, now, until=ask_until(proposal))
+        letters.send(conveners, ask, proposal, now, until=ask_until(proposal))
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED, now)
     return row
 
