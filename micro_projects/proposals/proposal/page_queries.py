@@ -25,7 +25,7 @@ from sqlalchemy import cast as sql_cast
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
-from micro_projects.community.people.models import Person, RollEntry
+from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
@@ -37,6 +37,7 @@ from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal import rules
+from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
 from micro_projects.proposals.proposal.life import NOT_VOTED_ON, STEPS
 from micro_projects.proposals.proposal.models import (
     Decision,
@@ -48,7 +49,7 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
 )
 from micro_projects.proposals.proposal.queries import seconded_by
-from micro_projects.statements import another, built_once, starts_with
+from micro_projects.statements import built_once, starts_with
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:
@@ -101,34 +102,14 @@ def _authors(ids: Sequence[int]) -> Select[int, int]:
     return select(parts.c.whole, parts.c.author_id)
 
 
-def select_household(person_id: int | None) -> Select[int]:
-    """Who lives with somebody, by the roll."""
-    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
-    return (
-        select(theirs.person_id)
-        .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))
-        .where(mine.person_id == person_id, mine.household != "")
-        .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
-    )
-
-
 def households(proposal_id: int) -> set[int]:
     """Who lives with one of its authors."""
-    return {one for author in authors(proposal_id) for one in db.session.scalars(select_household(author))}
+    return set(db.session.scalars(select_households(select_authors(proposal_id))))
 
 
-def apart_from(person_id: int | None, close: Select[int] | None = None) -> ColumnElement[bool]:
-    """Of a `Proposal`: they did not enter it, and neither they nor their household wrote it or a part merged in.
-
-    `close`: others in the place of the household.
-    """
-    part, reader = another(Proposal, "part"), another(Person, "reader")
-    others = select_household(person_id) if close is None else close
-    wrote = part.author_id.in_(others.union(select(reader.id).where(reader.id == person_id)))
-    parts = select(part.id, part.merged_into_id)
-    own = parts.where(wrote).cte("own", recursive=True)
-    own = own.union(parts.where(part.id == own.c.merged_into_id))
-    return Proposal.id.not_in(select(own.c.id)) & Proposal.entered_by.is_distinct_from(person_id)
+def apart_from(person_id: int | None) -> ColumnElement[bool]:
+    """Of a `Proposal`: they did not enter it, and neither they nor their household wrote it or a part merged in."""
+    return Proposal.id.not_in(select_written(person_id)) & Proposal.entered_by.is_distinct_from(person_id)
 
 
 def refused(place_id: int) -> Sequence[Proposal]:

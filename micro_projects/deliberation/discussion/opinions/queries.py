@@ -13,7 +13,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people.models import Person, RollEntry
+from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion import rules
@@ -27,7 +27,7 @@ from micro_projects.proposals.due_queries import round_over
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
 from micro_projects.proposals.proposal.page_queries import apart_from
-from micro_projects.statements import another, built_once, in_or_below
+from micro_projects.statements import built_once, in_or_below
 
 
 @dataclass(frozen=True, slots=True)
@@ -228,16 +228,7 @@ def awaited_of_counsel(paths: Sequence[str], person_id: int | None = None) -> li
 def _to_judge(paths: Sequence[str], person_id: int | None) -> Select[Proposal, datetime, Cycle]:
     """Without those in which somebody is `interested` (``proposals.conditions``)."""
     query = unassessed().where(in_or_below(SubjectRow.path, paths))
-    if person_id is None:
-        return query
-    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
-    household = (
-        select(theirs.person_id)
-        .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))
-        .where(mine.person_id == person_id, mine.household != "")
-        .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
-    )
-    return query.where(apart_from(person_id, household))
+    return query if person_id is None else query.where(apart_from(person_id))
 
 
 def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:

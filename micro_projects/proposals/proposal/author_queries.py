@@ -1,0 +1,41 @@
+"""Who wrote a proposal or a part merged into it, and who lives with them by the roll: parts of larger statements."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from sqlalchemy import Select, select
+
+from micro_projects.community.people.models import Person, RollEntry
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import another
+
+
+def select_authors(proposal_id: Any) -> Select[int]:
+    """Of one proposal."""
+    part = another(Proposal, "part")
+    parts = select(part.id, part.author_id)
+    found = parts.where(part.id == proposal_id).cte(recursive=True)
+    found = found.union(parts.where(part.merged_into_id == found.c.id))
+    return select(found.c.author_id)
+
+
+def select_households(people: Select[int]) -> Select[int]:
+    """Who lives with one of them."""
+    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
+    return (
+        select(theirs.person_id)
+        .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))
+        .where(mine.person_id.in_(people), mine.household != "")
+        .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
+    )
+
+
+def select_written(person_id: int | None) -> Select[int]:
+    """The proposals of which somebody, or one of their household, is an author."""
+    part, reader = another(Proposal, "part"), another(Person, "reader")
+    they = select(reader.id).where(reader.id == person_id)
+    parts = select(part.id, part.merged_into_id)
+    own = parts.where(part.author_id.in_(select_households(they).union(they))).cte(recursive=True)
+    own = own.union(parts.where(part.id == own.c.merged_into_id))
+    return select(own.c.id)
