@@ -41,7 +41,7 @@ def describe(ids: Sequence[int]) -> dict[int, Described]:
 
 
 def interested(subject_id: int) -> set[int]:
-    """Its proposal's author, and whoever speaks for a firm that was awarded it."""
+    """Its proposal's authors, and whoever speaks for a firm that was awarded it."""
     return asked_queries.interested(subject_id)
 
 

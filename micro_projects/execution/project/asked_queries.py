@@ -35,21 +35,27 @@ from micro_projects.execution.project.models import (
     Wait,
 )
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
-from micro_projects.execution.project.waiting import ASKS
+from micro_projects.execution.project.rules import ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
 from micro_projects.proposals.proposal.models import ProposalVersion
 from micro_projects.statements import another, built_once
 from micro_projects.voting.rounds.models import RoundProject
 
 
 def interested(project_id: int) -> set[int]:
-    """The author, who speaks for an awarded or mending firm, who was found tied to an awarded one: one statement."""
-    return set(db.session.scalars(*_interested(project_id)))
+    """Its authors, who speaks for an awarded or mending firm, who was found tied to an awarded one: one statement."""
+    return set(db.session.scalars(*_interested(project_id, households=False)))
+
+
+def standing_aside(project_id: int) -> set[int]:
+    """They, and who lives with an author: one statement."""
+    return set(db.session.scalars(*_interested(project_id, households=True)))
 
 
 @built_once
-def _interested(project_id: int) -> CompoundSelect[int]:
+def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
     firms = (
         select(Contractor.person_id)
         .join(Award, Award.contractor_id == Contractor.id)
@@ -65,7 +71,7 @@ def _interested(project_id: int) -> CompoundSelect[int]:
         .join(Mending, Mending.contractor_id == Contractor.id)
         .where(Mending.project_id == project_id)
     )
-    author = select(Project.author_id).where(Project.id == project_id)
+    authors = select_authors(select(Project.proposal_id).where(Project.id == project_id).scalar_subquery())
     tied = (
         select(BidderTie.person_id)
         .join(Procurement, Procurement.id == BidderTie.procurement_id)
@@ -77,11 +83,11 @@ def _interested(project_id: int) -> CompoundSelect[int]:
             BidderTie.person_id.is_not(None),
         )
     )
-    return union(author, firms, signed, mends, tied)
+    return union(authors, firms, signed, mends, tied, *([select_households(authors)] if households else []))
 
 
 def has_interest(person_id: int) -> ColumnElement[bool]:
-    """Whether somebody proposed the project of a row, or was found tied to its firm."""
+    """Whether somebody is an author of the project of a row, lives with one, or was found tied to its firm."""
     won, invited = another(Award, "won"), another(Procurement, "invited")
     tied = exists().where(
         won.project_id == Project.id,
@@ -91,7 +97,7 @@ def has_interest(person_id: int) -> ColumnElement[bool]:
         BidderTie.contractor_id == won.contractor_id,
         BidderTie.person_id == person_id,
     )
-    return or_(Project.author_id == person_id, tied)
+    return or_(Project.proposal_id.in_(select_written(person_id)), tied)
 
 
 def firms(project_id: int) -> set[str]:

@@ -27,8 +27,8 @@ def require_supervisor(by: Actor, project: Project) -> None:
 
 
 def require_apart(by: Actor, project: Project) -> None:
-    """Refuse whoever proposed it, speaks for its firm or is tied to that: they do not check, accept or pay."""
-    require(by.id not in asked_queries.interested(project.id), refusals.HAS_INTEREST)
+    """Refuse its authors, their households, who speaks for its firm or is tied to it: they do not check or pay."""
+    require(by.id not in asked_queries.standing_aside(project.id), refusals.HAS_INTEREST)
 
 
 def firm_of(by: Actor) -> Contractor:

@@ -13,6 +13,8 @@ RUNNING = ("contracted", "executing", "suspended", "acceptance", "rectifying", "
 """States in which a contractor may be paid for verified work."""
 REPORTED = ("contracted", "executing", "suspended", "acceptance", "rectifying")
 """States whose progress is disclosed every month (E2)."""
+ASKS = ("ask_rest", "request_again")
+"""What a firm is to ask for: its own money, which waits for it after the limit as well."""
 BEING_ACCEPTED = ("acceptance", "rectifying")
 """States in which no acceptance stands, though an earlier one may have begun the warranty."""
 

@@ -12,11 +12,11 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.payments.queries import tied_to_payee
-from micro_projects.execution.project import queries, rules
+from micro_projects.execution.project import asked_queries, queries, rules
 from micro_projects.execution.project.letters import ALL_APART, url
 from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.rules import ASKS as ASKS
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
@@ -31,8 +31,6 @@ LIMITS = {
     "reclaim": "pay_days",
 }
 """The rule pack's working days for what an act does not date itself."""
-ASKS = ("ask_rest", "request_again")
-"""What a firm is to ask for: its own money, which waits for it after the limit as well."""
 OF_FIRMS = (*ASKS, "reclaim")
 """What stays open between a firm and the public though the project is over: money on either side."""
 OF_RUNNING = ("award", "vary_council", "vary_officer")
@@ -87,7 +85,7 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
         return
     held = people.holders(project.path, now, (holder, "officer", "admin"))
     office = {one.person_id for one in held if one.role == holder}
-    apart = calls("interested", "project", project.id) | (tied_to_payee(ref_id) if what in PAYING else set())
+    apart = asked_queries.standing_aside(project.id) | (tied_to_payee(ref_id) if what in PAYING else set())
     if office and office <= apart:
         words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
         inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)

@@ -223,7 +223,7 @@ def _took_part(project: Project, draft: SettlementDraft, person_id: int) -> bool
 
 def free_of(project: Project, draft: SettlementDraft, person_ids: Iterable[int]) -> set[int]:
     """Who of them need not stand aside from an office's turn: for an interest, or, to decide, for having taken part."""
-    apart = set(person_ids) - asked_queries.interested(project.id)
+    apart = set(person_ids) - asked_queries.standing_aside(project.id)
     return {one for one in apart if draft.state != "insisted" or not _took_part(project, draft, one)}
 
 

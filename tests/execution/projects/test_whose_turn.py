@@ -229,7 +229,7 @@ def test_where_a_whole_office_stands_aside_another_is_asked_for(works: Works, pa
         tied(works, db.session.scalars(db.select(Account.login).filter_by(person_id=one.person_id)).one())
     works.delivered(2).inspected(2)
     for login in ("worker1", "officer", "admin"):
-        assert "社区工作者都是提案人或与承接单位有关联" in pages.letters(login)
+        assert "社区工作者都要回避" in pages.letters(login)
 
 
 def test_finance_is_not_late_while_the_account_is_disputed(works: Works, pages: ProjectPages) -> None:

@@ -1,0 +1,69 @@
+"""Who wrote a part of a project's proposal, or lives with an author, does not check, accept or pay."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+from typing import TYPE_CHECKING
+
+import pytest
+from execution.projects.test_offered import buttons, holds
+
+from makers.proposals import TEXT
+from micro_projects.community.letters.models import Letter
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.execution import desk_queries
+from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.project import queries
+from micro_projects.execution.project.letters import ALL_APART
+from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
+
+if TYPE_CHECKING:
+    from makers.project_pages import ProjectPages
+    from makers.projects import Works
+
+pytestmark = pytest.mark.founded
+HOUSEMATE, COAUTHOR, THEIR_HOUSEMATE, NEIGHBOUR = "resident02", "resident05", "resident06", "resident09"
+
+
+def merged_in(works: Works, login: str) -> Works:
+    part = works.draft(replace(TEXT, title="路口加一排座椅"), login)
+    with act():
+        part.merged_into_id = works.project.proposal_id
+    return works
+
+
+@pytest.mark.each_database
+def test_they_are_neither_asked_nor_let_to_check_a_payment(works: Works, pages: ProjectPages) -> None:
+    merged_in(works.born(), COAUTHOR).registered().procuring().quoted().awarded().contracted().executing()
+    works.requested("advance", 4_000)
+    for login in (HOUSEMATE, COAUTHOR, THEIR_HOUSEMATE, NEIGHBOUR):
+        holds(works, login, "worker")
+        assert bool(desk_queries.waiting_for(works.as_(login))) is (login == NEIGHBOUR)
+        assert ("verify" in buttons(pages, login)) is (login == NEIGHBOUR)
+    request = queries.payment(works.project.id, 1)
+    for login in (HOUSEMATE, COAUTHOR, THEIR_HOUSEMATE):
+        with pytest.raises(Refused, match="has_interest"), act() as now:
+            payment_actions.verify_payment(works.as_(login), works.project, request, now)
+
+
+def test_the_authors_are_told_of_it_and_their_households_are_not(works: Works) -> None:
+    told = calls("interested", "project", merged_in(works.born(), COAUTHOR).project.id)
+    assert told == {works.as_(login).id for login in ("resident01", COAUTHOR)}
+
+
+def test_where_a_whole_office_lives_with_the_author_another_is_asked_for(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.to_execution().requested("advance", 4_000)
+    holds(works, HOUSEMATE, "finance")
+    with act() as now:
+        holding = db.session.query(RoleHolding).filter_by(person_id=works.as_("finance").id).one()
+        holding.until_on = works.today() - timedelta(days=1)
+    with act() as now:
+        request = queries.payment(works.project.id, 1)
+        payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
+    assert db.session.query(Letter).filter_by(person_id=works.as_("admin").id, msgid=ALL_APART).count() == 1
