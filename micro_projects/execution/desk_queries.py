@@ -40,8 +40,10 @@ from micro_projects.execution.project.models import (
     Quotation,
     Reversal,
     SettlementDraft,
+    Variation,
     Wait,
 )
+from micro_projects.execution.project.queries import OPEN_VARIATIONS
 from micro_projects.execution.project.waiting import APART, PAYING
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -90,6 +92,11 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
     )
     tied = select_tied_to_payee(Wait.ref_id).where(BidderTie.person_id == actor.id).exists()
     said = exists().where(Impression.id == Wait.ref_id, Impression.author_id == actor.id)
+    proposed = exists().where(
+        Variation.project_id == Wait.project_id,
+        Variation.state.in_(OPEN_VARIATIONS),
+        Variation.proposed_by == actor.id,
+    )
     waits = (
         select(Wait.what, Wait.title, Wait.due_at, SubjectRow.code, Project.title)
         .join(Project, Project.id == Wait.project_id)
@@ -102,6 +109,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
             or_(Wait.what != "decide_account", ~_took_part(actor.id)),
             or_(Wait.what != "answer_impression", ~said),
+            or_(Wait.what != "vary_officer", ~proposed),
             or_(Wait.what.not_in(APART), ~has_interest(actor.id)),
             or_(Wait.what.not_in(PAYING), ~tied),
         )

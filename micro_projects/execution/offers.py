@@ -129,8 +129,7 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         made.append(_to_accept(seen))
     variation = seen.variation
     if variation and variation.state != "noticed" and state != "terminated":
-        blocked = (_("要先由议事会表决。"),) if variation.waits_for_council else ()
-        made.append(Offer(_("确认变更"), _at(seen, "decide_variation"), blocked, apart=True))
+        made += _to_vary(seen, variation, by)
     ending = whole.termination
     if ending and ending.closed_at is None and ending.contract_id is None:
         blocked = () if ending.carried else (_("要先由议事会表决。"),)
@@ -140,6 +139,15 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "suspended":
         made += [Offer(_("恢复实施"), _at(seen, "resume")), *_to_replace(seen)]
     return made + _to_confirm(seen, by, can)
+
+
+def _to_vary(seen: Seen, variation: Variation, by: Actor) -> list[Offer]:
+    """Another officer confirms it; who proposed it can only let it fall."""
+    if variation.proposed_by != by.id:
+        blocked = (_("要先由议事会表决。"),) if variation.waits_for_council else ()
+        return [Offer(_("确认变更"), _at(seen, "decide_variation"), blocked, apart=True)]
+    refuse = Offer(_("不确认变更"), _at(seen, "refuse_variation"), optional=True, apart=True)
+    return [] if variation.waits_for_council else [refuse]
 
 
 def _to_accept(seen: Seen) -> Offer:

@@ -86,6 +86,8 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
     held = people.holders(project.path, now, (holder, "officer", "admin"))
     office = {one.person_id for one in held if one.role == holder}
     apart = asked_queries.standing_aside(project.id) | (tied_to_payee(ref_id) if what in PAYING else set())
+    if what == "vary_officer" and (variation := queries.open_variation(project.id)):
+        apart.add(variation.proposed_by)
     if office and office <= apart:
         words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
         inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)

@@ -123,3 +123,13 @@ def test_a_worker_is_not_asked_to_answer_the_fault_they_named(works: Works) -> N
         impression_actions.say_impression(works.as_("resident10"), works.project, "夜里不亮", True, None, now)
     for login, desk in (("resident10", []), ("worker1", ["answer_impression"])):
         assert [row.what for row in desk_queries.waiting_for(works.as_(login))] == desk
+
+
+@pytest.mark.each_database
+def test_an_officer_is_not_asked_to_confirm_their_own_variation(works: Works, pages: ProjectPages) -> None:
+    one = queries.milestone(works.to_execution().project.id, 2)
+    pages.press("officer", "/vary", milestone=one.id, direction="more", amount="100", reason="现场变化")
+    for login, asked in (("officer", False), ("officer2", True)):
+        assert ("vary_officer" in [row.what for row in desk_queries.waiting_for(works.as_(login))]) is asked
+        assert bool(offered(pages, login, "", "/variation")) is asked
+    assert offered(pages, "officer", "", "/variation/refuse")
