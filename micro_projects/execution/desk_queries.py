@@ -27,6 +27,7 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.payments.queries import select_tied_to_payee
+from micro_projects.execution.procurement.tie_queries import barred_from
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import (
     BidderTie,
@@ -50,6 +51,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import MOST
 from micro_projects.statements import built_once, in_or_below, starts_with
+from micro_projects.web import acting
 
 OFFICES = frozenset({"worker", "officer", "finance"})
 
@@ -70,7 +72,14 @@ def waiting_for(actor: Actor, limit: int = MOST) -> Sequence[Row]:
     if not (supervises or actor.roles & {*OFFICES, "contractor"}):
         return []
     supervised = list(calls("supervised_by", "project", actor.id)) if supervises else []
-    return [Row(*row) for row in db.session.execute(*_waiting_for(actor, supervised, limit))]
+    rows = db.session.execute(*_waiting_for(actor, supervised, limit)).all()
+    return [Row(*row) for *row, mending in rows if mending is None or not _tied_to_mender(actor, mending)]
+
+
+def _tied_to_mender(actor: Actor, request_id: int) -> bool:
+    """No table says so: a firm that mends is compared whenever it is to be paid."""
+    request = db.session.get_one(PaymentRequest, request_id)
+    return actor.id in barred_from(db.session.get_one(Project, request.project_id), request, acting.now())
 
 
 @built_once
@@ -97,8 +106,12 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
         Variation.state.in_(OPEN_VARIATIONS),
         Variation.proposed_by == actor.id,
     )
+    mending = select(PaymentRequest.id).where(
+        PaymentRequest.id == Wait.ref_id, PaymentRequest.mending_id.is_not(None)
+    )
     waits = (
         select(Wait.what, Wait.title, Wait.due_at, SubjectRow.code, Project.title)
+        .add_columns(case((Wait.what.in_(PAYING), mending.scalar_subquery())).label("mending"))
         .join(Project, Project.id == Wait.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .where(
@@ -125,7 +138,7 @@ def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
     """As waits, with a firm's credit code and name in the place of a project's."""
     change, firm = SpeakerChange, (Contractor.credit_code, Contractor.name)
     return (
-        select(literal("confirm_speaker"), literal(""), null(), *firm, change.id)
+        select(literal("confirm_speaker"), literal(""), null(), *firm, null(), change.id)
         .join(Contractor, Contractor.id == change.contractor_id)
         .where(change.confirmed.is_(None), change.proposed_by != actor.id)
         .where(in_or_below(change.path, actor.paths("finance")))

@@ -56,7 +56,7 @@ class Seen:
     objected: frozenset[int] = frozenset()
     """Notices with an open objection."""
     tied: frozenset[int] = frozenset()
-    """Payments to a replaced firm that the reader is tied to."""
+    """Payments to a replaced or a mending firm that the reader is tied to."""
 
     def gate(self, kind: str, now: datetime, running: str) -> tuple[str, ...]:
         """What blocks the step behind a notice: that it is `running`, or an objection."""

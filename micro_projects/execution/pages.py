@@ -18,9 +18,10 @@ from micro_projects.execution.milestones import plan as milestone_plan
 from micro_projects.execution.offers import Seen, offers
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.procurement import queries as procurement_queries
+from micro_projects.execution.procurement.tie_queries import barred_from
 from micro_projects.execution.project import page_queries, queries, rules
 from micro_projects.execution.project.machine import MILESTONE_STATES, STATES, TONES
-from micro_projects.execution.project.models import Wait
+from micro_projects.execution.project.models import PaymentRequest, Wait
 from micro_projects.execution.project.waiting import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
@@ -43,8 +44,6 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
     held = objection_holds.of_subject(project.id)
     lines = list(page_queries.milestones(contract.id if contract else None))
     payments = list(page_queries.open_payments(project.id))
-    running = contract.id if contract and not contract.ended_at else None
-    replaced = [one.id for one in payments if one.contract_id != running]
     seen = Seen(
         whole,
         lines,
@@ -56,7 +55,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         and payment_queries.has_claim(project, actor.id, today, now),
         procurement_queries.of_bidder(actor, whole.procurement) is not None,
         frozenset(one.notice_id for one in held.objections),
-        payment_queries.tied_to(actor.id, replaced) if actor and replaced else frozenset(),
+        _tied(whole, payments, actor.id, now) if actor and actor.roles else frozenset(),
     )
     milestones = [line.milestone for line in lines]
     done = rules.progress([(m.weight, m.state) for m in milestones])
@@ -91,6 +90,17 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         "faults": settlement_rules.FAULTS,
         "costing": _costing(whole, now),
     }
+
+
+def _tied(
+    whole: page_queries.Whole, payments: list[PaymentRequest], person_id: int, now: datetime
+) -> frozenset[int]:
+    """Those to a replaced or a mending firm that somebody is tied to."""
+    running = whole.contract.id if whole.contract and not whole.contract.ended_at else None
+    replaced = [one.id for one in payments if one.contract_id != running]
+    mending = [one for one in payments if one.mending_id is not None]
+    tied = frozenset(one.id for one in mending if person_id in barred_from(whole.project, one, now))
+    return tied | payment_queries.tied_to(person_id, replaced) if replaced else tied
 
 
 def _costing(whole: page_queries.Whole, now: datetime) -> tuple[int, Money] | None:

@@ -183,8 +183,7 @@ def require_apart_from_payee(by: Actor, project: Project, request: PaymentReques
     Who was found tied to a replaced firm has no interest in the project any more, but still in this payment.
     """
     if request.mending_id is not None:
-        ties = tie_queries.with_overseers(project, queries.contractor(request.invoice_issuer), now)
-        require(by.id not in {tie.person for tie in ties}, refusals.TIED_TO_MENDER)
+        require(by.id not in tie_queries.barred_from(project, request, now), refusals.TIED_TO_MENDER)
     elif db.session.get_one(Contract, request.contract_id).ended_at:
         require(by.id not in payment_queries.tied_to_payee(request.id), refusals.HAS_INTEREST)
 

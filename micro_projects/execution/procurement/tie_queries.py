@@ -15,9 +15,10 @@ from micro_projects.community.people import alike
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.sessions import queries as council
+from micro_projects.execution.payments.queries import tied_to_payee
 from micro_projects.execution.procurement.rules import Bidder, Overseer, Tie, ties
-from micro_projects.execution.project import parties
-from micro_projects.execution.project.models import Contractor, FirmMark, Project
+from micro_projects.execution.project import parties, queries
+from micro_projects.execution.project.models import Contractor, FirmMark, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.web.show import ZONE
 
@@ -72,3 +73,11 @@ def overseers(project: Project, now: datetime) -> list[Overseer]:
 def with_overseers(project: Project, firm: Contractor, now: datetime) -> list[Tie]:
     """What ties one firm, as it is now, to those who decide, check or pay in a project."""
     return ties(bidders([firm], now), overseers(project, now))
+
+
+def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set[int]:
+    """Who is tied to the firm that asks: to one that mends as it is now, to a replaced one as was found."""
+    if request.mending_id is None:
+        return tied_to_payee(request.id)
+    firm = queries.contractor(request.invoice_issuer)
+    return {tie.person for tie in with_overseers(project, firm, now) if tie.person is not None}

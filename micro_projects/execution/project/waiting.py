@@ -11,10 +11,10 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
-from micro_projects.execution.payments.queries import tied_to_payee
+from micro_projects.execution.procurement.tie_queries import barred_from
 from micro_projects.execution.project import asked_queries, queries, rules
 from micro_projects.execution.project.letters import ALL_APART, url
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import PaymentRequest, Project, Wait
 from micro_projects.execution.project.rules import ASKS as ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
@@ -85,7 +85,9 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
         return
     held = people.holders(project.path, now, (holder, "officer", "admin"))
     office = {one.person_id for one in held if one.role == holder}
-    apart = asked_queries.standing_aside(project.id) | (tied_to_payee(ref_id) if what in PAYING else set())
+    apart = asked_queries.standing_aside(project.id)
+    if what in PAYING:
+        apart |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
     if what == "vary_officer" and (variation := queries.open_variation(project.id)):
         apart.add(variation.proposed_by)
     if office and office <= apart:

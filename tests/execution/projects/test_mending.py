@@ -13,6 +13,7 @@ from makers.visits import Visits
 from makers.warranty import finished, given_to, left_unmended, under_mending
 from micro_projects.community.people import queries as people
 from micro_projects.disclosure.log.models import ContentPart
+from micro_projects.execution import desk_queries
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.funds import queries as ledger
@@ -105,6 +106,9 @@ def test_who_is_tied_to_the_firm_that_mends_neither_checks_nor_pays(
     if who == "finance":
         carries(works, "worker1", "verify")
     step = "release" if who == "finance" else "verify"
+    assert f"{step}_payment" not in [row.what for row in desk_queries.waiting_for(works.as_(who))]
+    assert '/payments/4"' not in pages.opens(who).html
+    assert ("再登记一位" in pages.letters("admin")) is (who == "finance")
     assert f"/payments/4/{step}" not in pages.opens(who, "/payments/4").html
     assert "您与代修的单位有关联" in carries(works, who, step, status=403)
 
