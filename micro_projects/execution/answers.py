@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.execution import clock_queries
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.contracts import actions as contract_actions
@@ -85,6 +86,8 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
         variation_actions.variation_stands(project, by, now)
     elif kind == "E7":
         firm_suspension_actions.suspension_stands(project, by, now)
+    if kind in overdue_actions.BEHIND.values():
+        overdue_actions.move_limits(by, project, now)
 
 
 def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
@@ -100,10 +103,25 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
         firm_suspension_actions.suspension_upheld(by, project, outcome, notice, now)
 
 
+FREEZING = ("money.frozen", "money.thawed")
+HOLDING = (
+    *FREEZING,
+    *("finding.hold", "finding.hold_lifted"),
+    *("project.termination_proposed", "project.termination_lost", "project.account_reply"),
+)
+
+
 def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
     """What holds a step began or ended."""
-    if kind.startswith("objection.") or kind == "project.account_reply":
+    if kind.startswith("objection.") or kind in HOLDING:
         overdue_actions.move_limits(CLOCK_ACTOR, queries.by_id(ref.id), at)
+
+
+def disclosed_of_cycle(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
+    """The money of all its projects was frozen, or moves again."""
+    if kind in FREEZING:
+        for project in clock_queries.waiting_in(ref.id, tuple(overdue_actions.HELD)):
+            overdue_actions.move_limits(CLOCK_ACTOR, project, at)
 
 
 def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
@@ -221,6 +239,7 @@ LISTENS = (
     ("proposal_approved", "proposal", proposal_approved),
     ("gate_opened", "project", gate_opened),
     ("disclosed", "project", disclosed),
+    ("disclosed", "cycle", disclosed_of_cycle),
     ("cycle_unfinished", "cycle", cycle_unfinished),
     ("cycle_waits", "cycle", asked_queries.cycle_waits),
     ("proposal_life", "proposal", proposal_life),

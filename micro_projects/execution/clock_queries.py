@@ -8,7 +8,7 @@ from typing import Any
 
 from sqlalchemy import Select, Text, cast, exists, or_, select
 
-from micro_projects.community.journal.models import DueWork
+from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.community.journal.waiting import Day, Moment
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
@@ -89,6 +89,13 @@ def overdue(now: datetime) -> Sequence[tuple[int, datetime]]:
     )
     rows = db.session.execute(query.order_by(Wait.due_at, Wait.id))
     return [(row[0], row[1]) for row in rows if row[1] is not None]
+
+
+def waiting_in(cycle_id: int, steps: Sequence[str]) -> Sequence[Project]:
+    """A cycle's projects that wait for one of these steps."""
+    waits = exists().where(Wait.project_id == Project.id, Wait.what.in_(steps), Wait.met_at.is_(None))
+    query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
+    return db.session.scalars(query.where(SubjectRow.cycle_id == cycle_id, waits).order_by(Project.id)).all()
 
 
 def objections_to(project_id: int, kind: str) -> Sequence[Objection]:

@@ -114,7 +114,7 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "funded":
         made.append(Offer(_("邀请报价"), _at(seen, "procure")))
     if state == "procuring" and whole.award:
-        held = seen.gate("E1", now, _("中选公示还没有结束。"))
+        held = seen.gate("E1", now, _("中选公示还没有结束。")) or _while_ending(seen)
         made.append(Offer(_("签订合同"), _at(seen, "contract"), held, apart=True))
     elif state == "procuring":
         changing = (_("内容或金额正在调整。"),) if seen.variation else ()
@@ -151,11 +151,14 @@ def _to_vary(seen: Seen, variation: Variation, by: Actor) -> list[Offer]:
 
 
 def _to_accept(seen: Seen) -> Offer:
-    acceptance, ending = seen.whole.acceptance, seen.whole.termination
-    blocked = [] if acceptance and acceptance.cosigned_at else [_("监督员还没有会签。")]
-    if ending and ending.closed_at is None:
-        blocked.append(_("已有一项终止提议正在办理。"))
-    return Offer(_("确认验收"), _at(seen, "accept"), tuple(blocked[:1]), apart=True)
+    acceptance = seen.whole.acceptance
+    blocked = _while_ending(seen) if acceptance and acceptance.cosigned_at else (_("监督员还没有会签。"),)
+    return Offer(_("确认验收"), _at(seen, "accept"), blocked, apart=True)
+
+
+def _while_ending(seen: Seen) -> tuple[str, ...]:
+    ending = seen.whole.termination
+    return (_("已有一项终止提议正在办理。"),) if ending and ending.closed_at is None else ()
 
 
 def _to_stop(seen: Seen) -> list[Offer]:

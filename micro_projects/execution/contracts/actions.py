@@ -50,6 +50,7 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     parties.require_apart(by, project)
     notice_actions.require_gate(project.ref, "E1", now)
     award, pack = found(queries.award(project.id), refusals.NO_AWARD), pack_of(project)
+    parties.require_going_on(project)
     require_may_sign(award, now)
     require_terms(project, award.amount, terms, parts)
     signed = Contract(

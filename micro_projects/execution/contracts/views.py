@@ -74,6 +74,7 @@ def contract_text(code: str) -> Any:
     parties.require_apart(me(), project)
     basis = found(contract_queries.basis(project), refusals.NO_AWARD)
     form = _form(project, basis)
+    parties.require_going_on(project)
     contract_actions.require_may_sign(basis.award, now())
     require(form.validate(), refusals.NOT_FILLED_IN)
     contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())

@@ -21,7 +21,7 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.invoicing import invoice_of
 from micro_projects.execution.procurement import tie_queries
-from micro_projects.execution.project import parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import (
     PAYMENT_RELEASED,
@@ -41,7 +41,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import claims
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
@@ -97,7 +97,7 @@ def request_payment(
         file_id=file_id,
         requested_by=by.id,
         requested_at=now,
-        due_at=_due(now, milestone, pack_of(project).pay_days),
+        due_at=_due(project, milestone, now),
         verified_by=None,
         verified_at=None,
         released_by=None,
@@ -146,10 +146,12 @@ def _pass_on(by: Actor, project: Project, request: PaymentRequest, now: datetime
     waiting.begin(project, "verify_payment", "worker", now, due=due, ref_id=request.id, title=title)
 
 
-def _due(now: datetime, milestone: Milestone | None, days: int) -> datetime:
-    """Within the pack's days of delivery; of the request, where nothing was delivered."""
+def _due(project: Project, milestone: Milestone | None, now: datetime) -> datetime:
+    """Within the pack's days of delivery, else of the request; asked for later, the time to check and to release it."""
+    pack = pack_of(project)
     since = milestone.delivered_at if milestone and milestone.delivered_at else now
-    return max(since + timedelta(days=days), now)
+    due = since + timedelta(days=pack.pay_days)
+    return due if due > now else places.due_after(now, 2 * pack.verify_days)
 
 
 def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
@@ -166,15 +168,10 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     request.verified_by, request.verified_at = by.id, now
     move(request, PAYMENT, "verify", by=by, at=now, project=project.id)
     waiting.meet(project, "verify_payment", now, request.id)
-    waiting.begin(
-        project,
-        "release_payment",
-        "finance",
-        now,
-        due=request.due_at,
-        ref_id=request.id,
-        title=str(request.number),
-    )
+    due = max(request.due_at, places.due_after(now, pack_of(project).verify_days))
+    title = str(request.number)
+    waiting.begin(project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title)
+    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
 
 def require_apart_from_payee(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:

@@ -10,6 +10,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.objections.rules import OPEN
 from micro_projects.execution import clock_queries
+from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.project import parties, queries, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
@@ -46,8 +47,10 @@ ABOVE = {
 """Whom an overdue step is told to."""
 OFFICES = {"council": ("moderator",)}
 """Who is spoken to where the holder is not one role: whoever convenes the council."""
-BEHIND = {"contract": ("E1", "contract_days"), "settle": ("E3", "settle_days")}
-"""Steps that a letter found late still holds: behind which notice, and the rule pack's days for them."""
+HELD = {"contract": "contract_days", "settle": "settle_days", "release_payment": "verify_days"}
+"""Steps that others can hold, and the rule pack's days for them once they are free."""
+BEHIND = {"contract": "E1", "settle": "E3"}
+"""Those that a letter found late still holds, and behind which notice."""
 
 
 def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
@@ -78,31 +81,55 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
 
 
 def move_limits(by: Actor, project: Project, now: datetime) -> None:
-    """An objection or the account took a turn: what they hold, or held, gets the limit that is true now."""
+    """What holds a step began or ended, or such a step began: each gets the limit that is true now."""
     for wait in queries.waits(project.id):
         if wait.overdue_at is None:
             _move_limit(by, project, wait, now)
 
 
 def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
-    """Whom an objection or a disputed account keeps from their step has no limit, then the whole time from its end."""
-    if wait.what not in BEHIND:
+    """Who is kept from their step has no limit, then the whole time from when that ends."""
+    if wait.what not in HELD:
         return False
-    kind, days = BEHIND[wait.what]
-    objections = clock_queries.objections_to(project.id, kind)
-    draft = settlement_queries.draft(project.id) if wait.what == "settle" else None
-    if any(one.state in OPEN for one in objections) or (draft and draft.state in ("disputed", "insisted")):
+    ends = _holds_ended(project, wait)
+    if ends is None or _is_stopped(project, wait):
         wait.due_at = None
         return True
-    ends = [one.state_since for one in objections]
-    if draft is not None and draft.answered_by is not None:
-        ends.append(draft.due_at if draft.state == "answered" else draft.state_since)
-    later = places.due_after(max(ends), getattr(pack_of(project), days)) if ends else None
-    if later is None or (wait.due_at is not None and later <= wait.due_at):
+    if wait.due_at is None:
+        ends.append(now)
+    if not ends:
+        return False
+    later = places.due_after(max(ends), getattr(pack_of(project), HELD[wait.what]))
+    if wait.what == "release_payment":
+        later = max(later, db.session.get_one(PaymentRequest, wait.ref_id).due_at)
+    if wait.due_at is not None and later <= wait.due_at:
         return False
     wait.due_at = later
     journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
     return True
+
+
+def _holds_ended(project: Project, wait: Wait) -> list[datetime] | None:
+    """When objections and a disputed account let go of a step; None while one of them holds it."""
+    objections = clock_queries.objections_to(project.id, BEHIND[wait.what]) if wait.what in BEHIND else []
+    draft = settlement_queries.draft(project.id) if wait.what == "settle" else None
+    if any(one.state in OPEN for one in objections) or (draft and draft.state in ("disputed", "insisted")):
+        return None
+    ends = [one.state_since for one in objections]
+    if draft is not None and draft.answered_by is not None:
+        ends.append(draft.due_at if draft.state == "answered" else draft.state_since)
+    return ends
+
+
+def _is_stopped(project: Project, wait: Wait) -> bool:
+    """Frozen money stops each of them, a supervisor's hold a payment, a proposed end the contract."""
+    assert project.cycle_id is not None
+    if freeze_queries.over(project.id, project.cycle_id):
+        return True
+    if wait.what == "release_payment":
+        return bool(parties.holds(project))
+    ending = queries.termination(project.id) if wait.what == "contract" else None
+    return ending is not None and ending.closed_at is None
 
 
 def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:

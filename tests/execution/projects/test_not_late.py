@@ -1,0 +1,87 @@
+"""Nobody is said to be late for time in which they could not act."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+from execution.funds.test_freezes import frozen, thawed
+from execution.projects.test_offered import offered
+
+from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.project import queries
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
+
+if TYPE_CHECKING:
+    from makers.project_pages import ProjectPages
+    from makers.projects import Works
+    from micro_projects.execution.project.models import Wait
+
+pytestmark = pytest.mark.founded
+
+
+def waited(works: Works, what: str) -> Wait:
+    works.pass_days(0)
+    (wait,) = (one for one in queries.waits(works.project.id) if one.what == what)
+    return wait
+
+
+def test_no_contract_is_signed_or_waited_for_while_an_end_is_proposed(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.born().registered().procuring().quoted().awarded().put_to_terminate()
+    with pytest.raises(Refused, match="termination_open"):
+        works.contracted()
+    assert "还不能办：已有一项终止提议" in pages.read("officer")
+    assert waited(works, "contract").due_at is None
+    works.pass_days(40)
+    with act() as now:
+        calls("motion_decided", "project.terminate", works.project.id, "lose", works.as_("moderator"), now)
+    wait = waited(works, "contract")
+    assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
+    assert offered(pages, "officer", "", "/contract")
+    works.contracted()
+
+
+def checked(works: Works, number: int = 1) -> None:
+    with act() as now:
+        request = queries.payment(works.project.id, number)
+        payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
+
+
+@pytest.mark.parametrize("days", [29, 45])
+def test_finance_has_its_time_though_the_firm_asked_late(works: Works, days: int) -> None:
+    works.to_execution().verified(1).pass_days(days)
+    request = queries.payment(works.project.id, works.requested("milestone", 3_000, 1))
+    assert request.due_at > works.now
+    works.pass_days(2)
+    checked(works)
+    works.pass_days(4)
+    assert waited(works, "release_payment").overdue_at is None
+    works.pass_days(25)
+    assert waited(works, "release_payment").overdue_at is not None
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("whose", ["cycle", "project"])
+def test_nor_is_it_late_while_the_money_is_frozen(works: Works, whose: str) -> None:
+    works.to_execution().requested("advance", 4_000)
+    number = frozen(works, getattr(works, whose).subject)
+    checked(works)
+    assert waited(works, "release_payment").due_at is None
+    works.pass_days(40)
+    thawed(works, number)
+    works.pass_days(4)
+    assert waited(works, "release_payment").overdue_at is None
+    works.pass_days(15)
+    assert waited(works, "release_payment").overdue_at is not None
+
+
+def test_a_short_freeze_takes_none_of_the_days_to_pay(works: Works) -> None:
+    works.to_execution().requested("advance", 4_000)
+    checked(works)
+    due = waited(works, "release_payment").due_at
+    thawed(works, frozen(works))
+    assert waited(works, "release_payment").due_at == due

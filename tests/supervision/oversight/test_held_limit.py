@@ -1,0 +1,36 @@
+"""Finance is not late with a payment that a supervisor holds."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+from execution.projects.test_not_late import checked, waited
+
+from micro_projects.supervision.oversight.findings import actions
+from micro_projects.web.acting import act
+
+if TYPE_CHECKING:
+    from makers.oversight import Watched
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.mark.parametrize("by_the_clock", [False, True])
+def test_a_held_payment_has_no_limit_until_the_hold_ends(works: Watched, by_the_clock: bool) -> None:
+    works.born().drawn().registered().procuring().quoted().awarded().contracted().executing()
+    works.requested("advance", 4_000)
+    checked(works)
+    finding, first = works.found(), works.as_(works.seated()[0])
+    with act() as now:
+        actions.hold_payments(first, finding, now)
+    assert waited(works, "release_payment").due_at is None
+    works.pass_days(40)
+    works.answered(finding)
+    if by_the_clock:
+        works.pass_days(20)
+    else:
+        with act() as now:
+            actions.close(first, finding, "好了", now)
+    wait = waited(works, "release_payment")
+    assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
