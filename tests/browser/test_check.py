@@ -18,11 +18,12 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from verification.verifying.bench import Bench
-from verification.witnessing.test_new_keys import rotate
+from verification.witnessing.test_new_keys import rotate, stolen
 
 from micro_projects.disclosure.checking import printed as checking
 from micro_projects.kernel.tlog import cosignature, merkle, note, tiles
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
+from micro_projects.kernel.tlog.checkpoint import parse as checkpoint_of
 from support import axe
 
 if TYPE_CHECKING:
@@ -378,6 +379,19 @@ def test_another_key_counts_only_when_the_papers_key_handed_over(page: Page, wor
     }
     tamper(page, named)
     assert wrong(checked(page, f"/v/QH/{world.picked}#{paper}")[1]) == {"paper_key"}
+
+
+def test_the_papers_key_does_not_hand_over_to_an_older_one(page: Page, world: World) -> None:
+    with world.app.app_context():
+        rotate(world.app)
+        rotate(world.app)
+        changes = stolen(world.app, 2)[1]
+    head = checkpoint_of(note.split(world.get("/log/QH/checkpoint"))[0])
+    key = note.parse_key(world.get("/log/QH/key").decode().strip())
+    content = bytes.fromhex(json.loads(world.entries[world.picked])["content"][7:])
+    address = f"/v/QH/{world.picked}#{checking.fragment(content, head.size, head.root, key.public)}"
+    tamper(page, {path: lambda _, given=given: given for path, given in changes.items()})
+    assert wrong(checked(page, address)[1]) == {"paper_key"}
 
 
 def test_a_saved_bundle_shows_that_the_papers_key_handed_over(world: World, saved: Saved) -> None:

@@ -30,17 +30,23 @@ def named(handovers: Sequence[Any]) -> list[note.Verifier]:
     return keys
 
 
-def follow(trusted: Sequence[note.Verifier], handovers: Sequence[Any]) -> list[note.Verifier]:
-    """`trusted`, and every key that they are shown to have handed over to, one after the other."""
-    keys = list(trusted)
+def follow(
+    trusted: Sequence[note.Verifier], handovers: Sequence[Any], since: int
+) -> dict[note.Verifier, int]:
+    """Every key that `trusted` are shown to have handed over to, one after the other, with its entry's index.
+
+    Only entries from `since` on count: a key's trees disclose the keys before it too, and those have ended.
+    """
+    later: dict[note.Verifier, int] = {}
     for one in handovers:
         with suppress(shape.Malformed, note.BadNote):
-            if (key := _added(one, keys)) and key not in keys:
-                keys.append(key)
-    return keys
+            index, keys = shape.number(shape.mapping(one, "disclosure"), "index"), [*trusted, *later]
+            if index >= since and (key := _added(one, index, keys)) and key not in keys:
+                later[key] = index
+    return later
 
 
-def _added(handover: Any, keys: Sequence[note.Verifier]) -> note.Verifier | None:
+def _added(handover: Any, index: int, keys: Sequence[note.Verifier]) -> note.Verifier | None:
     head = checkpoint.parse(note.open_note(shape.text(handover, "checkpoint"), keys).text)
     form = shape.mapping(handover, "disclosure")
     entry, manifest = shape.text(form, "entry").encode(), shape.text(form, "manifest").encode()
@@ -50,9 +56,7 @@ def _added(handover: Any, keys: Sequence[note.Verifier]) -> note.Verifier | None
     hashes = {shape.text(one, "name"): one.get("hash") for one in shape.listed(shape.load(manifest), "parts")}
     key = note.parse_key(shape.text(shape.load(facts), "key_line"))
     holds = (
-        merkle.verify_inclusion(
-            merkle.leaf_hash(entry), shape.number(form, "index"), head.size, proof, head.root
-        )
+        merkle.verify_inclusion(merkle.leaf_hash(entry), index, head.size, proof, head.root)
         and shape.text(said, "kind") == "log.key_added"
         and shape.text(said, "content") == f"sha256:{sha256(manifest).hexdigest()}"
         and hashes.get("facts") == sha256(shape.digest(part, "salt") + facts).hexdigest()

@@ -65,13 +65,15 @@ def answer(memory: Memory, body: bytes, seconds: Callable[[], int]) -> Answer:
         if log is None:
             return Answer(404, PLAIN, "unknown log\n")
         try:
-            head, _text, _read = opened(asked.raw, log)
+            head, _text, read = opened(asked.raw, log)
             last = log.last.size if log.last else 0
             if asked.old > head.size:
                 return Answer(400, PLAIN, "old is larger than the checkpoint\n")
             if asked.old != last:
                 return Answer(409, SIZE, f"{last}\n")
-            return Answer(200, PLAIN, accept(memory, log, asked.raw, asked.proof, seconds()))
+            line = accept(memory, log, asked.raw, asked.proof, seconds())
+            memory.retire(log, read)
+            return Answer(200, PLAIN, line)
         except NotSigned as refused:
             return Answer(STATUS[refused.code], PLAIN, f"{refused.code} {refused.detail}\n")
 

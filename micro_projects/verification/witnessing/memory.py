@@ -30,6 +30,8 @@ class Log:
     keys: list[note.Verifier]
     last: Checkpoint | None
     folder: Path
+    since: int = 0
+    """A key disclosed before this entry is trusted already, or has ended; 0: not known."""
 
 
 class Memory:
@@ -65,7 +67,8 @@ class Memory:
         keys = [note.parse_key(line) for line in (folder / "keys").read_text(encoding="utf-8").splitlines()]
         head = folder / "checkpoint"
         last = checkpoint.parse(note.split(head.read_bytes())[0]) if head.exists() else None
-        return Log(origin, keys, last, folder)
+        since = folder / "since"
+        return Log(origin, keys, last, folder, int(since.read_bytes()) if since.exists() else 0)
 
     def begin(self, keys: Sequence[note.Verifier], origin: str) -> Log:
         """Trust these keys for a log from now on."""
@@ -79,7 +82,7 @@ class Memory:
         self, log: Log, read: note.Note, told: Sequence[note.Verifier], shown: Sequence[Any] = ()
     ) -> None:
         """Trust those of `told` that signed a head, where the handovers `shown` lead to them from a trusted key."""
-        proved = handovers.follow(log.keys, shown)[len(log.keys) :]
+        proved = handovers.follow(log.keys, shown, log.since)
         by = {(one.name, one.key_hash): one.signature for one in read.signatures}
         new = [
             key
@@ -87,8 +90,18 @@ class Memory:
             if key in proved and key.verify(read.text.encode(), by.get((key.name, key.key_hash), b""))
         ]
         if new:
-            log.keys += new
-            _write(log.folder / "keys", "".join(f"{key.line}\n" for key in log.keys))
+            _trust(log, log.keys + new)
+            self.knows_keys(log, 1 + max(proved[key] for key in new))
+
+    def knows_keys(self, log: Log, size: int) -> None:
+        """No key that the log's first `size` entries disclose is learnt from now on."""
+        log.since = size
+        _write(log.folder / "since", str(size))
+
+    def retire(self, log: Log, read: note.Note) -> None:
+        """Once an accepted head lacks the oldest key, only those that signed it are trusted."""
+        if log.keys[0] not in read.keys:
+            _trust(log, [key for key in log.keys if key in read.keys])
 
     def stays(self, address: str, origin: str) -> bool:
         """Whether the log at an address is called what it was at the first look there, which is remembered."""
@@ -112,6 +125,11 @@ class Memory:
 
     def _folder(self, origin: str) -> Path:
         return self.folder / "logs" / sha256(origin.encode()).hexdigest()[:16]
+
+
+def _trust(log: Log, keys: list[note.Verifier]) -> None:
+    log.keys = keys
+    _write(log.folder / "keys", "".join(f"{key.line}\n" for key in keys))
 
 
 def _write(path: Path, text: str, mode: int = 0o644) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 from urllib.parse import urljoin, urlsplit
 
@@ -105,16 +105,20 @@ def look(
         log = memory.log(origin)
         new = log is None
         keys = log.keys if log else _keys(fetcher, code, key)
-        shown = _handovers(fetcher, code, raw, keys) if log or key else []
-        told = handovers.follow(keys, shown)
+        strange = _has_strangers(raw, keys)
+        shown = _handovers(fetcher, code) if strange and (log or key) else []
+        told = [*keys, *handovers.follow(keys, shown, log.since if log else 0)]
         head, _text_signed, read = opened(raw, Log(origin, told, None, memory.folder))
         if not origin.endswith(f"/log/{code}") or not memory.stays(f"{base}/log/{code}", origin):
             raise NotSigned("origin", origin)  # under a new name, a second history would pass for a first
         # of those that the log lists, only the ones that signed: anybody can list another
         log = log or memory.begin([one for one in keys if key or one in read.keys], origin)
-        memory.learn(log, read, told, shown)
         proof = _proof(fetcher, code, log, head.size)
-        line = accept(memory, log, raw, proof, seconds())
+        line = accept(memory, replace(log, keys=told), raw, proof, seconds())
+        memory.learn(log, read, told, shown)
+        memory.retire(log, read)
+        if not log.since and not strange:
+            memory.knows_keys(log, head.size)
     trusted = [note.fingerprint(one.public) for one in log.keys] if new else []
     return Seen(code, head.size, line, trusted)
 
@@ -146,12 +150,18 @@ def _keys(fetcher: Fetcher, code: str, given: str) -> list[note.Verifier]:
         raise NotSigned("unreadable", str(bad)) from None
 
 
-def _handovers(fetcher: Fetcher, code: str, raw: str, keys: list[note.Verifier]) -> list[Any]:
-    """Asked for when a key of the log's name that is not known signed; without them no key is learnt."""
-    with suppress(note.BadNote, NotSigned):
+def _has_strangers(raw: str, keys: list[note.Verifier]) -> bool:
+    """Whether a note has a line in the log's name that is of none of `keys`."""
+    with suppress(note.BadNote):
         signing = {one.key_hash for one in note.split(raw)[1] if raw.startswith(f"{one.name}\n")}
-        if signing - {one.key_hash for one in keys}:
-            return handovers.listed(fetcher.get(f"/log/{code}/handovers"))
+        return bool(signing - {one.key_hash for one in keys})
+    return False
+
+
+def _handovers(fetcher: Fetcher, code: str) -> list[Any]:
+    """Without them no key is learnt."""
+    with suppress(NotSigned):
+        return handovers.listed(fetcher.get(f"/log/{code}/handovers"))
     return []
 
 

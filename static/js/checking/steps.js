@@ -169,7 +169,7 @@ const WORK = {
     const paper = seen.onPaper();
     shown.unshift(["onPaper", grouped(paper.fingerprint)]);
     if (signing.some(({ key }) => key.fingerprint === paper.fingerprint)) return good("sameKey", {}, shown);
-    const later = await keysAfter(paper.fingerprint, await seen.source.handovers());
+    const later = await keysAfter(paper, await seen.source.handovers());
     const replaced = signing.some(({ key }) => keyWith(later, key.fingerprint));
     return replaced ? open("keyReplaced", {}, shown) : bad("otherKey", {}, shown);
   },
@@ -286,8 +286,8 @@ async function unsignedIn(source) {
   return ended ? new Fault("open", "neverSigned") : new Fault("open", "notYetSigned");
 }
 
-/** The key of a fingerprint and all it handed over to: each is disclosed in a tree that one before it signed. */
-async function keysAfter(fingerprint, handovers) {
+/** The paper's key and all it handed over to: each is disclosed after the paper, in a tree that one before it signed. */
+async function keysAfter({ fingerprint, size }, handovers) {
   const keys = [];
   for (const { checkpoint, keys: lines, disclosure, proof } of handovers) {
     keys.push(...(await keysOf(lines.join("\n"))).filter((key) => key.fingerprint === fingerprint));
@@ -295,7 +295,7 @@ async function keysAfter(fingerprint, handovers) {
     const { entry, manifest, index, parts: { facts } } = disclosure;
     const { kind, content } = objectOf(entry);
     const line = objectOf(manifest).parts.find((one) => one.name === "facts");
-    const holds = kind === "log.key_added"
+    const holds = kind === "log.key_added" && index >= size
       && content === `sha256:${hex(await sha256(utf8(manifest)))}`
       && line.hash === hex(await partHash(unhex(facts.salt, 32), utf8(facts.text)))
       && await isIncluded(await leafHash(utf8(entry)), index, head.size, hashesOf(proof), head.root)

@@ -13,6 +13,7 @@ import pytest
 from flask import Flask
 from verification.verifying.bench import with_manifest, zipped
 from verification.verifying.conftest import asked, found
+from verification.witnessing.test_answering import body
 from verification.witnessing.test_server import BASE, Line, alarm, disclose, looked
 
 from makers.projects import Works
@@ -23,6 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.tlog import note
 from micro_projects.verification.evidence import bundle
+from micro_projects.verification.witnessing.answering import answer
 from micro_projects.verification.witnessing.memory import Memory
 from micro_projects.verification.witnessing.watching import look
 from micro_projects.web.acting import act
@@ -61,6 +63,26 @@ def stranger(app: Flask) -> tuple[note.Signer, str]:
     text, (line, *_) = note.split(said(app, HEAD))
     signer = note.Signer(line.name, bytes(32))
     return signer, note.sign(text, [signer])
+
+
+def stolen(app: Flask, number: int) -> tuple[note.Signer, dict[str, bytes]]:
+    """A key that has ended; the newest head signed by it alone, with its own old disclosure for a handover."""
+    signer = log_keys.read(app.extensions["settings"].keys, "QH", number)
+    assert signer is not None
+    head, one = said(app, HEAD), json.loads(said(app, HANDOVERS))["handovers"][max(number - 2, 0)]
+    proof = json.loads(said(app, f"/log/QH/proof/inclusion?index={one['disclosure']['index']}"))["proof"]
+    back = one | {"checkpoint": head, "keys": said(app, KEY).split(), "proof": proof}
+    return signer, {
+        HEAD: note.sign(note.split(head)[0], [signer]).encode(),
+        KEY: signer.line.encode(),
+        HANDOVERS: json.dumps({"handovers": [back]}).encode(),
+    }
+
+
+def sheet_of(app: Flask) -> str:
+    head, content = queries.signed("QH").checkpoint, json.loads(said(app, "/disclosures/QH/0.json"))
+    digits = note.fingerprint(note.parse_key(said(app, KEY).strip()).public).replace(" ", "")
+    return f"/v/QH/0#h={json.loads(content['entry'])['content'][7:]}&s={head.size}&r={head.root.hex()}&k={digits}"
 
 
 def test_a_signature_added_beside_the_true_one_teaches_no_key(inside: Flask, memory: Memory) -> None:
@@ -110,6 +132,69 @@ def test_a_handover_that_was_changed_teaches_no_key(inside: Flask, memory: Memor
         assert alarm(inside, memory, {HANDOVERS: forged.encode()}) == "unsigned"
 
 
+def test_a_key_that_ended_signs_nothing_for_a_witness_and_does_not_come_back(
+    inside: Flask, memory: Memory, tmp_path: Path
+) -> None:
+    disclose(inside)
+    away, late, earlier = (Memory(tmp_path / name, name) for name in ("away", "late", "earlier"))
+    for one in (memory, away, earlier):
+        looked(inside, one)
+    for _ in range(2):
+        rotate(inside)
+        looked(inside, memory)
+        looked(inside, earlier)
+    (kept,) = earlier.folder.glob("logs/*/keys")  # as earlier versions left it: every key there ever was
+    kept.write_text("".join(f"{stolen(inside, number)[0].line}\n" for number in (1, 2, 3)))
+    kept.with_name("since").unlink(missing_ok=True)
+    for one in (memory, away, late, earlier):
+        size = looked(inside, one).size
+        for number in (1, 2):
+            changes = stolen(inside, number)[1]
+            assert alarm(inside, one, changes) == "unsigned"
+            assert answer(one, body(size, [], changes[HEAD].decode()), lambda: 1).status == 403
+
+
+def test_a_waiting_witness_learns_a_key_by_a_look_and_drops_the_old_one_by_itself(
+    inside: Flask, memory: Memory
+) -> None:
+    def sent(raw: str) -> int:
+        old = memory.log(raw.partition("\n")[0]).last.size
+        proof = json.loads(said(inside, f"/log/QH/proof/consistency?from={old}"))["proof"]
+        return answer(memory, body(old, list(map(bytes.fromhex, proof)), raw), lambda: 1).status
+
+    disclose(inside)
+    looked(inside, memory)
+    begin_rotation(inside)
+    assert sent(said(inside, HEAD)) == 200
+    looked(inside, memory, changes={HANDOVERS: b""})
+    looked(inside, memory)
+    assert sent(stolen(inside, 1)[1][HEAD].decode()) == 200, "both sign: the new one is not forgotten"
+    finish_rotation(inside)
+    assert sent(said(inside, HEAD)) == 200
+    assert sent(stolen(inside, 1)[1][HEAD].decode()) == 403
+
+
+def test_a_head_that_raises_an_alarm_teaches_no_key(inside: Flask, memory: Memory) -> None:
+    disclose(inside)
+    looked(inside, memory)
+    (kept,), first = memory.folder.glob("logs/*/keys"), said(inside, KEY)
+    rotate(inside)
+    assert alarm(inside, memory, {"/log/QH/proof/consistency": b'{"proof":[]}'}) == "inconsistent"
+    assert kept.read_text() == first
+
+
+def test_a_rotation_begun_before_the_end_of_the_last_is_signed_is_followed(
+    inside: Flask, memory: Memory
+) -> None:
+    disclose(inside)
+    looked(inside, memory)
+    begin_rotation(inside)
+    with act() as now:
+        actions.end_key(CLOCK_ACTOR, queries.signed("QH").log, now)
+    rotate(inside)
+    assert looked(inside, memory).size == queries.signed("QH").size
+
+
 def test_a_log_under_another_name_at_the_same_address_is_not_a_new_one(inside: Flask, memory: Memory) -> None:
     disclose(inside)
     looked(inside, memory)
@@ -127,9 +212,7 @@ def test_a_bundle_proves_that_the_key_of_an_old_sheet_handed_over(
     Works(inside, clock, founded).begin()
     sign_due(inside)
     (tmp_path / "note").write_text(said(inside, HEAD), encoding="utf-8")
-    head, content = queries.signed("QH").checkpoint, json.loads(said(inside, "/disclosures/QH/0.json"))
-    digits = note.fingerprint(note.parse_key(said(inside, KEY).strip()).public).replace(" ", "")
-    sheet = f"/v/QH/0#h={json.loads(content['entry'])['content'][7:]}&s={head.size}&r={head.root.hex()}&k={digits}"
+    sheet = sheet_of(inside)
     rotate(inside)
     rotate(inside)
     signer, alone = stranger(inside)
@@ -147,3 +230,9 @@ def test_a_bundle_proves_that_the_key_of_an_old_sheet_handed_over(
         assert verified(forged, known) == (1, {code, "key_unproved"})
         assert verified(true, known) == (0, set())
         assert verified(earlier, known) == (0, {"no_handover", "key_unproved"})
+
+    (tmp_path / "note").write_text(said(inside, HEAD), encoding="utf-8")
+    paths = {HEAD: "checkpoint", KEY: "key", HANDOVERS: "handovers.json"}
+    back = true | {f"logs/QH/{paths[path]}": given for path, given in stolen(inside, 2)[1].items()}
+    for known, code in ((sheet_of(inside), "sheet_key"), (str(tmp_path / "note"), "known_other_key")):
+        assert verified(back, known) == (1, {code, "key_unproved"}), "no key hands over to an older one"

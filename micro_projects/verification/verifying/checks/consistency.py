@@ -124,11 +124,13 @@ def _signed(case: Case, log: Log, known: Known) -> Iterator[Line]:
         except note.BadNote:
             return False
 
-    yield from _by_key(case, log, signed, fault(where, "known_other_key"))
+    yield from _by_key(case, log, known.size, signed, fault(where, "known_other_key"))
 
 
-def _by_key(case: Case, log: Log, is_known: Callable[[bytes], bool], other: Fault) -> Iterator[Line]:
-    """The key known from elsewhere signed the head, or handed over to one that did; else `other`."""
+def _by_key(
+    case: Case, log: Log, size: int, is_known: Callable[[bytes], bool], other: Fault
+) -> Iterator[Line]:
+    """The key known to have signed at `size` signed the head, or handed over since to one that did; else `other`."""
     from micro_projects.verification.verifying import handovers  # needs cryptography
 
     if any(is_known(key) for key in log.keys):
@@ -139,7 +141,7 @@ def _by_key(case: Case, log: Log, is_known: Callable[[bytes], bool], other: Faul
         yield cannot(other.where, "no_handover") if case.rotated(log) else other
         return
     first = [key for key in handovers.named(shown) if is_known(key.public)]
-    if not any(key.public in log.keys for key in handovers.follow(first, shown)):
+    if not any(key.public in log.keys for key in handovers.follow(first, shown, size)):
         yield other
 
 
@@ -159,5 +161,9 @@ def _on_paper(case: Case, log: Log, known: Known) -> Iterator[Line]:
         else:
             other = fault(where, "sheet_key", fingerprint=known.fingerprint)
             yield from _by_key(
-                case, log, lambda key: sha256(key).hexdigest().startswith(known.fingerprint), other
+                case,
+                log,
+                known.size,
+                lambda key: sha256(key).hexdigest().startswith(known.fingerprint),
+                other,
             )
