@@ -51,7 +51,7 @@ LEAVES = "leaves"
 MOST_AHEAD = timedelta(minutes=10)
 """How far a witness's clock may be ahead of ours."""
 MOST_OF_ONE = 24
-"""Lines of one witness on one head: the address is open to everybody, and a witness's key may be stolen."""
+"""Lines kept of one witness on one head: the address is open to everybody, and a witness's key may be stolen."""
 
 
 def add_key(by: Actor, log: Log, make: Callable[[int], bytes], now: datetime) -> LogKey:
@@ -129,13 +129,8 @@ def cosign(head: LogCheckpoint, text: str, lines: Sequence[str], now: datetime) 
             raise Refused(refusals.BAD_COSIGNATURE, why=str(bad)) from None
         require(seen <= now + MOST_AHEAD, refusals.BAD_COSIGNATURE, why="its time is ahead of ours")
         witness = known[verifier].id
-        if (witness, seen) in kept:
+        if (witness, seen) in kept or sum(of == witness for of, _at in kept) >= MOST_OF_ONE:
             continue
-        require(
-            sum(of == witness for of, _at in kept) < MOST_OF_ONE,
-            refusals.BAD_COSIGNATURE,
-            why="this witness has left enough lines here",
-        )
         kept.add((witness, seen))
         new += 1
         db.session.add(

@@ -432,7 +432,8 @@ def test_a_stolen_witness_key_fills_no_disk(application: Flask, run: Any) -> Non
     at = int(row.signed_at.timestamp())
     lines = [cosignature.sign(text, NAME, SEED, at - n).removesuffix("\n") for n in range(MOST_OF_ONE + 1)]
     assert leave(client, row, "\n".join(lines[:MOST_OF_ONE])).status_code == 201
-    assert leave(client, row, lines[-1]).status_code == 422
+    assert leave(client, row, lines[-1]).status_code == 200, "an hourly witness of an idle log is not refused"
+    assert leave(client, row, lines[-1][:-6] + "AAAA==").status_code == 422
     assert leave(client, row, lines[0]).status_code == 200, "what is known is known"
     db.session.rollback()
     assert len(db.session.scalars(select(LogCosignature)).all()) == MOST_OF_ONE
