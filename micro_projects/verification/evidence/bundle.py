@@ -104,7 +104,8 @@ def _data(about: Scope, heads: list[Head]) -> dict[str, bytes]:
 def _log(about: Scope, head: Head) -> Files:
     """One log's files: head, entries, keys, parts, proofs, tiles."""
     code, inside = head.log.code, queries.upto(about, head)
-    yield "checkpoint", head.checkpoint.note.encode()
+    if head.checkpoint.size:
+        yield "checkpoint", head.checkpoint.note.encode()
     for entry, parts in machine_form.read(head.log.id, inside, as_text=True):
         yield (
             f"disclosures/{entry.index}.json",
@@ -112,8 +113,8 @@ def _log(about: Scope, head: Head) -> Files:
         )
     if shown := handovers.within(head.log, head.checkpoint.size):
         yield "handovers.json", handovers.written(shown)
-    keys = [note.Verifier(head.log.origin, public) for public in head.keys]
-    yield "key", "".join(f"{key.line}\n" for key in keys).encode()
+    if keys := [note.Verifier(head.log.origin, public) for public in head.keys]:
+        yield "key", "".join(f"{key.line}\n" for key in keys).encode()
     for part in queries.files(about, head, sorted(machine_form.TEXTS)):
         yield f"parts/{part.index}/{part.name}", part.body or b""
     tree = Tree(queries.leaves(head))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import pairwise
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, String, and_, cast, func, or_, select
@@ -17,6 +16,7 @@ from micro_projects.disclosure.signing.actions import LEAVES
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.tlog import merkle
 from micro_projects.statements import another
 from micro_projects.verification.evidence.refusals import BEFORE_REDACTION, NO_SIZE, NO_SUCH, NOT_SIGNED
 
@@ -86,19 +86,21 @@ class _Named(Head):
 def heads(about: Scope, size: int | None = None) -> list[Head]:
     """Every log with something about the scope in it, each at its newest signed head (the newest log: at `size`).
 
-    Three statements, two more for a log that ended unsigned. Refused when nothing is signed, when no head of `size`
-    was, or when a redaction came after it.
+    Three statements, two more for a log that ended unsigned; one that never had a head stands at size 0. Refused when
+    nothing is signed, when no head of `size` was, or when a redaction came after it.
     """
     every = another(LogCheckpoint, "every")
     newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
     inside = select(LogEntry.index).where(LogEntry.log_id == Log.id, within(about)).exists()
     query = (
         select(Log, LogCheckpoint)
-        .join(LogCheckpoint, and_(LogCheckpoint.log_id == Log.id, LogCheckpoint.size == newest))
+        .outerjoin(LogCheckpoint, and_(LogCheckpoint.log_id == Log.id, LogCheckpoint.size == newest))
         .where(inside)
         .order_by(Log.id)
     )
-    rows = [(row[0], row[1]) for row in db.session.execute(query)]
+    rows = [(row[0], _or_empty(row[0], row[1])) for row in db.session.execute(query)]
+    while rows and not rows[-1][1].size:
+        rows.pop()  # nothing signed names their entries yet
     require(rows, NOT_SIGNED)
     if size is not None:
         log = rows[-1][0]
@@ -109,8 +111,16 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     require(covered, BEFORE_REDACTION, least=redacted + 1)
     keys = db.session.scalars(select(LogKey).where(LogKey.log_id.in_([log.id for log, _ in rows]))).all()
     made = [Head(log, signed, [key.public for key in keys if _signs(key, signed)]) for log, signed in rows]
-    ended = [_Named(*head) if _is_named(head, later.log) else head for head, later in pairwise(made)]
-    return [*ended, made[-1]]
+    proven = made[-1:]
+    for head in reversed(made[:-1]):
+        named = _Named(*head) if _is_named(head, proven[0].log) else head
+        if named.size:
+            proven.insert(0, named)
+    return proven
+
+
+def _or_empty(log: Log, signed: LogCheckpoint | None) -> LogCheckpoint:
+    return signed or LogCheckpoint(log_id=log.id, size=0, root=merkle.EMPTY_ROOT)
 
 
 def _is_named(head: Head, later: Log) -> bool:

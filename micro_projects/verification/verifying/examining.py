@@ -26,6 +26,7 @@ from micro_projects.verification.verifying.checks.tables import tables
 from micro_projects.verification.verifying.checks.tally import tally
 from micro_projects.verification.verifying.loading import load
 from micro_projects.verification.verifying.progress import Progress
+from micro_projects.verification.verifying.reading.record import turn
 from micro_projects.verification.verifying.report import Line, Report
 
 CHECKS: tuple[tuple[str, Callable[[Case], Iterator[Line]]], ...] = (
@@ -56,8 +57,7 @@ def examine(case: Case, progress: Progress) -> Report:
     """Check everything; Unreadable where there is nothing to check."""
     report = Report()
     report.add("files", files(case, progress))
-    in_turn = sorted(case.record.logs(), key=lambda log: (len(log), log))  # QH-10 comes after QH-9
-    case.logs = {log: Log(log) for log in in_turn}
+    case.logs = {log: Log(log) for log in sorted(case.record.logs(), key=turn)}
     report.add("signature", read_heads(case))
     report.add("signature", signature(case))
     report.add("root", root(case, progress))
@@ -66,7 +66,7 @@ def examine(case: Case, progress: Progress) -> Report:
     for name, check in CHECKS:
         report.add(name, check(case))
     for log in case.logs.values():
-        if log.head is not None:
+        if log.head is not None and log.id not in case.record.unsigned:
             report.logs[log.id] = {
                 "origin": log.head.origin,
                 "root": log.head.root.hex(),

@@ -166,6 +166,45 @@ def test_what_was_disclosed_while_the_key_was_lost_is_in_the_bundle(
         assert cannot & {"unsigned_named", "unsigned_missing", "postings_missing"} == {"unsigned_named"}
 
 
+@pytest.mark.each_database
+def test_a_log_that_was_never_signed_is_in_the_bundle(
+    works: Works, verify: Verify, inside, tmp_path: Path
+) -> None:
+    settings = inside.extensions["settings"]
+
+    def lose_the_log() -> None:
+        log_keys.set_aside(settings.keys)
+        settings.keys.chmod(0o755)  # others may read it: nothing is signed
+        sign_due(inside)
+        settings.keys.chmod(0o700)
+        succession.after_loss(settings.keys, settings.base_url)
+
+    works.to_execution()
+    sign_due(inside)
+    withhold(works, log.entry_of(log.notice("FT-LH-2026-C1")), ["text"])
+    lose_the_log()
+    works.paid("advance", 4_000)
+    lose_the_log()
+    works.verified(1, 2).paid("milestone", 3_000, 1)
+    reports = [verify(code) for code in (works.code, YEAR)]
+    with ZipFile(tmp_path / "bundle.zip") as opened:
+        files = {name: opened.read(name) for name in opened.namelist()}
+    for report in reports:
+        assert report["findings"] == []
+        cannot = {code for _check, code in found(report, "cannot")}
+        assert cannot & {"unsigned_named", "unsigned_missing", "predecessor_missing"} == {"unsigned_named"}
+    for log_id in ("QH", "QH-3"):
+        bare = {
+            path: body
+            for path, body in files.items()
+            if not path.endswith((f"/{log_id}/key", f"/{log_id}/checkpoint"))
+        }
+        assert asked(zipped(with_manifest(bare), tmp_path / "b.zip"))[0] == 1, "these were signed"
+    path = "logs/QH-2/disclosures/0.json"
+    changed = with_manifest(files | {path: files[path].replace(b"log.begun", b"log.began")})
+    assert ("leaf", "other_leaf") in found(asked(zipped(changed, tmp_path / "b.zip"))[1])
+
+
 def test_no_bundle_is_made_before_the_log_that_names_a_redaction_is_signed(
     works: Works, verify: Verify, inside
 ) -> None:

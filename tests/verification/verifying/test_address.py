@@ -13,6 +13,7 @@ from verification.verifying.bench import Bench, zipped
 from verification.verifying.conftest import asked, found
 from verification.verifying.story import story
 from verification.verifying.test_succeeded import AT, going_on
+from verification.verifying.test_tampered import put
 
 from micro_projects.kernel.tlog import tiles
 from micro_projects.verification.verifying.reading import server as reading
@@ -117,6 +118,16 @@ def test_a_log_that_ended_before_it_was_ever_signed_lacks_no_checkpoint(serve: S
     listed = json.dumps([{"id": "QH"}, {"id": "QH-2", "size": 0, "successor": "QH-3"}, {"id": "QH-3"}])
     status, report = asked(serve(addresses(first) | addresses(third) | {"/log": listed.encode()}))
     assert (status, ("consistency", "unsigned_missing") in found(report, "cannot")) == (0, True)
+
+
+def test_entries_of_a_log_that_was_never_signed_are_checked_against_the_next(serve: Serve) -> None:
+    first, other = story(), story({("money.pay", 1): put("001", "invoice", "number")})
+    listed = json.dumps([{"id": "QH", "size": 0}, {"id": "QH-2"}]).encode()
+    second = going_on(first, leaves=first.tree.levels[0], signed_size=0, signed_root=None)
+    for told, status in ((first, 0), (other, 1)):
+        given = {path: body for path, body in addresses(told).items() if path.startswith("/disclosures")}
+        ended, report = asked(serve(given | addresses(second) | {"/log": listed}))
+        assert (ended, ("consistency", "unsigned_named") in found(report, "cannot")) == (status, True)
 
 
 def test_a_log_that_waits_for_its_first_signature_is_named_and_no_fault(serve: Serve) -> None:

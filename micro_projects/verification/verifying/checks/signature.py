@@ -6,8 +6,9 @@ from collections.abc import Generator, Iterator
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
+from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.verifying.case import Case, Log
-from micro_projects.verification.verifying.heads import BadHead, head_of
+from micro_projects.verification.verifying.heads import BadHead, Head, head_of
 from micro_projects.verification.verifying.report import Broken, Checked, Line, cannot, fault
 
 if TYPE_CHECKING:
@@ -19,8 +20,11 @@ MOST_KEY_LINES = 32
 def read_heads(case: Case) -> Iterator[Line]:
     """Read every log's checkpoint, signed or not. Told under `signature`."""
     for name in case.record.unsigned:
-        yield cannot(case.record.name, "log_unsigned", log=name[:64])
-    for log in case.logs.values():
+        if name in case.logs:
+            case.logs[name].head = Head("", 0, merkle.EMPTY_ROOT)  # the next log names its entries
+        else:
+            yield cannot(case.record.name, "log_unsigned", log=name[:64])
+    for log in _signed(case):
         where = case.record.where(log.id, "checkpoint")
         try:
             log.head = head_of(case.record.checkpoint(log.id))
@@ -40,8 +44,12 @@ def signature(case: Case) -> Iterator[Line]:
         for log in case.logs.values():
             yield fault(case.record.where(log.id, "checkpoint"), "no_cryptography")
         return
-    for log in case.logs.values():
+    for log in _signed(case):
         yield from _of_log(case, log)
+
+
+def _signed(case: Case) -> list[Log]:
+    return [log for log in case.logs.values() if log.id not in case.record.unsigned]
 
 
 def _of_log(case: Case, log: Log) -> Iterator[Line]:

@@ -14,7 +14,7 @@ from micro_projects.verification.verifying.limits import (
 )
 from micro_projects.verification.verifying.reading.files import Files, below
 from micro_projects.verification.verifying.reading.folder import FolderFiles
-from micro_projects.verification.verifying.reading.record import LOG_NAME, Told
+from micro_projects.verification.verifying.reading.record import LOG_NAME, Told, turn
 from micro_projects.verification.verifying.reading.zip_file import ZipFiles
 from micro_projects.verification.verifying.report import Broken, Unreadable
 
@@ -23,8 +23,6 @@ _INDEX = re.compile(r"(0|[1-9][0-9]{0,15})\.json", re.ASCII)
 
 class Bundle:
     """A record out of a bundle's files."""
-
-    unsigned = ()
 
     def __init__(self, files: ZipFiles | FolderFiles) -> None:
         self._files = files
@@ -37,6 +35,11 @@ class Bundle:
         for log in self._logs:
             if not LOG_NAME.fullmatch(log):
                 raise Unreadable(f"logs/{log}", "log_name")
+        self.unsigned = [
+            log
+            for log in sorted(self._logs, key=turn)[:-1]
+            if not any(self.where(log, name) in files.sizes for name in ("checkpoint", "key"))
+        ]
         self._disclosures: dict[str, list[tuple[int, str]]] = {log: [] for log in self._logs}
         for path in files.sizes:
             parts = path.split("/")

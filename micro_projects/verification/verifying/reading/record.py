@@ -13,6 +13,11 @@ LOG_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,63}", re.ASCII)
 PART_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}", re.ASCII)
 
 
+def turn(log: str) -> tuple[int, str]:
+    """By which logs are sorted as they went on from one another: QH-10 comes after QH-9."""
+    return len(log), log
+
+
 class Told(NamedTuple):
     """One disclosure's machine form as it was given, or why it cannot be read; `at` is the index its place says."""
 
@@ -34,7 +39,7 @@ class Record(Protocol):
 
     @property
     def unsigned(self) -> Sequence[str]:
-        """The ids of further logs, which are said to have no signed head."""
+        """The ids of logs that are said to have no signed head; among `logs` where a signed one follows."""
 
     def logs(self) -> list[str]:
         """The logs' ids."""

@@ -24,7 +24,7 @@ from micro_projects.verification.verifying.limits import (
 )
 from micro_projects.verification.verifying.reading import bounded
 from micro_projects.verification.verifying.reading.bundle import Bundle
-from micro_projects.verification.verifying.reading.record import LOG_NAME, PART_NAME, Record, Told
+from micro_projects.verification.verifying.reading.record import LOG_NAME, PART_NAME, Record, Told, turn
 from micro_projects.verification.verifying.reading.zip_file import ZipFiles
 from micro_projects.verification.verifying.report import Broken, Unreadable, fault
 
@@ -128,7 +128,9 @@ class Server:
             raise Unreadable(site.base + "/log", broken.fault.code, **broken.fault.facts) from None
         except shape.Malformed as wrong:
             raise Unreadable(site.base + "/log", "malformed", key=wrong.key) from None
-        self._logs = sorted(logs.difference(self.unsigned)) if not only or only in logs else []
+        self._logs = sorted(logs, key=turn) if not only or only in logs else []
+        while self._logs and self._logs[-1] in self.unsigned:
+            self._logs.pop()
         if not 0 < len(self._logs) <= MOST_LOGS or not all(LOG_NAME.fullmatch(log) for log in self._logs):
             raise Unreadable(site.base + "/log", "no_logs", most=MOST_LOGS)
 
