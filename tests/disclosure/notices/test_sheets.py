@@ -159,6 +159,9 @@ def test_what_an_ended_log_never_signed_is_printed_all_the_same(story, client) -
         assert ("没有签过名" in text, "公钥指纹" in text) == (True, False)
         assert f"/disclosures/QH-2/{index}" in text
     assert "公钥指纹" in read(client.get(f"/disclosures/QH/{beyond}.pdf").data)
+    for address in (f"/disclosures/QH/{beyond}", f"/disclosures/QH-2/{index}"):
+        page = client.get(address).get_data(as_text=True)
+        assert (f"{address}.pdf" in page, "/proof/inclusion" in page) == (True, False)
 
 
 def test_two_processes_at_once_and_somebody_else(story) -> None:
