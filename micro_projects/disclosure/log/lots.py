@@ -9,6 +9,7 @@ from datetime import datetime
 from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people import queries as people
 from micro_projects.disclosure.log import disclosing, drawing, queries, rules
 from micro_projects.disclosure.log.drawing import DRAWN as DRAWN  # where other programs look for it
 from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
@@ -17,7 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.access import permit
+from micro_projects.web.access import may, permit
 from micro_projects.web.sentence import say
 
 PURPOSES = {
@@ -100,7 +101,7 @@ def prepare(
 def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
     """Enter the public number; the second, equal entry by somebody else draws: True. The clock goes on with many.
 
-    Until then, who made the first entry can put it right.
+    Until then, who made the first entry can put it right; once they have left, anybody who may enter one.
     """
     permit(by, "lot.enter_number", lot.place_id, lot.path)
     require(lot.second_entered_by is None, rules.ALREADY_DRAWN)
@@ -110,7 +111,7 @@ def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
     for one in alike:
         ref = Subject(one.subject_kind, one.subject_id)
         journal.write(by, "lot.enter_number", ref, now, lot=one.code, number=number)
-    if lot.first_entered_by is None or (lot.first_entered_by == by.id and lot.first_number != number):
+    if lot.first_entered_by is None or (lot.first_number != number and _may_replace(by, lot, now)):
         for one in alike:
             one.first_entered_by, one.first_number = by.id, number
         return False
@@ -121,3 +122,10 @@ def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
     db.session.flush()
     drawing.begin(by, alike, now)
     return True
+
+
+def _may_replace(by: Actor, lot: Lot, now: datetime) -> bool:
+    assert lot.first_entered_by is not None
+    if lot.first_entered_by == by.id:
+        return True
+    return not may(people.actor(lot.first_entered_by, now), "lot.enter_number", lot.place_id, lot.path)

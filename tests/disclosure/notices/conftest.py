@@ -5,8 +5,10 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 import pytest
+from sqlalchemy import update
 
 from micro_projects.community.journal.actions import new_subject
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import actions as cycles
 from micro_projects.cycles.pack import Pack
@@ -120,6 +122,13 @@ class Story:
         sign_due(self.app)
         db.session.rollback()  # the tick has a session of its own; what was read before is forgotten
         return done
+
+    def leaves(self, login: str) -> None:
+        """All of somebody's terms end today, and it is tomorrow."""
+        with act() as now:
+            theirs = update(RoleHolding).filter_by(person_id=self.actor(login).id)
+            db.session.execute(theirs.values(until_on=now.astimezone(ZONE).date()))
+        self.clock.forward(timedelta(days=1))
 
     def at(self, when: str) -> None:
         self.clock.move_to(datetime.fromisoformat(when))

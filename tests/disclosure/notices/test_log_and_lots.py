@@ -393,3 +393,12 @@ def test_who_mistyped_the_first_entry_puts_it_right(story, lot, client):
     db.session.rollback()
     assert db.session.get_one(lots.Lot, lot.id).drawn_at is None
     assert story.do(lots.enter_number, "moderator", lot, "305") is True
+
+
+def test_a_mistyped_number_of_somebody_who_has_left_gives_way(story, lot):
+    story.do(lots.enter_number, "worker1", lot, "350")
+    story.leaves("worker1")
+    assert story.do(lots.enter_number, "moderator", lot, "305") is False
+    refused("second_person", story.do, lots.enter_number, "moderator", lot, "305")
+    refused("number_differs", story.do, lots.enter_number, "officer", lot, "350")
+    assert story.do(lots.enter_number, "officer", lot, "305") is True
