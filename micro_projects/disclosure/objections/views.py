@@ -30,7 +30,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me, me_or_none, now, pressed
+from micro_projects.web.acting import act, adding, me, me_or_none, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -100,6 +100,7 @@ def enter_post(code: str) -> Any:
         enter,
         lambda refused: _object_page(one, form, refused),
         lambda made: url_for("notices.objection", code=made.code),
+        within=adding,
     )
 
 

@@ -90,3 +90,12 @@ def test_a_resident_is_known_by_name_and_a_telephone_that_the_family_shares(work
     at = visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", **said)
     one = queries.find(at.rpartition("/")[2]).objection
     assert (one.person_id, one.standing) == (resident, "roll")
+
+
+def test_an_objection_entered_again_after_going_back_is_there_once(works: Works) -> None:
+    awarded(works)
+    visits, notice = Objecting(works), newest(works.project, "E1")
+    said = {"about": "procedure", "text": "不同意。", "name": "赵六", "affected": "住在隔壁"}
+    for page in ("first", "drawn anew"):
+        visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", once=page, **said)
+    assert len(queries.of_notice(notice.id)) == 1
