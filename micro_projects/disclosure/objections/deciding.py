@@ -149,10 +149,12 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def holds(by: Actor, objection: Objection, notice: Notice) -> bool:
-    """Whether somebody is who decides it now: its handler in office, or a seated panel member."""
+    """Whether somebody is who decides it now: its handler or a member of its panel, still in office."""
+    if not by.holds(frozenset({rules.ROLES[objection.office]}), notice.path):
+        return False
     if objection.office == "panel":
         return any(seat.person_id == by.person_id for seat in queries.panel(objection))
-    return objection.handler_id == by.person_id and by.holds(frozenset({objection.office}), notice.path)
+    return objection.handler_id == by.person_id
 
 
 def _require_holds(by: Actor, chosen: Sequence[Objection], notice: Notice, act: str) -> Abouts:

@@ -56,6 +56,8 @@ OUTCOMES = {
     REJECTED: N_("不成立"),
 }
 OFFICES = {"officer": N_("街道"), "district": N_("区"), "panel": N_("议事会抽签小组")}
+ROLES = {"officer": "officer", "district": "district", "panel": "council_member"}
+"""Which role somebody needs to decide for an office."""
 CHANNELS = {"web": N_("网上"), "counter": N_("窗口"), "letter": N_("信件")}
 
 CONSEQUENCES = {

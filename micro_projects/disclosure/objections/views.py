@@ -157,9 +157,7 @@ def _page(case: Case, status: int = 200, **more: Any) -> Any:
     one, by = case.objection, me_or_none()
     panel = objection_queries.panel(one) if one.panel_lot_id else []
     seat = next((s for s in panel if by and s.person_id == by.person_id), None)
-    handles = one.state in ("received", "acknowledged") and (
-        seat is not None if one.office == "panel" else _is_handler(by, one, case.notice)
-    )
+    handles = one.state in ("received", "acknowledged") and _is_handler(by, one, case.notice)
     own = by is not None and by.person_id == one.person_id
     helps = one.channel != "web" and may(by, "objection.enter", case.notice.place_id, case.notice.path)
     form = more.pop("decide_form", None) or Decide()

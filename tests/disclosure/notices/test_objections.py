@@ -24,6 +24,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support.desks import desk_lines
+from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
 
@@ -601,6 +602,29 @@ def test_two_agreeing_need_no_third(with_panel):
         s.do(objection_deciding.vote, login, again(s.made), "rejected", "不成立")
     assert again(s.made).state == "rejected"
     refused("wrong_state", s.do, objection_deciding.vote, s.panel[2], again(s.made), "fact", "成立")
+
+
+def test_who_has_left_the_council_has_left_its_panel(with_panel):
+    s, (gone, *others) = with_panel, with_panel.panel
+    s.do(objection_deciding.acknowledge, gone, again(s.made))
+    s.leaves(gone)
+    refused("not_handler", s.do, objection_deciding.vote, gone, again(s.made), "fact", "成立")
+    refused("not_handler", s.do, objection_deciding.reveal, gone, again(s.made))
+    assert not desk_lines(s.actor(gone), s.clock.now(), "异议")
+    client = s.app.test_client()
+    client.post("/sign-in", data={"login": gone, "password": PASSWORD, "next": ""})
+    assert "这里写错了" not in client.get(f"/objections/{s.made.code}").get_data(as_text=True)
+    for login in others:
+        assert desk_lines(s.actor(login), s.clock.now(), "异议")
+        s.do(objection_deciding.vote, login, again(s.made), "fact", "成立")
+    assert again(s.made).state == "upheld"
+
+
+def test_an_officer_who_has_left_is_not_asked_to_take_it_up(d1):
+    login = handler(d1, file(d1))
+    assert desk_lines(d1.actor(login), d1.clock.now(), "异议")
+    d1.leaves(login)
+    assert not desk_lines(d1.actor(login), d1.clock.now(), "异议")
 
 
 def test_three_opinions_draw_a_fresh_panel_at_once(with_panel):
