@@ -23,6 +23,8 @@ from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices.actions import post_notice
+from micro_projects.disclosure.open_data import producing
+from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
@@ -264,9 +266,12 @@ def test_the_district_is_asked_once(story: Story) -> None:
         lambda now: decision_actions.decide_finally(story.as_("officer"), proposal, YES, now),
     )
     with act() as now:
-        decision_actions.decide_finally(story.as_("district"), proposal, NO, now)
+        final = replace(NO, meeting_number="区议〔2026〕9号")
+        decision_actions.decide_finally(story.as_("district"), proposal, final, now)
     assert proposal.state == "refused_finally"
     assert codes("proposal.refused") == codes("proposal.refused_finally") == [proposal.code]
+    sign_due(story.app)
+    assert final.meeting_number in producing.files("FT-LH", 2026)["proposals.csv"].decode()
 
 
 def test_what_the_district_approves_is_not_told_as_the_subdistricts(story: Story) -> None:

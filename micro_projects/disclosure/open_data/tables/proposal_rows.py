@@ -174,6 +174,12 @@ def _approval(told: Disclosure) -> Row:
     }
 
 
+def _refused_finally(told: Disclosure) -> Row:
+    """By the district's own meeting, or because the council did not ask it."""
+    ruled = _approval(told) if "meeting" in told.facts else {}
+    return ruled | {"approved": False, "stage": "refused_finally"}
+
+
 OF_EACH: dict[str, Callable[[Disclosure], Iterator[tuple[str, Row]]]] = {
     "notice.D1": _screened,
     "notice.D2": _advanced,
@@ -185,7 +191,7 @@ OF_ONE: dict[str, Callable[[Disclosure], Row]] = {
     "proposal.opinion": _opinion,
     "proposal.approved": _approval,
     "proposal.refused": _approval,
-    "proposal.refused_finally": lambda told: {"approved": False, "stage": "refused_finally"},
+    "proposal.refused_finally": _refused_finally,
     "proposal.withdrawn": lambda told: {"stage": "withdrawn"},
     "proposal.moved": lambda told: {"stage": told.facts["became"]} if "became" in told.facts else {},
 }
