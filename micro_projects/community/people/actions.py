@@ -200,7 +200,7 @@ def open_account(
 
 
 def reset_password(by: Actor, place: Place, account: Account, new_hash: str, now: datetime) -> None:
-    """A forgotten password, at the counter: a worker for a resident without a role, an administrator for anybody."""
+    """A forgotten password, at the counter: a worker for a resident without a role, an administrator for their own."""
     permit(by, "people.reset_password", place.id, place.path)
     require(helped_by(by, place.path, [account.person_id], now), rules.NOT_THEIR_ACCOUNT)
     set_anew(by, place, account, new_hash, now)

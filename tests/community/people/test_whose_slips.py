@@ -71,3 +71,14 @@ def test_a_worker_chooses_no_first_password_for_who_is_in_office(visits: Visits)
 def test_a_worker_sets_no_password_for_who_is_about_to_take_office(visits: Visits) -> None:
     counter.give(visits, "resident05", "finance", from_on=next_week(visits))
     visits.sends("worker1", f"{entry_page(counter.person_of('resident05'))}/password", 403, password=CHOSEN)
+
+
+def test_who_left_is_let_in_by_the_administrator_of_where_they_were(visits: Visits) -> None:
+    counter.give(visits, "worker9", "admin", "FT-XM")
+    counter.give(visits, "worker2", "admin")
+    person = counter.person_of("resident05")
+    counter.remove(visits, person)
+    reset = {"resetting-login": "resident05", "resetting-password": CHOSEN}
+    visits.sends("worker9", "/people/FT-XM/password", 403, **reset)
+    visits.sends("worker9", f"/people/FT-XM/slips/{queries.persons([person])[0].token}", 403)
+    visits.sends("worker2", "/people/FT-LH/password", **reset)

@@ -43,8 +43,7 @@ def issue(by: Actor, place: Place, drawn: dict[int, str], now: datetime) -> None
 def require_help(by: Actor, place: Place, person_ids: Collection[int], now: datetime) -> None:
     """Refuse who may not let all of these people into their accounts."""
     permit(by, "people.print_slips", place.id, place.path)
-    ties = codes.ties(list(person_ids), now)
-    require(all(rules.may_help(by, place.path, one) for one in ties.values()), rules.NOT_THEIR_ACCOUNT)
+    require(codes.helped_by(by, place.path, [*person_ids], now) == {*person_ids}, rules.NOT_THEIR_ACCOUNT)
 
 
 def put_in_force(by: Actor, place_id: int, drawn: dict[int, str], now: datetime) -> None:

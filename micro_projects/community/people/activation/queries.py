@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from flask import current_app
-from sqlalchemy import ColumnElement, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, and_, case, func, or_, select, union
 from sqlalchemy.orm import InstrumentedAttribute, aliased
 
 from micro_projects.community.people import queries
@@ -213,7 +213,25 @@ def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) ->
     """Whom of these people a worker or an administrator of the place of `path` may let into their account."""
     if by.holds(frozenset({"admin"}), queries.above(path)[0]):
         return set(person_ids)
-    return {one for one, theirs in ties(person_ids, now).items() if may_help(by, path, theirs)}
+    return {
+        one
+        for one, theirs in ties(person_ids, now).items()
+        if may_help(by, path, theirs) and (theirs.roles or theirs.roll or administered(by, one))
+    }
+
+
+def administered(by: Actor, person_id: int) -> bool:
+    """Whether `by` administers every place where somebody ever was; the district, of who was nowhere."""
+    places = ever_at(person_id) or db.session.scalars(select(Place).where(Place.parent_id.is_(None)))
+    return all(by.holds(frozenset({"admin"}), place.path) for place in places)
+
+
+def ever_at(person_id: int) -> Sequence[Place]:
+    """The places where somebody ever stood on the roll or held a role."""
+    places = union(
+        *(select(one.place_id).where(one.person_id == person_id) for one in (RollEntry, RoleHolding))
+    )
+    return db.session.scalars(select(Place).where(Place.id.in_(places)).order_by(Place.path)).all()
 
 
 def of_tokens(tokens: Sequence[str]) -> dict[int, str]:

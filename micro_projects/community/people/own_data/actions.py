@@ -10,9 +10,10 @@ from sqlalchemy import delete, select
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import ending
+from micro_projects.community.people.activation.queries import administered
 from micro_projects.community.people.models import FORMER_PHONE, Account, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.own_data import rules
-from micro_projects.community.people.own_data.queries import ever_at, is_gone
+from micro_projects.community.people.own_data.queries import is_gone
 from micro_projects.community.people.roll import clues
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.community.places.models import Place
@@ -42,7 +43,7 @@ def close_account(by: Actor, now: datetime) -> None:
 def close_account_for(by: Actor, place: Place, person_id: int, now: datetime) -> None:
     """The same for somebody who died or left, by an administrator of all places where they lived or held a role."""
     permit(by, "people.close_account_for", place.id, place.path)
-    require(all(by.holds(frozenset({"admin"}), path) for path in ever_at(person_id)), rules.NOT_OF_HERE)
+    require(administered(by, person_id), rules.NOT_OF_HERE)
     require(is_gone(person_id, now), rules.STILL_HERE)
     let_go(by, place, person_id, now)
 

@@ -4,29 +4,18 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, Select, exists, or_, select, union
+from sqlalchemy import ColumnElement, Select, exists, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.waiting import Day, Moment
 from micro_projects.community.people.activation.queries import ties
 from micro_projects.community.people.models import Account, PersonKey, RoleHolding, RollEntry
 from micro_projects.community.people.rules import Ties
-from micro_projects.community.places.models import Place
-from micro_projects.extensions import db
 
 
 def is_gone(person_id: int, now: datetime) -> bool:
     """Whether somebody stands on no roll and has no term, running or to come."""
     return ties([person_id], now)[person_id] == Ties((), None)
-
-
-def ever_at(person_id: int) -> list[str]:
-    """The paths of the places where somebody ever stood on the roll or held a role; else the district's."""
-    places = union(
-        *(select(one.place_id).where(one.person_id == person_id) for one in (RollEntry, RoleHolding))
-    )
-    paths = db.session.scalars(select(Place.path).where(Place.id.in_(places))).all()
-    return [*(paths or db.session.scalars(select(Place.path).where(Place.parent_id.is_(None))))]
 
 
 def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:
