@@ -156,7 +156,7 @@ class CloseAccount(Form):
     """Whose account is closed."""
 
     login = StringField(_l("账号或证件号码"), [required(), at_most(80)])
-    submit = SubmitField(_l("注销账号"))
+    submit = SubmitField(_l("下一步：核对"))
 
 
 class AddAccount(Form):

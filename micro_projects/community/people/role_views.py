@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -14,9 +14,11 @@ from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import AddAccount, CloseAccount, EndRole, GiveRole, ResetAccount
 from micro_projects.community.people.identity import Newcomer, person_for, recognised
-from micro_projects.community.people.own_data.actions import close_account_for
+from micro_projects.community.people.models import Account
+from micro_projects.community.people.own_data.actions import close_account_for, require_closable
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.kernel.text import told_apart
 from micro_projects.tables import kinds
@@ -119,13 +121,35 @@ def end_role(place: str) -> Any:
 @bp.post("/people/<place>/close")
 @allow("people.close_account_for")
 def close_account(place: str) -> Any:
-    """The account of somebody who died or left."""
+    """The account of somebody who died or left: first whose it is, then it is closed."""
     found_place, form = _mine(place), CloseAccount(prefix="closing")
-    return handle_form(
-        form,
-        lambda at: close_account_for(me(), found_place, _known(form.login.data), at),
-        lambda refused: _page(found_place, closing=form, extra={"closing": lines(refused)}),
-        url_for("people.place_roles", place=found_place.code, closed=1),
+
+    def page(refused: Refused | None) -> str:
+        return _page(found_place, closing=form, extra={"closing": lines(refused)})
+
+    if token := request.form.get("person"):
+        return handle_form(
+            None,
+            lambda at: close_account_for(me(), found_place, queries.by_token(token).id, at),
+            page,
+            url_for("people.place_roles", place=found_place.code, closed=1),
+        )
+    if not form.validate():
+        return page(None), 422
+    try:
+        return _whose(found_place, _known(form.login.data))
+    except Refused as refused:
+        return page(refused), refused.refusal.status
+
+
+def _whose(place: Place, person_id: int) -> str:
+    require_closable(me(), place, person_id, now())
+    return render_template(
+        "community/people/close_account.html",
+        place=place,
+        person=queries.persons([person_id])[0],
+        account=db.session.get(Account, person_id),
+        were=codes.ever_at(person_id),
     )
 
 

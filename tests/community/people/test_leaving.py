@@ -11,6 +11,7 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.demo.founding import Founded
 from micro_projects.web.acting import act
+from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 YEARS = 3 * 365
@@ -22,9 +23,12 @@ def takes_off(visits: Visits, person: int, reason: str) -> None:
 
 
 def closes(visits: Visits, who: str, status: int = 303, by: str = "admin", place: str = "FT-LH") -> str:
-    said = visits.sends(by, f"/people/{place}/close", status, **{"closing-login": who})
+    if status != 303:
+        return visits.sends(by, f"/people/{place}/close", status, **{"closing-login": who})
+    shown = visits.presses(by, f"/people/{place}", "/close", **{"closing-login": who})
+    done = visits.presses(by, shown, "/close")
     counter.fresh()
-    return said
+    return done.text
 
 
 def leaves_office(visits: Visits, login: str) -> int:
@@ -74,9 +78,38 @@ def test_an_administrator_closes_the_account_of_who_left(visits: Visits) -> None
     counter.remove(visits, counter.person_of("resident05"))
     closes(visits, "resident05", 403, by="worker1")
     closes(visits, "nobody", 422)
-    done = visits.presses("admin", "/people/FT-LH", "/close", **{"closing-login": "resident05"})
-    assert "账号已经注销" in done.text
+    assert "账号已经注销" in closes(visits, "resident05")
     assert not is_in(visits, "resident05")
+
+
+def test_whose_account_it_is_is_shown_before_it_is_closed(visits: Visits) -> None:
+    assert is_in(visits, "worker2")
+    person = leaves_office(visits, "worker2")
+    shown = visits.presses("admin", "/people/FT-LH", "/close", **{"closing-login": "worker2"})
+    for said in (queries.names([person])[person], "worker2", "莲花社区", "不能恢复"):
+        assert said in shown.text
+    assert is_in(visits, "worker2")
+    counter.give(visits, "worker2", "mediator")
+    visits.presses("admin", shown, "/close", 409)
+    assert is_in(visits, "worker2")
+
+
+def test_who_was_taken_for_dead_is_put_back_as_the_same_and_gets_in_by_a_slip(
+    visits: Visits, founded: Founded
+) -> None:
+    person = counter.add(visits)
+    with act() as now:
+        activating.choose(person, "xiulan", "a hash", now)
+    takes_off(visits, person, "去世")
+    assert counter.add(visits) == person
+    visits.days(YEARS + 1)
+    with act() as now:
+        drawn = activating.draw([person])
+        activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
+    chooses = visits.sends("", "/activate", code=drawn[person])
+    visits.sends("", chooses, login="", password=PASSWORD)
+    assert is_in(visits, "xiulan")
+    assert (queries.secret(person, "name"), queries.secret(person, "phone")) == (NAME, PHONE)
 
 
 def test_who_left_is_found_by_their_number_and_by_their_own_administrator_only(visits: Visits) -> None:

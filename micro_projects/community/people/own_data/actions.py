@@ -42,10 +42,15 @@ def close_account(by: Actor, now: datetime) -> None:
 
 def close_account_for(by: Actor, place: Place, person_id: int, now: datetime) -> None:
     """The same for somebody who died or left, by an administrator of all places where they lived or held a role."""
+    require_closable(by, place, person_id, now)
+    let_go(by, place, person_id, now)
+
+
+def require_closable(by: Actor, place: Place, person_id: int, now: datetime) -> None:
+    """Asked by the act, and by the page before it shows whose account it is."""
     permit(by, "people.close_account_for", place.id, place.path)
     require(administered(by, person_id), rules.NOT_OF_HERE)
     require(is_gone(person_id, now), rules.STILL_HERE)
-    let_go(by, place, person_id, now)
 
 
 def let_go(by: Actor, place: Place, person_id: int, now: datetime) -> None:
