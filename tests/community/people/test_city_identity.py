@@ -12,6 +12,8 @@ import pytest
 
 from config import WrongSetting, from_environment
 from micro_projects.community.people import actions, queries
+from micro_projects.community.people.activation import actions as activating
+from micro_projects.community.people.roll.actions import remove_from_roll
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
 
@@ -132,3 +134,20 @@ def test_half_a_setting_stops_the_start(wrong, tmp_path):
     env = {f"MICRO_PROJECTS_OIDC_{name}": value for name, value in wrong.items()}
     with pytest.raises(WrongSetting, match="MICRO_PROJECTS_OIDC_"):
         from_environment({**env, "MICRO_PROJECTS_HOME": str(tmp_path)})
+
+
+def test_an_account_that_its_owner_closed_is_opened_again_at_the_counter_only(client, app, resident, founded):
+    client.get(through(client, "zaice"))
+    assert client.post("/account/data/close").status_code == 303
+    answer = client.get(through(client, "zaice"))
+    assert (answer.status_code, "已经注销" in answer.text) == (403, True)
+    with app.app_context(), act() as at:
+        activating.choose(resident, "", actions.hash_password("一句又长又好记的话可以吗"), at)
+    assert client.get(through(client, "zaice")).headers["Location"] == "/desk"
+
+
+def test_nobody_gets_a_first_account_as_somebody_who_died(client, app, resident, founded):
+    with app.app_context(), act() as at:
+        entry = queries.entry_of(resident)
+        remove_from_roll(founded.actor("worker1", at), founded.place(), entry, "去世", at)
+    assert client.get(through(client, "zaice")).status_code == 403

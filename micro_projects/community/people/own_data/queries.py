@@ -7,15 +7,24 @@ from datetime import datetime
 from sqlalchemy import ColumnElement, Select, exists, or_, select
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.journal.waiting import Day, Moment
 from micro_projects.community.people.activation.queries import ties
 from micro_projects.community.people.models import Account, PersonKey, RoleHolding, RollEntry
 from micro_projects.community.people.rules import Ties
+from micro_projects.extensions import db
 
 
 def is_gone(person_id: int, now: datetime) -> bool:
     """Whether somebody stands on no roll and has no term, running or to come."""
     return ties([person_id], now)[person_id] == Ties((), None)
+
+
+def was_closed(person_id: int) -> bool:
+    """Whether somebody ever closed their account, or it was closed for them."""
+    own = (JournalEntry.person_id == person_id, JournalEntry.act == "people.close_account")
+    for_them = (JournalEntry.on_behalf_of == person_id, JournalEntry.act == "people.close_account_for")
+    return bool(db.session.scalar(select(exists().where(*own) | exists().where(*for_them))))
 
 
 def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:

@@ -8,6 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation.actions import choose
 from micro_projects.community.people.models import Account
+from micro_projects.community.people.own_data.queries import was_closed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, found, require
@@ -17,6 +18,12 @@ NOT_KNOWN = Refusal(
     "city_identity_unknown",
     N_("统一身份认证通过了，可是这里还没有登记过您的证件号码。"),
     N_("请在“登录”页点“第一次来，或者忘记密码”，由社区核对；或者带身份证到社区服务窗口。"),
+    403,
+)
+CLOSED = Refusal(
+    "account_closed",
+    N_("统一身份认证通过了，可是您在这里的账号已经注销。"),
+    N_("要重新开通，请带身份证到社区服务窗口。"),
     403,
 )
 
@@ -29,5 +36,6 @@ def account_of(by: Actor, national_id: str, no_password: str, now: datetime) -> 
     if account is not None and account.password_hash:
         require(account.closed_at is None, NOT_KNOWN)
         return account
+    require(not was_closed(person_id), CLOSED)
     journal.write(by, "people.open_by_identity", None, now, on_behalf_of=person_id)
     return choose(person_id, "", no_password, now)
