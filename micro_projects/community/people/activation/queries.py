@@ -220,6 +220,12 @@ def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) ->
     }
 
 
+def in_office_beyond(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:
+    """Whom of these people on the roll of `path`, or coming onto it, `by` may not help because of their office."""
+    every = ties(person_ids, now).items()
+    return {one for one, theirs in every if not may_help(by, path, Ties(theirs.roles, path))}
+
+
 def administered(by: Actor, person_id: int) -> bool:
     """Whether `by` administers every place where somebody ever was; the district, of who was nowhere."""
     places = ever_at(person_id) or db.session.scalars(select(Place).where(Place.parent_id.is_(None)))

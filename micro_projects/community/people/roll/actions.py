@@ -39,7 +39,7 @@ def enrol_all(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime)
     faults = roll_rules.already(lines, listed, place.id)
     if faults:
         raise Refused(roll_rules.WRONG_ROLL, count=len(faults))
-    ready = sealing.ready(comparing.renewal(place, lines), leave=False, arrivals=False)
+    ready = sealing.ready(comparing.renewal(place, lines, by), leave=False, arrivals=False)
     renewal_actions.renew(by, ready, now)
     return len(lines)
 

@@ -88,7 +88,7 @@ def _one(one: RollImport, place: Place, by: Actor | None, chain: Chain) -> None:
                 chain=chain,
             )
         else:
-            chain.follow(comparing.renewal(place, lines))
+            chain.follow(comparing.renewal(place, lines, by))
     except Refused as refused:
         log.info("a roll was not taken over: %s %s", place.code, refused.refusal.code)
         chain.end(refused.refusal.code)

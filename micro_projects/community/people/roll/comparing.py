@@ -11,9 +11,12 @@ from typing import NamedTuple
 from sqlalchemy import select
 
 from micro_projects.community.people import queries
+from micro_projects.community.people.activation.queries import in_office_beyond
+from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.roll import seen
 from micro_projects.community.people.roll.comparison_rules import (
+    NUMBER,
     PHONE,
     Brought,
     Comparison,
@@ -23,6 +26,8 @@ from micro_projects.community.people.roll.comparison_rules import (
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.web.acting import now
 
 
 class Key(NamedTuple):
@@ -56,6 +61,8 @@ class Renewal:
     """Of each person whose details change, or who is known already and new here."""
     outdated: int = 0
     """How many lines have a telephone that was replaced by hand: they are read as if they had none."""
+    in_office: int = 0
+    """How many would change number or telephone of somebody in office, which whoever brings the file may not."""
 
     @property
     def arrivals(self) -> list[tuple[Brought, There]]:
@@ -75,8 +82,8 @@ class Renewal:
         return hashlib.sha256(repr(parts).encode()).hexdigest()[:32]
 
 
-def renewal(place: Place, lines: Sequence[RollLine]) -> Renewal:
-    """Compare a file with a roll; six statements, and one for each 500 who are new or changed."""
+def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) -> Renewal:
+    """Compare a file that `by` brings with a roll; six statements, and a few for each 500 who are new or changed."""
     since = seen.last()
     vault = queries.vault()
     brought = [
@@ -90,12 +97,36 @@ def renewal(place: Place, lines: Sequence[RollLine]) -> Renewal:
     on_roll = standing(place.id)
     found = compare(brought, on_roll)
     persons = known([one.number for one in found.new if one.number])
-    if outdated := _outdated(found, persons):
-        without = {one: Brought(replace(one.line, phone=""), one.number, None) for one in outdated}
+    outdated = {one: _without_phone(one) for one in _outdated(found, persons)}
+    in_office = _in_office(by, place, found, persons) if by.person_id else {}
+    if without := outdated | in_office:
         found = compare([without.get(one, one) for one in brought], on_roll)
     there = _elsewhere(list(persons.values()))
     keys = _keys([*persons.values(), *(one.was.person_id for one in (*found.changed, *found.older))])
-    return Renewal(place, found, persons, there, since, keys, len(outdated))
+    return Renewal(place, found, persons, there, since, keys, len(outdated), len(in_office))
+
+
+def _without_phone(one: Brought) -> Brought:
+    return Brought(replace(one.line, phone=""), one.number, None)
+
+
+def _in_office(
+    by: Actor, place: Place, found: Comparison, persons: Mapping[bytes, int]
+) -> dict[Brought, Brought]:
+    """The lines that would lead into the account of somebody whom `by` may not help, and how each is read instead."""
+    stay = {one.was.person_id: one for one in found.changed if one.what & {NUMBER, PHONE}}
+    come = {
+        persons[one.number]: one for one in found.new if one.phone and one.number and one.number in persons
+    }
+    beyond, instead = in_office_beyond(by, place.path, [*stay, *come], now()), {}
+    for person in beyond & stay.keys():
+        one = stay[person]
+        number = "" if NUMBER in one.what else one.now.line.national_id
+        instead[one.now] = Brought(replace(one.now.line, national_id=number, phone=""), one.was.number, None)
+    for person in beyond & come.keys():
+        if not phone_forms(queries.secret(person, "phone") or "") & phone_forms(come[person].line.phone):
+            instead[come[person]] = _without_phone(come[person])
+    return instead
 
 
 def _outdated(found: Comparison, persons: Mapping[bytes, int]) -> list[Brought]:

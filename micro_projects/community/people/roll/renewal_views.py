@@ -85,7 +85,7 @@ def import_roll_post(place: str) -> Any:
     except Refused as refused:
         form.file.errors = lines(refused)
         return _choosing(community, form, refused.refusal.status, (), asked(ROLL, refused, said), token)
-    renewal = None if checked.faults else comparing.renewal(community, checked.lines)
+    renewal = None if checked.faults else comparing.renewal(community, checked.lines, me())
     faults = renewal.comparison.faults if renewal else checked.faults
     if faults or renewal is None:
         return _choosing(community, form, 422, faults, checked.shown.asked if checked.shown else None, token)
@@ -107,6 +107,7 @@ def _confirming(checked: Checked, renewal: Renewal, token: str, refused: Refused
         there=there,
         children=len(checked.children),
         outdated=renewal.outdated,
+        in_office=renewal.in_office,
         shown=checked.shown,
         most=MOST_NAMED,
         masked=public_name,
@@ -141,7 +142,7 @@ def confirm_roll(place: str) -> Any:
     except Refused as refused:
         if refused.refusal is not ROLL_MOVED:
             raise
-        return _confirming(checked, comparing.renewal(community, checked.lines), token, refused)
+        return _confirming(checked, comparing.renewal(community, checked.lines, me()), token, refused)
     pending_files.drop(token)
     return redirect(url_for("people.roll", place=community.code, imported=len(ready.newcomers)), 303)
 

@@ -38,7 +38,7 @@ def renew(
     try:
         ready = _tried(by, place, lines, write, leave, arrivals, shown, chain)
         if ready.ahead:
-            chain.follow(comparing.renewal(place, lines))
+            chain.follow(comparing.renewal(place, lines, by))
     except Refused as refused:
         chain.end(refused.refusal.code)
         raise
@@ -60,7 +60,7 @@ def _tried(
 ) -> Ready:
     tried = 0
     while True:
-        found = comparing.renewal(place, lines)
+        found = comparing.renewal(place, lines, by)
         faults = found.comparison.faults
         require(not faults, WRONG_ROLL, count=len(faults))
         require(shown in ("", found.digest()), ROLL_MOVED)

@@ -10,6 +10,7 @@ from sqlalchemy import delete, select
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import ending
+from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonSecret, RollEntry
@@ -86,6 +87,8 @@ def mend_resident(
     require(entry.place_id == place.id and entry.removed_at is None, rules.NO_ENTRY)
     what = [name for name in ("name", "national_id", "phone", "household", "grid_id") if getattr(said, name)]
     require(what, resident_rules.NOTHING_TO_MEND)
+    if said.national_id or said.phone:
+        require(not in_office_beyond(by, place.path, [entry.person_id], now), resident_rules.IN_OFFICE)
     if said.national_id:
         _correct_number(entry, said.national_id, why, now)
     if said.name:

@@ -42,6 +42,12 @@ NUMBER_OF_ANOTHER = Refusal(
     N_("这个证件号码登记在另一位居民名下，没有更正。"),
     N_("请核对证件；同一个人登记了两次的，请把多出来的一条移出名册。"),
 )
+IN_OFFICE = Refusal(
+    "details_of_who_is_in_office",
+    N_("这位居民有任职，电话和证件号码只有管理员能改。"),
+    N_("请空着电话，也不改证件号码，再提交一次；要改的，请找管理员。"),
+    403,
+)
 SAY_WHY = Refusal("say_why", N_("更正证件号码要写明原因。"), N_("请选择原因，再提交一次。"), 422)
 NOTHING_TO_MEND = Refusal("nothing_to_mend", N_("没有填要更正的内容。"), N_("只填有变化的那几项。"), 422)
 
