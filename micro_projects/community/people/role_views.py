@@ -52,7 +52,11 @@ def _page(place: Place, **forms: Any) -> str:
     blank = {"giving": GiveRole, "ending": EndRole, "closing": CloseAccount}
     made = {name: forms.get(name) or form(None, prefix=name) for name, form in blank.items()}
     terms = queries.terms_in(place.id, now())
-    made["ending"].holding.choices = _choices(terms)
+    made["giving"].role.choices = [
+        SelectChoice("", _("请选择")),
+        *(SelectChoice(role, _(name)) for role, name in rules.ROLES.items() if role not in rules.BY_SEATS),
+    ]
+    made["ending"].holding.choices = _choices([one for one in terms if one.role not in rules.BY_SEATS])
     return render_template(
         "community/people/place_roles.html",
         place=place,

@@ -19,6 +19,7 @@ from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
 AT = "/people/FT-LH"
+SELECTS = ("giving-role", "ending-holding")
 
 
 def sign_in(client, login):
@@ -241,3 +242,12 @@ def test_two_administrators_do_not_both_leave_on_different_days(visits, founded,
     assert "2026年6月1日" in ends("admin", "2026-05-01", 409)
     counter.give(visits, "resident06", "admin", "QH", from_on="2026-06-01", until_on="2029-06-01")
     ends("admin", "2026-05-01", 303)
+
+
+def test_the_forms_offer_no_seat_and_choose_no_role_by_themselves(client, founded):
+    sign_in(client, "admin")
+    page = client.get(AT).text
+    giving, ending = (page.split(f'name="{name}"')[1].split("</select>")[0] for name in SELECTS)
+    assert "议事会成员" not in giving + ending
+    assert giving.split("value=")[1].startswith('""')
+    assert give(client, **{"giving-role": ""}).status_code == 422
