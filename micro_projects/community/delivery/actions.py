@@ -67,14 +67,14 @@ def announce(
     key = f"{subject.id}-{occasion}"
     if queries.announced([key]):
         return
-    said = canonical.dump(sentence.kept()).decode()
+    facts = sentence.kept() | {rules.ANNOUNCED: key}
     db.session.add(
         Announcement(
             key=key,
             place_id=place.id,
             subject_id=subject.id,
             msgid=sentence.msgid,
-            facts=said,
+            facts=canonical.dump(facts).decode(),
             url=url,
             but=but,
             at=now,
@@ -84,7 +84,7 @@ def announce(
         )
     )
     if "robot" in queries.channels() and place.code in queries.robots():
-        lines: list[canonical.Value] = [{"facts": sentence.kept(), "msgid": sentence.msgid, "url": url}]
+        lines: list[canonical.Value] = [{"facts": facts, "msgid": sentence.msgid, "url": url}]
         row = _dispatch(key, "robot", lines, until, now)
         db.session.add(Dispatch(person_id=None, place_id=place.id, **row))
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
@@ -69,6 +69,12 @@ def waiting_letters(person_id: int, *others: int) -> Sequence[Letter]:
 def announced(keys: Sequence[str]) -> set[str]:
     """Which of these occasions people were told of, or are being told."""
     return set(db.session.scalars(select(Announcement.key).where(Announcement.key.in_(keys))))
+
+
+def over(keys: Collection[str], now: datetime) -> set[str]:
+    """Which of these occasions say nothing any more."""
+    query = select(Announcement.key).where(Announcement.key.in_(keys), Announcement.until <= now)
+    return set(db.session.scalars(query)) if keys else set()
 
 
 class OnRoll(NamedTuple):

@@ -29,6 +29,8 @@ AHEAD = timedelta(days=7)
 """It stands in the queue as if it had waited so long: before all that goes to a whole roll."""
 BEGAN = "began"
 """The first occasion of something that people are reminded of later."""
+ANNOUNCED = "announcement"
+"""Among the facts of what everybody is told: its key, by which a message that waited is known to be outdated."""
 SENT_ON = 50
 """To about so many people one act sends their letters on."""
 AT_ONCE = 150

@@ -21,7 +21,7 @@ from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation.rules import GROUP
 from micro_projects.extensions import db
-from micro_projects.kernel import base32
+from micro_projects.kernel import base32, canonical
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import fill
@@ -83,11 +83,11 @@ class _Taken(NamedTuple):
 
 def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
     addresses, codes = queries.addresses(due), queries.codes(due)
-    taken = []
+    taken, outdated = [], _leave_out_outdated(due, at)
     for one in due:
         code, to = codes.get(one.id, NO_CODE)
         superseded = one.sealed is not None and not code
-        if superseded or (one.until is not None and at >= one.until):
+        if superseded or one.id in outdated or (one.until is not None and at >= one.until):
             _end(one, "late")
             continue
         if (morning := rules.may_leave(one.key, one.at, at, ZONE)) > at:
@@ -99,6 +99,20 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
         taken.append(_Taken(one.id, one.channel, to or addresses.get(one.id, ""), message))
     _note_codes(due, at)
     return taken
+
+
+def _leave_out_outdated(due: Sequence[Dispatch], at: datetime) -> set[int]:
+    """What everybody was to be told, and is over or void since, is taken out; of which messages nothing is left."""
+    said = {one: json.loads(one.said) for one in due}
+    keys = {line["facts"].get(rules.ANNOUNCED) for lines in said.values() for line in lines}
+    over, empty = queries.over(keys - {None}, at), set()
+    for one, lines in said.items():
+        left = [line for line in lines if line["facts"].get(rules.ANNOUNCED) not in over]
+        if not left:
+            empty.add(one.id)
+        elif len(left) < len(lines):
+            one.said = canonical.dump(left).decode()
+    return empty
 
 
 def _ask(channels: Mapping[str, Send], one: _Taken) -> NotTaken | None:

@@ -25,6 +25,7 @@ from micro_projects.voting.rounds import actions as rounds
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
+from support import voids
 from support.founded import PASSWORD
 from support.people import People
 from support.statements import counted
@@ -264,3 +265,27 @@ def test_a_reminder_on_paper_does_not_tell_who_voted_of_those_whose_number_is_re
     sent(story.app)
     reminder = db.session.query(Announcement).filter(Announcement.key.contains("-ends-")).one()
     assert {one.person_id for one in paper_queries.waiting(reminder, two)} == set(two)
+
+
+@pytest.mark.each_database
+def test_a_call_to_vote_that_still_waits_does_not_leave_once_the_round_is_void(story, provider, clock):
+    with act() as at:
+        one = people.add_person(CLOCK_ACTOR, "无账号", at, phone="13900000000")
+        people.enrol(story.founded.community, None, one.id, "9-901", at)
+    choose(story, "resident03", "wecom", VOTE, "zhang.san")
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    tick(story.app)
+    calls = db.session.query(Dispatch).filter(Dispatch.said.contains("投票开始了"))
+    assert {(row.channel, row.state) for row in calls} == {
+        (channel, "waiting") for channel in ("sms", "wecom", "robot")
+    }
+    voids.void(story)
+    clock.move_to(rules.awake(clock.now(), ZONE))
+    sent(story.app)
+    told = [str(body) for _, body in provider.told]
+    assert not [body for body in told if "投票开始了" in body]
+    for whom in ("13900000000", "zhang.san", "robot-key"):
+        assert [body for body in told if whom in body and "已经作废" in body]
