@@ -6,6 +6,7 @@ import os
 import re
 import secrets
 import time
+from contextlib import suppress
 from pathlib import Path
 
 from flask import current_app, request
@@ -23,7 +24,8 @@ _TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
 def keep(data: str, purpose: str) -> str:
     """Keep a file for a purpose; the token it is taken back by."""
     folder = _folder()
-    _sweep(folder)
+    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    sweep()
     token = secrets.token_urlsafe(18)
     wrapped = vault().new_key()
     sealed = vault().seal(wrapped, purpose, data)
@@ -63,13 +65,14 @@ def drop(token: str) -> None:
         (_folder() / token).unlink(missing_ok=True)
 
 
+def sweep() -> None:
+    """Take away what is older than an hour; another process may be at it too."""
+    for path in _folder().glob("*"):
+        with suppress(FileNotFoundError):
+            if time.time() - path.stat().st_mtime > KEPT_SECONDS:
+                path.unlink()
+
+
 def _folder() -> Path:
     folder: Path = current_app.extensions["settings"].common / "pending"
-    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     return folder
-
-
-def _sweep(folder: Path) -> None:
-    for path in folder.iterdir():
-        if time.time() - path.stat().st_mtime > KEPT_SECONDS:
-            path.unlink(missing_ok=True)

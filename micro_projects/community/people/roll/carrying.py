@@ -52,7 +52,7 @@ def may_bring(by: Actor, renewal: Renewal) -> bool:
 
 
 def carry_on(app: Flask) -> int:
-    """Carry on every import that nobody is at; how many it were."""
+    """Carry on every import that nobody is at; how many it were. Then files that waited too long are taken away."""
     done = 0
     with app.app_context():
         db.session.rollback()
@@ -65,6 +65,7 @@ def carry_on(app: Flask) -> int:
                 done += 1
                 _one(db.session.get_one(RollImport, key), place, by, chain)
         db.session.rollback()
+        pending_files.sweep()
     return done
 
 
