@@ -2,7 +2,8 @@
 const yuan = new Intl.NumberFormat("zh-CN", { minimumFractionDigits: 2, maximumFractionDigits: 2 });
 const money = (fen) => `¥${yuan.format(fen / 100)}`;
 const fill = (text, facts) => text.replace(/\{(\w+)\}/g, (_, name) => facts[name]);
-const number = (input) => Number(input?.value.normalize("NFKC").replace(/[^\d.]/g, "")) || 0;
+const plain = (typed = "") => (/\p{No}/u.test(typed) ? "" : typed.normalize("NFKC")); // 10² is no number
+const number = (input) => Number(plain(input?.value).replace(/[^\d.]/g, "")) || 0;
 const times = (input) => (input?.value.includes("万") ? 10_000 : input?.value.includes("千") ? 1000 : 1);
 const fen = (input) => Math.round(number(input) * times(input) * 100);
 

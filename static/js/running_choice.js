@@ -5,7 +5,8 @@
 const yuan = new Intl.NumberFormat("zh-CN", { minimumFractionDigits: 2, maximumFractionDigits: 2 });
 const money = (fen) => `${fen < 0 ? "-" : ""}¥${yuan.format(Math.abs(fen) / 100)}`;
 const fill = (text, facts) => text.replace(/\{(\w+)\}/g, (_, name) => facts[name]);
-const number = (input) => Number.parseInt(input.value.normalize("NFKC"), 10) || 0;
+const plain = (typed) => (/\p{No}/u.test(typed) ? "" : typed.normalize("NFKC")); // 10² is no number
+const number = (input) => Number.parseInt(plain(input.value), 10) || 0;
 const numbers = (group) => [...group.querySelectorAll("[data-entry] input")];
 
 function say(group, count, { over = false, words = null, facts = {} } = {}) {

@@ -186,3 +186,5 @@ def test_a_contracts_sums_are_told_as_the_server_reads_them(person: Person) -> N
     )
     page.add_script_tag(path=ROOT / "static/js/contract_sums.js", type="module")
     assert page.locator("[data-sums]:not([hidden])").inner_text() == "100 ¥500.00"
+    page.fill("[name=milestones-0-weight]", "10²")
+    assert page.locator("[data-sums]").inner_text() == "0 ¥500.00"

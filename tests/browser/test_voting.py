@@ -76,7 +76,9 @@ def test_points_add_up_and_the_filter_keeps_what_is_given(page: Page, ballot: Ca
     more = item(page, "夜间照明").get_by_role("button", name="加 1 分")
     for _ in range(4):
         more.click()
-    item(page, "雨棚").locator("input").fill("3")
+    item(page, "雨棚").locator("input").fill("1²")
+    assert page.locator("[data-say]").inner_text() == "给了 4 分，还剩 2 分"
+    item(page, "雨棚").locator("input").fill("３")
     assert page.locator("[data-say]").inner_text() == "给了 7 分，多了 1 分，请减去"
     item(page, "夜间照明").get_by_role("button", name="减 1 分").click()
     assert page.locator("[data-say]").inner_text() == "给了 6 分，还剩 0 分"
