@@ -152,7 +152,7 @@ def _whose(place: Place, person_id: int) -> str:
         "community/people/close_account.html",
         place=place,
         person=queries.persons([person_id])[0],
-        account=db.session.get(Account, person_id),
+        theirs=db.session.get(Account, person_id),
         were=codes.ever_at(person_id),
     )
 
