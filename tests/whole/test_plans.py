@@ -50,6 +50,8 @@ WORKER = Actor(1, "", (Holding("worker", 3, "QH/FT/FT-LH/"),), ())
 ASKED = {
     "letters to send on": lambda: list(delivery.letters(now())),
     "staff to forget": lambda: db.session.scalars(own_data.select_forgotten_staff(now().date())).all(),
+    "whether an account was closed": lambda: own_data.was_closed(1),
+    "which announcements are over": lambda: messages.over(["1-began"], now()),
     "whether somebody has acted": lambda: joining_actions.has_acted(1),
     "who set a payer's password": lambda: office_queries.password_set_by_others(1, now()),
     "what became of a draft": lambda: proposals.submitted_from("draft", 1),

@@ -31,10 +31,10 @@ def closes(visits: Visits, who: str, status: int = 303, by: str = "admin", place
     return done.text
 
 
-def leaves_office(visits: Visits, login: str) -> int:
+def leaves_office(visits: Visits, login: str, place: str = "FT-LH") -> int:
     person, now = counter.person_of(login), visits.clock.now()
     ending = {"ending-holding": queries.holdings(person, now)[0].id, "ending-on": now.date().isoformat()}
-    visits.sends("admin", "/people/FT-LH/end", **ending)
+    visits.sends("admin", f"/people/{place}/end", **ending)
     counter.fresh()
     return person
 
@@ -142,3 +142,12 @@ def test_who_is_on_a_roll_is_not_forgotten_for_a_term_long_over(visits: Visits) 
     visits.sends("resident05", "/account/data/close")
     visits.days(YEARS + 1)
     assert queries.secret(person, "name")
+
+
+def test_the_key_to_a_firms_bank_account_outlasts_the_longest_warranty(visits: Visits) -> None:
+    person = leaves_office(visits, "contractor1", "QH")
+    closes(visits, "contractor1", place="QH")
+    visits.days(2 * YEARS - 1)
+    assert queries.key_of(person)
+    visits.days(1)
+    assert queries.key_of(person) is None

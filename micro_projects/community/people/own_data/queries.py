@@ -11,6 +11,7 @@ from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.journal.waiting import Day, Moment
 from micro_projects.community.people.activation.queries import ties
 from micro_projects.community.people.models import Account, PersonKey, RoleHolding, RollEntry
+from micro_projects.community.people.own_data.rules import FIRMS_LONGER
 from micro_projects.community.people.rules import Ties
 from micro_projects.extensions import db
 
@@ -50,9 +51,10 @@ def select_forgotten_staff(on: Day) -> Select[int]:
 
 
 def _not_needed(on: Day) -> tuple[ColumnElement[bool], ...]:
+    for_a_firm = (RoleHolding.role == "contractor") & (RoleHolding.until_on > on - FIRMS_LONGER)
     office = exists().where(
         RoleHolding.person_id == PersonKey.person_id,
-        or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > on),
+        or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > on, for_a_firm),
     )
     account = exists().where(
         Account.person_id == PersonKey.person_id, Account.closed_at.is_(None), Account.password_hash != ""
