@@ -138,3 +138,17 @@ def test_an_account_opened_again_has_no_old_second_step(visits, founded, clock, 
     visits.sends("", "/activate", code=drawn[person])
     visits.sends("", "/activate/password", login="resident05", password=PASSWORD)
     assert sign_in(visits.app.test_client(), "resident05").headers["Location"] == "/desk"
+
+
+def test_setting_it_up_ends_the_sign_ins_by_password_alone(app, client, founded, clock):
+    app.extensions["settings"] = replace(app.extensions["settings"], two_step=True)
+    other = app.test_client()
+    for browser in (client, other):
+        sign_in(browser, "admin")
+    set_up(client, clock)
+    assert other.get("/people").status_code != 200
+    secret = rules.fresh_secret()  # nor is another phone put in the place of the owner's from there
+    other.post(
+        "/account/two-step", data={"secret": secret, "code": code_of(secret, clock), "password": PASSWORD}
+    )
+    assert (other.get("/people").status_code, client.get("/people").status_code) == (302, 200)

@@ -8,7 +8,7 @@ from sqlalchemy import ColumnElement, Delete, delete, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries
-from micro_projects.community.people.models import PersonSecret
+from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.community.people.sign_in import two_step_rules as rules
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
@@ -21,10 +21,14 @@ SECRET, LAST, SPARE = "two_step", "two_step_last", "two_step_spare"
 
 
 def set_up(by: Actor, secret: str, typed: str, now: datetime) -> list[str]:
-    """From now on a code as well as the password; another phone takes the place of the one before. The spare codes."""
+    """From now on a code as well as the password; another phone takes the place of the one before. The spare codes.
+
+    Every sign-in so far ends: from one by the password alone, somebody could put in a phone of their own.
+    """
     permit(by, "people.two_step", 0, "")
     step = rules.step_of(secret, typed, now) if rules.is_secret(secret) else None
     require(step is not None, rules.WRONG_CODE)
+    db.session.get_one(Account, by.id).epoch += 1
     forget(by.id)
     spare = rules.spare_codes()
     _keep(by.id, SECRET, secret)
