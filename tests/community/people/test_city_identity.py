@@ -14,8 +14,10 @@ from config import WrongSetting, from_environment
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.roll.actions import remove_from_roll
+from micro_projects.community.people.sign_in import two_step_rules
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
+from support.founded import PASSWORD
 
 pytestmark = [
     pytest.mark.founded,
@@ -86,6 +88,25 @@ def test_an_office_waits_for_its_second_step_all_the_same(client, app, resident)
             CLOCK_ACTOR, queries.entry_of(resident).place_id, resident, "worker", at.date(), None, at
         )
     assert client.get(through(client, "zaice")).headers["Location"] == "/account/two-step"
+
+
+def test_an_office_without_a_password_is_told_how_to_get_its_second_step(
+    client, app, resident, founded, clock
+):
+    app.extensions["settings"] = replace(app.extensions["settings"], two_step=True)
+    with app.app_context(), act() as at:
+        actions.hold(CLOCK_ACTOR, founded.community, resident, "worker", at.date(), None, at)
+    assert "开通单" in client.get(through(client, "zaice"), follow_redirects=True).text
+    with app.app_context(), act() as at:
+        drawn = activating.draw([resident])
+        activating.issue(founded.actor("admin", at), founded.place(), drawn, at)
+    client.post("/activate", data={"code": drawn[resident]})
+    client.post("/activate/password", data={"password": PASSWORD})
+    client.get(through(client, "zaice"))
+    secret = two_step_rules.fresh_secret()
+    code = two_step_rules.code(secret, int(clock.now().timestamp()) // two_step_rules.SECONDS)
+    client.post("/account/two-step", data={"secret": secret, "code": code, "password": PASSWORD})
+    assert client.get("/c/FT-LH/roll").status_code == 200
 
 
 @pytest.mark.parametrize(

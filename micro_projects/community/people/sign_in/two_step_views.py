@@ -124,6 +124,7 @@ def two_step() -> Any:
         form=form,
         square=drawn_secret(rules.address(form.secret.data, account.login, issuer)),
         stop=StopTwoStep(formdata=None) if queries.has_two_step(me().id) else None,
+        by_city=bool(current_app.extensions["settings"].oidc_issuer),
     )
     return page, 422 if form.errors else 200
 
