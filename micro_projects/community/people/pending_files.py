@@ -1,4 +1,4 @@
-"""Files that wait for a confirmation: kept encrypted in the data folder for an hour at most, then gone."""
+"""Files that wait for a confirmation: kept encrypted in the data folder for an hour, or while they are taken over."""
 
 from __future__ import annotations
 
@@ -11,10 +11,13 @@ from pathlib import Path
 
 from flask import current_app, request
 from flask_wtf.file import FileField
+from sqlalchemy import select
 
 from micro_projects import tables
 from micro_projects.community.people.queries import vault
+from micro_projects.community.people.roll.models import RollImport
 from micro_projects.community.people.roll.rules import PENDING_GONE
+from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 
 KEPT_SECONDS = 3600
@@ -66,10 +69,12 @@ def drop(token: str) -> None:
 
 
 def sweep() -> None:
-    """Take away what is older than an hour; another process may be at it too."""
+    """Take away what is older than an hour, but no roll that is under way; another process may be at it too."""
+    under_way = select(RollImport.file).where(RollImport.ended_at.is_(None))
     for path in _folder().glob("*"):
         with suppress(FileNotFoundError):
-            if time.time() - path.stat().st_mtime > KEPT_SECONDS:
+            old = time.time() - path.stat().st_mtime > KEPT_SECONDS
+            if old and path.name not in db.session.scalars(under_way).all():
                 path.unlink()
 
 

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import os
 import time
+from dataclasses import replace
 
 import pytest
 
-from micro_projects.community.people import pending_files
-from micro_projects.community.people.roll import carrying
+from micro_projects.community.people import pending_files, queries
+from micro_projects.community.people.roll import carrying, chain
+from micro_projects.extensions import db
+from micro_projects.kernel import shared_folder
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 
@@ -21,3 +25,30 @@ def test_a_file_that_nobody_confirmed_is_gone_after_an_hour(inside, founded) -> 
         os.utime(folder / token, (then, then))
     carrying.carry_on(inside)
     assert [path.name for path in folder.iterdir()] == [fresh]
+
+
+def test_a_roll_that_was_agreed_to_keeps_its_file_until_it_ends(inside, founded, clock) -> None:
+    token = pending_files.keep(
+        "姓名,证件号码,户号\n何在册,NEW0000001,9-901".encode().decode("latin-1"), "roll:FT-LH"
+    )
+    with act() as at:
+        code = chain.begin(
+            founded.actor("worker1", at), founded.place(), at, file=token, worker="killed"
+        ).code
+    path, then = inside.extensions["settings"].common / "pending" / token, time.time() - 61 * 60
+    os.utime(path, (then, then))
+    assert carrying.carry_on(inside) == 0
+    clock.forward(chain.ALONE * 2)
+    assert carrying.carry_on(inside) == 1
+    db.session.rollback()
+    assert chain.named(founded.community, code).why == ""
+    assert queries.person_with("national_id", "NEW0000001")
+    assert not path.exists()
+
+
+def test_a_shared_folder_that_is_away_is_not_told_as_a_roll_that_failed(inside, founded, tmp_path) -> None:
+    away = inside.extensions["settings"] = replace(
+        inside.extensions["settings"], shared=str(tmp_path / "away")
+    )
+    shared_folder.note_seen(away.shared, away.home)
+    assert carrying.carry_on(inside) == 0

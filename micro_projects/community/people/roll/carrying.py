@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import logging
+from contextlib import suppress
 from functools import partial
 from threading import Event
 
@@ -65,7 +66,8 @@ def carry_on(app: Flask) -> int:
                 done += 1
                 _one(db.session.get_one(RollImport, key), place, by, chain)
         db.session.rollback()
-        pending_files.sweep()
+        with suppress(OSError):  # a folder that is away is swept when it is back
+            pending_files.sweep()
     return done
 
 
