@@ -54,13 +54,15 @@ def is_filled() -> bool:
 def load(app: Flask, migrate: Callable[[], None]) -> bool:
     """Take the demo as it is kept in the repository into a database without tables; False where it must be played.
 
-    It must on PostgreSQL, with files in a bucket, and for a clock that was set.
+    It must on PostgreSQL, with files in a bucket, for a clock that was set, and where keys are shared: the
+    demo's own would take the place of those that other machines use.
     """
     settings, engine = app.extensions["settings"], db.engine
     clock: Clock = app.extensions["clock"]
     if (
         engine.dialect.name != "sqlite"
         or settings.storage_url.startswith("s3://")
+        or settings.shared
         or not isinstance(clock, KeptClock)
         or inspect(engine).get_table_names()
     ):

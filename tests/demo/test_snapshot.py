@@ -9,11 +9,13 @@ from pathlib import Path
 from flask import Flask
 
 from micro_projects import doctor
-from micro_projects.app import TICK_MARK
+from micro_projects.app import TICK_MARK, create_app
 from micro_projects.demo import carrying_out, filling, guide, moving, stations
 from micro_projects.demo.casting import LIANHUA
 from micro_projects.demo.stage import Stage
 from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.extensions import db
+from micro_projects.settings import from_environment
 
 RENEW = "renew it: .venv/bin/python scripts/snapshot.py"
 
@@ -78,3 +80,16 @@ def test_time_stands_still_while_nobody_serves_it(app: Flask) -> None:
     before = clock.now()
     filling.go_on(app)
     assert timedelta(days=2) < before - clock.now() < timedelta(days=4)
+
+
+def test_where_keys_are_shared_it_is_played_and_no_key_is_replaced(tmp_path: Path) -> None:
+    told = {"HOME": str(tmp_path / "home"), "SHARED": str(tmp_path / "shared"), "DEMO": "1"}
+    settings = from_environment({f"MICRO_PROJECTS_{name}": value for name, value in told.items()})
+    made = create_app(settings)
+    before = {path: path.read_bytes() for path in settings.keys.iterdir()}
+    with made.app_context():
+        loaded = filling.load(made, lambda: None)
+        db.engine.dispose()
+    assert not (settings.home / "keys").exists()
+    assert not loaded
+    assert {path: path.read_bytes() for path in settings.keys.iterdir()} == before
