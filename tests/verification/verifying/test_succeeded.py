@@ -128,6 +128,37 @@ def test_named_entries_do_not_pass_for_others_that_were_signed_in_their_place(as
     assert (status, ("consistency", "signed_lost") in found(report, "cannot")) == (0, False)
 
 
+def headless(first: Bench, second: Bench, *, kept: str = "logs/QH/disclosures/") -> dict[str, bytes]:
+    """A bundle by which the first log was never signed."""
+    files = {
+        path: body
+        for path, body in together(first, second).items()
+        if not path.startswith("logs/QH/") or path.startswith((kept, "logs/QH/parts/"))
+    }
+    logs = json.loads(files["manifest.json"])["logs"] | {"QH": {"size": 0, "root": first.tree.root(0).hex()}}
+    return with_manifest(files, logs=logs)
+
+
+def test_a_log_known_to_be_signed_does_not_pass_for_one_that_never_was(ask: Ask, tmp_path: Path) -> None:
+    true, other = story(), story({("money.pay", 1): put("009", "invoice", "number")})
+    files = headless(other, going_on(other, leaves=other.tree.levels[0], signed_size=0, signed_root=None))
+    size, root = true.tree.size, true.tree.root(true.tree.size).hex()
+    (tmp_path / "note").write_text(true.note(), encoding="utf-8")
+    assert ask(files)[0] == 0
+    for known in (
+        f"/v/QH/0#h={'0' * 64}&s={size}&r={root}&k={'0' * 16}",
+        f"{size}:{root}",
+        tmp_path / "note",
+    ):
+        assert ("consistency", "older") in found(ask(files, "--at-least", str(known))[1])
+
+
+def test_a_log_lacks_its_checkpoint_unless_the_next_names_all_its_entries(ask: Ask) -> None:
+    first = story()
+    report = ask(headless(first, going_on(first), kept="logs/QH/tile/"))[1]
+    assert ("consistency", "missing") in found(report)
+
+
 def test_the_tenth_log_comes_after_the_ninth(ask: Ask) -> None:
     logs = [story()]
     for number in range(2, 11):

@@ -27,6 +27,9 @@ def consistency(case: Case) -> Iterator[Line]:
         return _goes_on(case, entry)
 
     yield from each(case, look, "log.begun")
+    for name in () if case.record.files is None else case.record.unsigned:
+        if not case.logs[name].size:  # a bundle has such a log only for the entries that the next one names
+            yield fault(case.record.where(name, "checkpoint"), "missing")
     if not case.known:
         yield cannot(case.record.name, "nothing_known")
     proved: set[str] = {log.id for log in case.logs.values() if log.witnessed}
@@ -88,8 +91,8 @@ def _meant(case: Case, known: Known) -> list[Log]:
     logs = case.logs.values()
     if known.log:
         return [log for log in logs if log.id == known.log]
-    if known.origin:
-        return [log for log in logs if log.head is not None and log.head.origin == known.origin]
+    if known.origin:  # by its id: a log does not escape a note by having no head, or one of another name
+        return [log for log in logs if known.origin.endswith(f"/log/{log.id}")]
     return list(logs)
 
 
