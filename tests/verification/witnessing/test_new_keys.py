@@ -81,7 +81,7 @@ def stolen(app: Flask, number: int) -> tuple[note.Signer, dict[str, bytes]]:
 
 def sheet_of(app: Flask) -> str:
     head, content = queries.signed("QH").checkpoint, json.loads(said(app, "/disclosures/QH/0.json"))
-    digits = note.fingerprint(note.parse_key(said(app, KEY).strip()).public).replace(" ", "")
+    digits = note.fingerprint(note.parse_key(said(app, KEY).split()[-1]).public).replace(" ", "")
     return f"/v/QH/0#h={json.loads(content['entry'])['content'][7:]}&s={head.size}&r={head.root.hex()}&k={digits}"
 
 
@@ -204,6 +204,21 @@ def test_a_log_under_another_name_at_the_same_address_is_not_a_new_one(inside: F
     assert alarm(inside, memory, {HEAD: head, KEY: key}) == "origin"
     elsewhere = {"/log": b'[{"id":"X","current":true}]', "/log/X/checkpoint": head, "/log/X/key": key}
     assert alarm(inside, memory, elsewhere) == "origin"
+
+
+def test_a_sheet_and_a_note_taken_while_two_keys_sign_hold_ever_after(
+    inside: Flask, clock: Any, founded: Any, tmp_path: Path
+) -> None:
+    Works(inside, clock, founded).begin()
+    sign_due(inside)
+    begin_rotation(inside)
+    (tmp_path / "note").write_text(said(inside, HEAD), encoding="utf-8")
+    known = ("--at-least", sheet_of(inside), "--at-least", str(tmp_path / "note"))
+    for step in (finish_rotation, begin_rotation, finish_rotation):
+        step(inside)
+        (tmp_path / "b.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
+        status, report = asked(tmp_path / "b.zip", *known)
+        assert (status, [line for line in found(report, "cannot") if line[0] == "consistency"]) == (0, [])
 
 
 def test_a_bundle_proves_that_the_key_of_an_old_sheet_handed_over(
