@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from datetime import datetime
 
 from sqlalchemy import select
 
@@ -18,22 +19,36 @@ def corrected_by(notice: Notice, subject_id: int) -> Notice | None:
 
 
 def corrected_each(notice: Notice, subject_ids: Sequence[int]) -> dict[int, Notice]:
-    """The same for those of several subjects that have one: one statement."""
+    """The same for those of several subjects that have one: one statement, two where a later log has some.
+
+    No entry points into another log: there a correction is known by the instant at which its objection was upheld.
+    """
     query = (
         select(NoticeSubject.subject_id, Notice, LogEntry.supersedes)
         .select_from(Notice)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-        .where(Notice.kind == notice.kind, NoticeSubject.subject_id.in_(subject_ids))
-        .where(Notice.log_id == notice.log_id, Notice.id > notice.id)
+        .where(Notice.kind == notice.kind, NoticeSubject.subject_id.in_(subject_ids), Notice.id > notice.id)
         .order_by(Notice.id)
     )
-    chains, newest = {one: {notice.log_index} for one in subject_ids}, {}
-    for subject_id, later, corrects in db.session.execute(query):
-        if corrects in chains[subject_id]:
-            chains[subject_id].add(later.log_index)
-            newest[subject_id] = later
-    return newest
+    rows = db.session.execute(query).all()
+    every = {notice, *(row[1] for row in rows)}
+    decided = _upheld_at(every) if any(one.log_id != notice.log_id for one in every) else set()
+    chains = {one: [notice] for one in subject_ids}
+    for subject_id, later, corrects in rows:
+        if any(
+            one.log_index == corrects if one.log_id == later.log_id else (one.id, later.posted_at) in decided
+            for one in chains[subject_id]
+        ):
+            chains[subject_id].append(later)
+    return {one: chain[-1] for one, chain in chains.items() if chain[1:]}
+
+
+def _upheld_at(notices: Iterable[Notice]) -> set[tuple[int, datetime | None]]:
+    query = select(Objection.notice_id, Objection.decided_at).where(
+        Objection.notice_id.in_([one.id for one in notices]), Objection.outcome == "fact"
+    )
+    return {(row[0], row[1]) for row in db.session.execute(query)}
 
 
 def said_before(

@@ -20,6 +20,7 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.deliberation.discussion.opinions import queries as deliberations
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries
+from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.notices import page_queries
@@ -29,11 +30,13 @@ from micro_projects.disclosure.objections import handling as objection_handling
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.disclosure.objections.models import Objection
+from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Subject
@@ -163,6 +166,32 @@ def test_two_of_fact_upheld_one_after_the_other_do_not_correct_the_same_twice(pr
     said_now = [(page_queries.facts_of(page_queries.parts(e)) or {})["correction"] for e in entries]
     assert said_now == ([ANSWER] if second.strip() == ANSWER else [ANSWER, OTHER])
     assert [e.supersedes for e in entries] == [before.log_index, again[0].log_index][: len(entries)]
+
+
+def object_twice_before_a_new_log(actor: Callable[[str], object], subject: Subject, kind: str) -> list[str]:
+    with act() as now:
+        notice, said = newest(subject, kind), Said(subject, "这里不对")
+        made = [
+            objection_actions.file_objection(actor(who), notice, said, now).code
+            for who in ("resident25", "resident26")
+        ]
+        log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", None, "example.org", now)
+    return made
+
+
+@pytest.mark.each_database
+def test_what_was_corrected_in_the_next_log_is_not_corrected_twice(proposing):
+    proposal = on_d1(proposing)
+    for code in object_twice_before_a_new_log(proposing.as_, proposal.ref, "D1"):
+        decide_by_whoever_may(proposing, code, ANSWER)
+    assert newest(proposal.ref, "D1").number == 2
+
+
+def test_an_award_corrected_in_the_next_log_still_falls_to_an_objection_to_its_first_notice(works):
+    codes = object_twice_before_a_new_log(works.as_, on_e1(works), "E1")
+    for code, outcome in zip(codes, ("fact", "substance"), strict=True):
+        decide(works, objection_queries.find(code).objection, outcome)
+    assert projects.award(works.project.id) is None
 
 
 def decide_by_whoever_may(story: Proposing, code: str, answer: str) -> None:
