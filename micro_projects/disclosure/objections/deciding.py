@@ -43,6 +43,10 @@ OVERDUE = {
     "district": N_("异议%(code)s由区里办理，到%(due)s逾期没有办完，改由公开抽签的小组决定。"),
     "panel": N_("异议%(code)s的抽签小组到%(due)s没有形成决定，重新抽签组成小组。"),
 }
+NOBODY = N_(
+    "异议%(code)s到%(due)s逾期没有办完；现在没有可以办理的人，也没有可以抽签的议事会成员，由区里负责，继续暂缓。"
+)
+SOMEBODY = N_("异议%(code)s到%(due)s逾期没有办完；此前没有人可以办理，现在已经找到办理人。")
 TAKEN_UP = N_("异议%(code)s已受理，%(due)s前答复；答复全文会公开。")
 SPLIT = N_("异议%(code)s的抽签小组意见不一，没有形成决定，重新抽签组成小组。")
 
@@ -125,16 +129,20 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
     permit(by, "objection.escalate", notice.place_id, notice.path)
     late = objection.state in ("received", "acknowledged") and objection.due_at is not None
     require(late and objection.due_at is not None and objection.due_at <= now, rules.NOT_DUE)
-    msgid = OVERDUE[objection.office]
-    handling.disclose_step(objection, notice, "objection.overdue", msgid, now, due=objection.due_at)
-    if objection.office == "panel":
-        handling.assign(by, objection, notice, now, after="panel")
-    elif objection.handler_id is None:
-        handling.assign(by, objection, notice, now)  # nobody could be found before
-    else:
-        handling.assign(by, objection, notice, now, after=objection.office, without={objection.handler_id})
+    office, handler, due = objection.office, objection.handler_id, objection.due_at
+    held = handler is not None or office == "panel"  # else nobody could be found before
+    found = handling.find(objection, notice, now, office if held else "", {handler} if handler else set())
+    msgid = OVERDUE[office]
+    if not found.handler and not found.members:
+        msgid = NOBODY
+    elif found.handler and not held:
+        msgid = SOMEBODY
+    handling.disclose_step(objection, notice, "objection.overdue", msgid, now, due=due)
+    handling.hand_to(by, objection, notice, found, now)
     journal.write(by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office)
-    letters.about([objection.person_id], letters.ESCALATED, objection.code, now, due=objection.due_at)
+    if msgid == OVERDUE[office]:
+        msgid, due = letters.ESCALATED, objection.due_at
+    letters.about([objection.person_id], msgid, objection.code, now, due=due)
 
 
 def lapse(by: Actor, objection: Objection, now: datetime) -> None:

@@ -77,7 +77,19 @@ def assign(
     after: str = "",
     without: AbstractSet[int] = frozenset(),
 ) -> None:
-    """Find who decides it, at its level, and set the deadline.
+    """Find who decides it (`find`), and set the deadline."""
+    hand_to(by, objection, notice, find(objection, notice, now, after, without), now)
+
+
+class Found(NamedTuple):
+    """Who is to decide: an office's person, else a panel out of some members, else nobody."""
+
+    handler: tuple[str, int] | None
+    members: Sequence[int] = ()
+
+
+def find(objection: Objection, notice: Notice, now: datetime, after: str, without: AbstractSet[int]) -> Found:
+    """Who can decide it, at its level.
 
     `after` is the office it is taken from because its time ran out, `without` the person: overdue at the
     sub-district it goes to the district, overdue there to a panel, overdue with a panel to a fresh one.
@@ -91,13 +103,23 @@ def assign(
     if like in officers:  # what belongs together is answered by one
         officers = [like, *officers]
     chosen = rules.chosen_handler(level, officers, districts, out)
+    if chosen or not calls.knows("panel_members", "place"):
+        return Found(chosen)
+    members = list(calls("panel_members", "place", notice.place_id))
+    used = queries.earlier_panelists(objection.id)
+    return Found(None, queries.fresh(members, interested(objection), used, rules.PANEL))
+
+
+def hand_to(by: Actor, objection: Objection, notice: Notice, found: Found, now: datetime) -> None:
+    """Give it to who was found, with a deadline; when that is nobody, the district holds it, publicly."""
     objection.due_at = _due(objection, notice, now)
-    if chosen:
-        objection.office, objection.handler_id = chosen
-        objection.panel_lot_id = None
+    if found.members:
+        _prepare_panel(by, objection, notice, found.members, now)
+        return
+    objection.office, objection.handler_id = found.handler or ("district", None)
+    objection.panel_lot_id = None
+    if found.handler:
         letters.about([objection.handler_id], letters.HANDLE, objection.code, now, due=objection.due_at)
-    else:
-        _prepare_panel(by, objection, notice, now)
 
 
 def _due(objection: Objection, notice: Notice, now: datetime) -> datetime:
@@ -106,17 +128,11 @@ def _due(objection: Objection, notice: Notice, now: datetime) -> datetime:
     return places.due_after(now, pack.acknowledge_days if received else pack.decide_days)
 
 
-def _prepare_panel(by: Actor, objection: Objection, notice: Notice, now: datetime) -> None:
-    """Draw three members by public lot; when there is nobody to draw, the district holds it, publicly."""
-    members: list[int] = []
-    if calls.knows("panel_members", "place"):
-        members = list(calls("panel_members", "place", notice.place_id))
-    used = queries.earlier_panelists(objection.id)
-    drawn_from = queries.fresh(members, interested(objection), used, rules.PANEL)
+def _prepare_panel(
+    by: Actor, objection: Objection, notice: Notice, drawn_from: Sequence[int], now: datetime
+) -> None:
+    """Draw three members by public lot."""
     objection.handler_id = None
-    if not drawn_from:
-        objection.office, objection.panel_lot_id = "district", None
-        return
     draw_at = now.astimezone(ZONE).replace(hour=DRAW_HOUR, minute=0, second=0, microsecond=0)
     draw_at += timedelta(days=1)
     source = say(NUMBER, on={"day": draw_at.isoformat()}).chinese()

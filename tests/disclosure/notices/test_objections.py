@@ -548,6 +548,25 @@ def test_overdue_it_goes_to_the_district_then_to_a_panel_each_time_disclosed(d1)
     assert kinds() == ["objection.received", "objection.overdue", "objection.overdue"]
 
 
+def test_overdue_it_is_said_to_go_to_a_panel_only_when_one_is_drawn(d1, heard):
+    def said() -> tuple[str, str]:
+        told = select(LogEntry.sentence).filter_by(kind="objection.overdue").order_by(LogEntry.index.desc())
+        return overdue(d1, made).office, db.session.scalars(told).first()
+
+    made = overdue(d1, file(d1))
+    council = {d1.actor(f"council{n:02d}").id for n in range(1, 22)} | {d1.actor("moderator").id}
+    staff = {d1.actor(login).id for login in ("officer", "officer2", "district")}
+    heard.interested[d1.things[0].id] = council | staff
+    for _ in range(2):
+        office, sentence = said()
+        assert (office, "小组" in sentence, "没有可以办理的人" in sentence) == ("district", False, True)
+    letters = select(Letter.msgid).filter_by(person_id=made.person_id).order_by(Letter.id.desc())
+    assert db.session.scalars(letters).first() == sentence
+    heard.interested[d1.things[0].id] = council
+    office, sentence = said()
+    assert (office, "小组" in sentence, "已经找到" in sentence) == ("officer", False, True)
+
+
 def test_the_lot_for_its_panel_leaves_the_desks_when_it_is_withdrawn(d1):
     made = overdue(d1, overdue(d1, file(d1)))
     assert desk_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
