@@ -1,13 +1,13 @@
 """Who may do what at a forum."""
 
-from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
+from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, on_roll_or, role
 
 ACTS = {
     "forum.read": ANYONE,
     "forum.call": role("moderator", "worker", "officer"),
     "forum.cancel": role("moderator", "worker", "officer"),
     "forum.sign_up": on_roll_or("worker"),
-    "forum.reply": on_roll_or("worker"),
+    "forum.reply": SIGNED_IN,
     "forum.confirm": role("worker", "moderator", "officer"),
     "forum.prepare_draw": role("moderator", "worker", "officer"),
     "forum.open": role("moderator", "worker", "officer"),

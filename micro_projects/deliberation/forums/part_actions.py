@@ -44,11 +44,17 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
     inbox.send([row.person_id], told, actions.url(forum), now, at_once=True)
 
 
-def reply(by: Actor, forum: Forum, choice: str, now: datetime, *, entry_code: str = "") -> None:
-    """Somebody drawn says yes or no; any participant may leave. Who is gone is replaced in the lot's order."""
+def reply(
+    by: Actor, forum: Forum, choice: str, now: datetime, *, entry_code: str = "", participant_id: int = 0
+) -> None:
+    """Somebody drawn says yes or no; any participant may leave. Who is gone is replaced in the lot's order.
+
+    Leaving needs no place on the roll: a worker may name whose row it is instead.
+    """
     permit(by, "forum.reply", forum.place_id, forum.path)
     require(forum.state in queries.COMING, refusals.CLOSED)
-    person = _who(by, forum, entry_code)
+    leaves = choice == "decline" and not entry_code
+    person = _who_leaves(by, forum, participant_id) if leaves else _who(by, forum, entry_code)
     row = found(queries.of_person(forum.id, person), refusals.NOT_TAKING_PART)
     behalf = person if person != by.id else None
     if choice == "take":
@@ -82,6 +88,14 @@ def check_in(by: Actor, forum: Forum, row: ForumParticipant, now: datetime) -> N
     row.came_at = now
     db.session.flush()
     journal.write(by, "forum.check_in", forum.ref, now, participant=row.id)
+
+
+def _who_leaves(by: Actor, forum: Forum, participant_id: int) -> int:
+    if not participant_id:
+        return by.id
+    require(by.holds(frozenset({"worker"}), forum.path), refusals.NOT_MINE)
+    row = found(queries.participant(forum.id, participant_id), refusals.NOT_TAKING_PART)
+    return found(row.person_id if row.state != "out" else None, refusals.NOT_TAKING_PART)
 
 
 def _who(by: Actor, forum: Forum, entry_code: str) -> int:

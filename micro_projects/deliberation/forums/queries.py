@@ -169,6 +169,8 @@ def participants(forum_id: int) -> list[Participant]:
 
 def numbered(forum_id: int) -> list[Numbered]:
     """The same, each with household and number."""
+    place = select(SubjectRow.place_id).where(SubjectRow.id == forum_id).scalar_subquery()
+    listed = (RollEntry.place_id == place) & RollEntry.removed_at.is_(None)
     query = (
         select(
             ForumParticipant,
@@ -178,9 +180,7 @@ def numbered(forum_id: int) -> list[Numbered]:
             func.row_number().over(order_by=ForumParticipant.id),
         )
         .outerjoin(Person, Person.id == ForumParticipant.person_id)
-        .outerjoin(
-            RollEntry, (RollEntry.person_id == ForumParticipant.person_id) & RollEntry.removed_at.is_(None)
-        )
+        .outerjoin(RollEntry, (RollEntry.person_id == ForumParticipant.person_id) & listed)
         .where(ForumParticipant.forum_id == forum_id)
         .order_by(ForumParticipant.id)
     )

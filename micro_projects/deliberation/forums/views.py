@@ -16,6 +16,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.numbers import whole
 from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -115,6 +116,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
         inside=len(inside),
         came=sum(p.row.came_at is not None for p in rows),
         mine=mine,
+        listed=listed,
         my_code=queries.my_code(own.lot_id, who.id) if own.lot_id and who and listed else None,
         may_sign_up=signing and listed and mine is None,
         at_counter=signing and bool(who and who.holds(frozenset({"worker"}), place.path)),
@@ -146,7 +148,8 @@ def sign_up(code: str) -> Any:
 @allow("forum.reply")
 def reply(code: str) -> Any:
     """Say yes or no to a draw, or leave; a worker who notes it for somebody stays with the list."""
-    entry = request.form.get("entry", "")[:40]
+    choice, entry = request.form.get("choice", ""), request.form.get("entry", "")[:40]
+    whose = whole(request.form.get("participant", "")) or 0
     with act() as at:
-        part_actions.reply(me(), queries.forum(code), request.form.get("choice", ""), at, entry_code=entry)
-    return redirect(url_for("forums.run" if entry else "forums.forum", code=code), 303)
+        part_actions.reply(me(), queries.forum(code), choice, at, entry_code=entry, participant_id=whose)
+    return redirect(url_for("forums.run" if entry or whose else "forums.forum", code=code), 303)

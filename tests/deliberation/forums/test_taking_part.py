@@ -13,6 +13,7 @@ from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.roll import actions as roll
 from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
@@ -162,3 +163,30 @@ def test_feedback_that_comes_second_is_told_so(inside: Flask, clock: ManualClock
     typed = {"outcome-1": "taken_up", "why-1": "本月清完。"}
     assert "反馈已经公开" in Visits(inside, clock).sends("committee", f"{HERE}/feedback", 409, **typed)
     assert kinds().count("forum.feedback") == 1
+
+
+def test_who_has_left_the_roll_gives_up_their_place(inside: Flask, founded: Founded) -> None:
+    call(founded, "open")
+    logins = ("resident01", "resident02", "resident03")
+    first, _, _ = residents = [Person(inside, login) for login in logins]
+    for resident in residents:
+        resident.press(HERE, "报名")
+    with act() as now:
+        for login in logins[:2]:
+            entry = people.entry_of(founded.actor(login, now).id)
+            roll.remove_from_roll(founded.actor("worker1", now), founded.place(), entry, "迁出", now)
+    assert "已确定2人" in first.press(HERE, "我不参加").text
+    listed = Person(inside, "worker1").press(RUN, "本人答复不参加")
+    assert (listed.path, states()) == (RUN, ["out", "out", "taking_part"])
+
+
+def test_only_a_worker_gives_up_the_place_of_another(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    call(founded, "open")
+    Person(inside, "resident01").press(HERE, "报名")
+    [one], visits = queries.participants(queries.forum(CODE).id), Visits(inside, clock)
+    for who in ("resident02", "moderator"):
+        visits.sends(who, f"{HERE}/reply", 403, choice="decline", participant=one.row.id)
+    visits.sends("worker1", f"{HERE}/reply", 404, choice="decline", participant=one.row.id + 1)
+    assert states() == ["taking_part"]
