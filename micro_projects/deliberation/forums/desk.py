@@ -31,7 +31,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         for forum, unconfirmed in db.session.execute(*_running(actor)):
             items += _of(forum, bool(unconfirmed), actor)
     if actor.rolls and actor.person_id is not None:
-        for code, until in db.session.execute(*_asking(actor.id)):
+        for code, until in db.session.execute(*_asking(actor.id, now)):
             items.append(DeskItem(REPLY, "forums.forum", {"code": code}, until, {"forum": code}))
     return items
 
@@ -51,7 +51,7 @@ def _running(actor: Actor) -> Executable:
 
 
 @built_once
-def _asking(person_id: int) -> Executable:
+def _asking(person_id: int, now: datetime) -> Executable:
     return (
         select(SubjectRow.code, ForumParticipant.reply_until)
         .join(Forum, Forum.id == SubjectRow.id)
@@ -60,6 +60,7 @@ def _asking(person_id: int) -> Executable:
             ForumParticipant.person_id == person_id,
             ForumParticipant.state == "asked",
             Forum.state == "drawing",
+            Forum.starts_at > now,
         )
     )
 

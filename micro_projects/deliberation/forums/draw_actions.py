@@ -140,8 +140,9 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
         actions.new_participant(forum, now, person_id=people[code], code=code, reply_until=until, flush=False)
     forum.drawn_at = now
     db.session.flush()
-    told = say(letters.DRAWN, until=until)
-    inbox.send([people[code] for code in picked.chosen], told, actions.url(forum), now)
+    late = until <= now
+    told = say(letters.DRAWN_LATE) if late else say(letters.DRAWN, until=until)
+    inbox.send([people[code] for code in picked.chosen], told, actions.url(forum), now, at_once=late)
     actions.disclose_of(
         forum,
         "forum.drawn",

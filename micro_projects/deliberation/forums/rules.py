@@ -118,5 +118,5 @@ def may_open(now: datetime, starts_at: datetime) -> bool:
 
 
 def reply_until(now: datetime, starts_at: datetime) -> datetime:
-    """Three days, and never later than the forum."""
-    return min(now + REPLY, starts_at)
+    """Three days, and never later than the forum; from its hour on, no time at all."""
+    return max(now, min(now + REPLY, starts_at))

@@ -117,6 +117,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
         came=sum(p.row.came_at is not None for p in rows),
         mine=mine,
         listed=listed,
+        begun=own.starts_at <= now(),
         my_code=queries.my_code(own.lot_id, who.id) if own.lot_id and who and listed else None,
         may_sign_up=signing and listed and mine is None,
         at_counter=signing and bool(who and who.holds(frozenset({"worker"}), place.path)),

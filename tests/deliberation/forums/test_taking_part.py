@@ -13,6 +13,7 @@ from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll
 from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries
 from micro_projects.disclosure.log import lots
@@ -190,3 +191,26 @@ def test_only_a_worker_gives_up_the_place_of_another(
         visits.sends(who, f"{HERE}/reply", 403, choice="decline", participant=one.row.id)
     visits.sends("worker1", f"{HERE}/reply", 404, choice="decline", participant=one.row.id + 1)
     assert states() == ["taking_part"]
+
+
+def test_who_is_drawn_after_the_hour_is_asked_to_come_and_not_to_answer(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    call(founded, "lot")
+    logins = {founded.actor(f"resident0{n}", clock.now()).id: f"resident0{n}" for n in range(1, 9)}
+    with act() as now:  # whoever is drawn can sign in
+        others = db.session.query(RollEntry).filter(RollEntry.person_id.not_in(logins))
+        others.filter_by(removed_at=None).update({"removed_at": now, "removed_reason": "迁出"})
+    Person(inside, "worker1").press(RUN, "公开签号，约定号码", source="当众掷骰子", due_at="2026-03-02T09:10")
+    clock.forward(timedelta(days=10, minutes=20))
+    for login in ("worker1", "moderator"):
+        with act() as now:
+            lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
+    tick(inside)
+    db.session.rollback()
+    first = queries.participants(queries.forum(CODE).id)[0].row
+    assert first.reply_until == clock.now()
+    who = Person(inside, logins[first.person_id])
+    for page in (who.open("/letters"), who.open(HERE)):
+        assert ("前答复" in page.text, "请直接到场" in page.text) == (False, True)
+    assert "请答复参加不参加" not in who.open("/desk").text
