@@ -28,10 +28,12 @@ CLOSED = {
     "joined": N_("%(matter)s和%(other)s是同一件事，并在一起办理。"),
     "built": N_("%(matter)s要花钱，提成的提案%(proposal)s由居民选上，已经立项。"),
 }
+BUILT_BY_COUNCIL = N_("%(matter)s要花钱，提成的提案%(proposal)s由居民议事会表决选上，已经立项。")
 ORDERED = N_("%(matter)s等不到投票，街道已经按应急立项，编号%(proposal)s。")
 COSTLY = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前谁都可以把它提成提案。")
 COSTLY_WHILE = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前，只要在征集提案期间，谁都可以把它提成提案。")
 PROPOSED = N_("%(matter)s提成了提案，由居民商议和投票决定办不办。")
+PROPOSED_TO_COUNCIL = N_("%(matter)s提成了提案，经过商议，由居民议事会表决办不办。")
 RESUMED = N_("%(matter)s没有办成项目，继续按反映办理，须在%(due)s前答复。")
 OVERDUE = {
     "grid": N_("网格员应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
@@ -77,9 +79,10 @@ def costly(matter: Matter, now: datetime, *, throughout: bool = True) -> None:
     _disclose("matter.costly", matter, words, now, until=_until(matter))
 
 
-def proposed(matter: Matter, now: datetime) -> None:
+def proposed(matter: Matter, now: datetime, *, by_council: bool = False) -> None:
     """Somebody did. A draft is nobody else's: its code comes with the proposal."""
-    _disclose("matter.proposed", matter, say(PROPOSED, matter=matter.code), now)
+    words = say(PROPOSED_TO_COUNCIL if by_council else PROPOSED, matter=matter.code)
+    _disclose("matter.proposed", matter, words, now)
 
 
 def resumed(matter: Matter, now: datetime) -> None:
@@ -88,9 +91,12 @@ def resumed(matter: Matter, now: datetime) -> None:
     _disclose("matter.resumed", matter, words, now, until=_until(matter))
 
 
-def built(matter: Matter, proposal: str, now: datetime, *, urgent: bool = False) -> None:
+def built(
+    matter: Matter, proposal: str, now: datetime, *, urgent: bool = False, by_council: bool = False
+) -> None:
     """It is a project now."""
-    words = say(ORDERED if urgent else CLOSED["built"], matter=matter.code, proposal=proposal)
+    chosen = BUILT_BY_COUNCIL if by_council else CLOSED["built"]
+    words = say(ORDERED if urgent else chosen, matter=matter.code, proposal=proposal)
     _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=None, became=proposal)
 
 

@@ -29,6 +29,7 @@ from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT, LONGEST_TITLE, Text
+from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.access import permit
 
 
@@ -71,8 +72,16 @@ def _wait_for(made: Proposal, matter: Matter, by: Actor, now: datetime) -> None:
     move(matter, MACHINE, "propose", by=by, at=now, proposal=made.id)
     matter.due_at = None
     db.session.flush()
-    letters.to(queries.reporters(matter) - {made.author_id}, letters.PROPOSED, matter, now)
-    disclosing.proposed(matter, now)
+    by_council = _by_council(made)
+    told = letters.PROPOSED_TO_COUNCIL if by_council else letters.PROPOSED
+    letters.to(queries.reporters(matter) - {made.author_id}, told, matter, now)
+    disclosing.proposed(matter, now, by_council=by_council)
+
+
+def _by_council(proposal: Proposal) -> bool:
+    """Whether the council resolves on it: as the pack says, or because too few voted in its round."""
+    row = rounds.on_ballot_of(proposal.id)
+    return (row[1] if row else proposal_queries.cycle_of(proposal).pack).resolve_by == "council"
 
 
 def words(matter: Matter) -> Text:
@@ -131,12 +140,13 @@ def _take_along(carried: Proposal, now: datetime) -> None:
 
 
 def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
-    """It is a project now: chosen by the residents, or ordered as urgent."""
+    """It is a project now: chosen by the residents or their council, or ordered as urgent."""
     note(matter, "build", CLOCK_ACTOR, now, proposal.code)
     move(matter, MACHINE, "build", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
-    urgent = proposal.state != "approved"
-    letters.to(queries.reporters(matter), letters.ORDERED if urgent else letters.BUILT, matter, now)
-    disclosing.built(matter, proposal.code, now, urgent=urgent)
+    urgent, by_council = proposal.state != "approved", _by_council(proposal)
+    chosen = letters.BUILT_BY_COUNCIL if by_council else letters.BUILT
+    letters.to(queries.reporters(matter), letters.ORDERED if urgent else chosen, matter, now)
+    disclosing.built(matter, proposal.code, now, urgent=urgent, by_council=by_council)
 
 
 def _go_on(matter: Matter, act: str, office: str, now: datetime) -> None:

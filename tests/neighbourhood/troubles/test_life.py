@@ -8,6 +8,8 @@ import pytest
 from neighbourhood.test_pages import newest, signed_in, text
 
 from makers.troubles import Neighbourhood
+from micro_projects.cycles.pack import Pack
+from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
@@ -85,3 +87,17 @@ def test_nobody_proposes_it_and_the_next_level_goes_on(here: Neighbourhood, clie
     here.pass_days(28)
     matter = here.read(matter)
     assert (matter.state, matter.office) == ("dispatched", "district")
+
+
+def test_where_the_council_resolves_nobody_reads_that_residents_chose(here: Neighbourhood, client) -> None:
+    here.begin(Pack(resolve_by="council"))
+    here.matter_code = priced(here, client).code
+    proposal = here.selected()
+    with act() as now:
+        ruling = Ruling(True, "街办〔2026〕3 号", here.today(), "")
+        decision_actions.decide(here.as_("officer"), by_code(proposal.code), ruling, now)
+    letters = text(signed_in(client, "resident05").get("/letters"))
+    log = b" ".join(part.body for part in db.session.query(ContentPart)).decode(errors="ignore")
+    for said in (letters, log):
+        assert ("由居民选上" in said, "商议和投票" in said) == (False, False)
+        assert "由居民议事会表决选上" in said
