@@ -294,3 +294,22 @@ def test_no_ballot_counts_with_fewer_choices_than_were_on_the_sheet(
     db.session.rollback()
     kept = {(entry.serial, entry.content) for entry in db.session.query(PaperEntry)}
     assert kept == {(serial, marks.content) for serial, marks in whole}
+
+
+def test_a_code_that_may_have_lost_its_zero_is_pointed_out(
+    box: tuple[Story, list[str]], client, sign_in
+) -> None:  # type: ignore[no-untyped-def]
+    _, (a, b, c, d, e) = box
+    sign_in("worker1")
+
+    def checked(data: bytes) -> str:
+        page = client.post("/rounds/FT-LH-2026-R1/paper/upload", data={"file": (io.BytesIO(data), "b")})
+        assert "录入这 5 张" in page.text
+        return page.text
+
+    numbers = xlsx(("票号", "选择"), (a, 1), (b, "2"), (c, 3), (d, 0), (e, "04"))
+    saved = f"票号,选择\n{a},1\n{b},'2\n{c},3\n{d},0\n{e},1 2\n".encode()
+    for data in (numbers, saved):
+        assert "把代码 01 至 04 变成 1 至 4。请对照选票核对第 2, 4 行" in checked(data)
+    texts = xlsx(("票号", "选择"), (a, "1"), (b, "2"), (c, "03"), (d, 0), (e, "1 2"))
+    assert "变成 1 至 4" not in checked(texts)

@@ -19,7 +19,7 @@ from micro_projects.tables.spreadsheet import BROKEN as NOT_A_TABLE
 from micro_projects.tables.spreadsheet import MEMBERS, SMALL, UNPACKED
 from micro_projects.tables.spreadsheet import TOO_MUCH as TOO_FORMATTED
 from micro_projects.tables.workbook import Value
-from micro_projects.voting.paper.rules import WRONG_SERIAL
+from micro_projects.voting.paper.rules import BY_KEY, WRONG_SERIAL
 
 __all__ = [
     "BESIDE",
@@ -53,6 +53,12 @@ JOINED = N_(
 )
 
 
+class InDoubt(str):
+    """A lone 1 to 4 that is not known to be a text: the project, or the code 01 to 04 without its zero."""
+
+    __slots__ = ()
+
+
 def _serial(value: Value, written: Written) -> str:
     typed = _typed(value)
     if kinds.EXPONENT.fullmatch(typed):
@@ -69,7 +75,8 @@ def _marks(value: Value, written: Written) -> str:
         raise Wrong(JOINED, typed)
     if kinds.is_like_date(typed):
         raise Wrong(kinds.BECAME_DATE, typed)
-    return typed
+    as_typed = isinstance(value, str) and (written.typed or value.lstrip().startswith("'"))
+    return InDoubt(typed) if f"0{typed}" in BY_KEY and typed and not as_typed else typed
 
 
 def _typed(value: Value) -> str:

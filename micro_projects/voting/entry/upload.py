@@ -22,6 +22,10 @@ from micro_projects.web.tables import Shown, shown
 from micro_projects.web.tables import fault as fault_said
 
 _TWICE = N_("票号和第%(other)d行重复。")
+_IN_DOUBT = N_(
+    "“选择”一列没有设为“文本”时，表格软件会把代码 01 至 04 变成 1 至 4。请对照选票核对第 %(lines)s 行："
+    "现在读成只选了那一号；是不算数的选票，请把这一列设为“文本”，重新输入。"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,14 +52,21 @@ def check(round_: Round, person_id: int, data: bytes, told: Mapping[str, str] | 
     rows, faults = table.rows, table.faults
     good: list[tuple[str, Marks]] = []
     seen: dict[str, int] = {}
+    in_doubt: list[str] = []
     terms, numbers = queries.terms(round_), paper_entry_queries.numbers(round_.id)
     for row, serial in _with_good_serials(round_, person_id, rows, seen, faults):
         try:
             good.append((serial, paper_marks.read(row.cells["marks"], terms, numbers)))
         except Refused as no:
             faults.append(_fault(row, no.refusal, no.facts))
+            continue
+        if isinstance(row.cells["marks"], paper_table.InDoubt):
+            in_doubt.append(str(row.line))
     faults = sorted(faults, key=lambda fault: fault.line)
-    return Checked(good, faults, shown(table, paper_table.BALLOTS, told))
+    understood = shown(table, paper_table.BALLOTS, told)
+    if in_doubt:
+        understood.notes.insert(0, _(_IN_DOUBT) % {"lines": ", ".join(in_doubt)})
+    return Checked(good, faults, understood)
 
 
 def _with_good_serials(
