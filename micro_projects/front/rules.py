@@ -133,6 +133,7 @@ _EVERYBODY = {
 }
 _VOTING = {
     "preparing": (DISCUSS,),
+    "again": (DISCUSS,),
     "frozen": (BALLOT,),
     "unkept": (BALLOT,),
     "voting": (VOTE,),

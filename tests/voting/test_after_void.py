@@ -123,6 +123,7 @@ def test_the_cycle_stands_at_resolving_while_a_proposal_waits_for_the_next_round
     for address in ("/", "/c/FT-LH", CYCLE):
         page = sees("resident02", address)
         assert ("正在审定和实施" in page, "还有提案在等重新表决" in page) == (False, True)
+    assert "看提案，提问或说说您的看法" in sees("resident02", "/c/FT-LH")
 
 
 def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees) -> None:
