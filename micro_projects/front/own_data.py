@@ -70,6 +70,7 @@ def page(who: Actor, now: datetime) -> dict[str, Any]:
         "written": [(name, count) for name, count in written if count],
         "acts": _acts(who.id, LAST),
         "years": rules.KEPT.days // 365,
+        "firm_years": (rules.KEPT + rules.FIRMS_LONGER).days // 365,
         "in_office": bool(who.bound_by),
     }
 

@@ -131,6 +131,7 @@ def test_where_somebody_lived_and_their_account_go_with_the_name(visits: Visits)
 
 def test_who_was_never_on_a_roll_is_told_from_when_the_years_count(visits: Visits) -> None:
     assert "从没上过名册的人，从最后一段任职结束算起" in visits.sees("officer", "/account/data")
+    assert "承接单位的人，要等那段任职结束满 6 年" in visits.sees("officer", "/account/data")
 
 
 def test_who_left_the_roll_is_not_told_that_they_can_still_vote(visits: Visits) -> None:
