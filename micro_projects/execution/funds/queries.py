@@ -215,7 +215,7 @@ class Rest(NamedTuple):
 
 
 def rests() -> Sequence[Rest]:
-    """Cycles whose reserved money may go back: D3 let go after the reserving or the round void, and no proposal waits."""
+    """Cycles whose reserved money may go back: its round is void, or a D3 let go since, and no proposal waits."""
     return [Rest(row[0], row[1], row[2]) for row in db.session.execute(*_rests()) if row[2] is not None]
 
 
