@@ -50,6 +50,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import MOST
+from micro_projects.proposals.proposal.author_queries import select_written
 from micro_projects.statements import built_once, in_or_below, starts_with
 from micro_projects.web import acting
 
@@ -199,7 +200,7 @@ def _of_firm(person_id: int) -> ColumnElement[bool]:
 
 
 def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
-    """Open invitations a contractor has not answered, but to their own proposal; none while the firm is suspended."""
+    """Unanswered invitations, but to their own or their household's proposal; none while the firm is suspended."""
     newest = (
         select(func.max(Procurement.id))
         .where(Procurement.project_id == Project.id)
@@ -226,7 +227,7 @@ def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
             Procurement.opened_at.is_(None),
             Procurement.opens_at > now,
             Project.state == "procuring",
-            Project.author_id != actor.id,
+            Project.proposal_id.not_in(select_written(actor.id)),
             ~quoted,
             ~select_suspended(now).where(Contractor.person_id == actor.id).exists(),
             in_or_below(SubjectRow.path, actor.paths("contractor")),

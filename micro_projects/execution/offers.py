@@ -214,8 +214,8 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
 
 
 def _to_quote(seen: Seen, by: Actor, now: datetime) -> list[Offer]:
-    """A suspended firm is not asked, nor the author's; what it sealed before it may take back."""
-    if by.id == seen.whole.project.author_id or firm_queries.own_suspended_until(by.id, now):
+    """A suspended firm is not asked, nor an author's or their household's; what it sealed before it may take back."""
+    if seen.whole.stands_aside or firm_queries.own_suspended_until(by.id, now):
         return [Offer(_("撤回这份报价"), _at(seen, "quote"), optional=True)] if seen.quoted else []
     label = _("更换或撤回报价") if seen.quoted else _("提交密封报价")
     return [Offer(label, _at(seen, "quote"), optional=seen.quoted)]

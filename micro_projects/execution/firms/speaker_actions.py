@@ -17,7 +17,7 @@ from micro_projects.execution.firms.models import Contractor, SpeakerChange
 from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
-from micro_projects.execution.project import parties, queries, refusals
+from micro_projects.execution.project import asked_queries, parties, queries, refusals
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, found, require
@@ -46,7 +46,7 @@ SPEAKS_ALREADY = Refusal(
 )
 HAS_A_PART = Refusal(
     "speaker_has_a_part",
-    N_("这个人是项目“%(title)s”的提案人或监督员，不能替它的承接单位经办。"),
+    N_("这个人是项目“%(title)s”的提案人或监督员，或与提案人同户，不能替它的承接单位经办。"),
     N_("请这家单位另派一个人。"),
     422,
 )
@@ -155,9 +155,8 @@ def _require_fit(by: Actor, firm: Contractor, new_id: int, now: datetime) -> Non
     require(new is not None and "contractor" in new.roles, NOT_A_CONTRACTOR)
     require(queries.contractor_of(new_id) is None, SPEAKS_ALREADY)
     for project in firm_queries.works_in(firm.id):
-        require(
-            new_id not in {project.author_id, *parties.supervisors(project)}, HAS_A_PART, title=project.title
-        )
+        with_part = asked_queries.proposers(project) | parties.supervisors(project)
+        require(new_id not in with_part, HAS_A_PART, title=project.title)
 
 
 def _compared_anew(firm: Contractor, now: datetime) -> list[dict[str, Any]]:

@@ -17,7 +17,7 @@ from micro_projects.execution.procurement import keys, sealing
 from micro_projects.execution.procurement.models import ProcurementFile
 from micro_projects.execution.procurement.queries import papers_of, papers_that_hold, rescoped_since
 from micro_projects.execution.procurement.receipt import Quoted
-from micro_projects.execution.project import queries, refusals, rules, waiting
+from micro_projects.execution.project import asked_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import INVITED, url
@@ -143,7 +143,7 @@ def _invite(
     journal.write(by, "project.invite", project.ref, now, number=invitation.number, method=how)
     waiting.begin(project, "open", "officer", now, due=opens_at + timedelta(days=1))
     told = {h.person_id for h in people.holders(project.path, now, ("contractor",))}
-    told -= {project.author_id, *db.session.scalars(firm_queries.select_suspended(now))}
+    told -= {*asked_queries.proposers(project), *db.session.scalars(firm_queries.select_suspended(now))}
     inbox.send(sorted(told), say(INVITED, title=project.title, at=opens_at), url(project), now)
     words = say(INVITATION, code=project.code, title=project.title, need=invitation.need, opens=opens_at)
     facts = {"attempt": attempt, "method": how, "opens_at": opens_at.isoformat(), "text": text}
@@ -160,7 +160,7 @@ def require_can_quote(
     firm = firm_of(by)
     require(amount > ZERO, NOTHING_TO_MOVE)
     require(days > 0, refusals.NO_DAYS)
-    require(by.id != project.author_id, refusals.OWN_PROPOSAL)
+    require(by.id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
     require_not_suspended(firm, now)
     return firm, _running(project, now)
 

@@ -16,7 +16,7 @@ from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.procurement.rules import Tie
-from micro_projects.execution.project import queries, refusals, rules, waiting
+from micro_projects.execution.project import asked_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
 from micro_projects.execution.project.letters import AWARDED, NOT_AWARDED, url
@@ -52,7 +52,7 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     quotation, firm = found(chosen, refusals.NO_QUOTATION)
     require(quotation.id not in procurement_queries.awarded_before(invitation.id), refusals.AWARD_FELL)
     require_not_suspended(firm, now)
-    require(firm.person_id != project.author_id, refusals.OWN_PROPOSAL)
+    require(firm.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
     ties = note_ties(project, invitation, [one for _, one in quoted], now)
     require(by.id not in {tie.person for tie in ties if tie.firm == firm.id}, refusals.TIED)
     have = _require_enough(invitation, quoted, ties)

@@ -19,7 +19,7 @@ from micro_projects.execution.procurement import pages as procurement_pages
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rescope_actions as procurement_rescope_actions
 from micro_projects.execution.procurement import rules as procurement_rules
-from micro_projects.execution.project import page_queries, queries, refusals
+from micro_projects.execution.project import asked_queries, page_queries, queries, refusals
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
@@ -40,8 +40,9 @@ from micro_projects.web.show import ZONE, last_minute
 @allow("project.read")
 def procurement(code: str) -> Any:
     """The invitation, and once opened every quotation beside the others."""
-    whole = page_queries.whole(code)
-    project, invitation, by = whole.project, whole.procurement, me_or_none()
+    by = me_or_none()
+    whole = page_queries.whole(code, by.id if by else 0)
+    project, invitation = whole.project, whole.procurement
     compared = procurement_pages.comparison(invitation)
     winner = whole.contractor.name if whole.contractor else ""
     lede = procurement_pages.lede(invitation, compared, winner, whole.award.amount if whole.award else None)
@@ -60,7 +61,7 @@ def procurement(code: str) -> Any:
         paper_names=procurement_rules.PAPERS,
         changing=None if whole.award or project.state != "procuring" else queries.open_variation(project.id),
         may_reinvite=lambda: procurement_actions.may_reinvite(invitation),
-        barred=lambda: me().id == project.author_id or firm_queries.own_suspended_until(me().id, now()),
+        barred=lambda: whole.stands_aside or firm_queries.own_suspended_until(me().id, now()),
         share_of=procurement_pages.share_of,
         record_of=procurement_pages.record_of,
         may=lambda name: may(by, name, project.place_id, project.path),
@@ -163,7 +164,7 @@ def quote(code: str) -> Any:
     }
     known |= {"papers": procurement_queries.papers_of(invitation), "paper_names": procurement_rules.PAPERS}
     known["suspended"] = firm_queries.suspended_until(firm.id, now()) if firm else None
-    known["is_author"] = by.id == project.author_id
+    known["is_author"] = by.id in asked_queries.proposers(project)
 
     def page(extra: list[str] | None = None) -> str:
         title = _("更换密封报价") if own else _("提交密封报价")

@@ -54,6 +54,12 @@ def standing_aside(project_id: int) -> set[int]:
     return set(db.session.scalars(*_interested(project_id, households=True)))
 
 
+def proposers(project: Project) -> set[int]:
+    """Its authors and who lives with one: no firm that they speak for is given it. One statement."""
+    authors = select_authors(project.proposal_id)
+    return set(db.session.scalars(union(authors, select_households(authors))))
+
+
 @built_once
 def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
     firms = (

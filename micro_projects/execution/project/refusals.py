@@ -112,7 +112,7 @@ SUSPENDED_SINCE = Refusal(
 )
 OWN_PROPOSAL = Refusal(
     "own_proposal",
-    N_("这个项目的提案人不能承接自己提出的项目。"),
+    N_("提案人不能承接自己提出的项目，同户家人也不能。"),
     N_("请由其他单位报价。"),
     403,
 )

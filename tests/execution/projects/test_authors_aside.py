@@ -7,17 +7,23 @@ from datetime import timedelta
 from typing import TYPE_CHECKING
 
 import pytest
-from execution.projects.test_offered import buttons, holds
+from execution.projects.test_offered import buttons, holds, offered
 
 from makers.proposals import TEXT
+from makers.warranty import firm
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.execution import desk_queries
+from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.letters import ALL_APART
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 
@@ -67,3 +73,49 @@ def test_where_a_whole_office_lives_with_the_author_another_is_asked_for(
         request = queries.payment(works.project.id, 1)
         payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
     assert db.session.query(Letter).filter_by(person_id=works.as_("admin").id, msgid=ALL_APART).count() == 1
+
+
+@pytest.mark.each_database
+def test_they_are_neither_asked_nor_let_to_quote(works: Works, pages: ProjectPages) -> None:
+    logins = (HOUSEMATE, COAUTHOR, THEIR_HOUSEMATE, NEIGHBOUR)
+    merged_in(works.born(), COAUTHOR)
+    for n, login in enumerate(logins, 4):
+        holds(works, login, "contractor")
+        with act() as now:
+            firm_actions.register_contractor(works.as_(login), works.firm(n), now)
+    works.procuring()
+    for login in logins:
+        asked = [
+            *(offered(pages, login, at, "/quote") for at in ("", "/procurement")),
+            'name="amount"' in pages.opens(login, "/quote").html,
+            desk_queries.to_quote(works.as_(login), works.now),
+            "邀请报价" in pages.letters(login),
+        ]
+        assert {bool(one) for one in asked} == {login == NEIGHBOUR}
+    for login in logins[:-1]:
+        with pytest.raises(Refused, match="own_proposal"), act() as now:
+            procurement_actions.quote(works.as_(login), works.project, Money.yuan(9_000), 20, "", now)
+
+
+def speaks_for_the_first_firm(works: Works, login: str) -> int:
+    holds(works, login, "contractor")
+    one = firm(works, 1)
+    with act() as now:
+        change = speaker_actions.propose(works.as_("officer"), one, login, "有书面委托", now)
+        speaker_actions.confirm(works.as_("finance"), one, change.id, now)
+    return one.id
+
+
+@pytest.mark.parametrize("login", [HOUSEMATE, COAUTHOR])
+def test_a_firm_they_came_to_speak_for_is_not_awarded(works: Works, login: str) -> None:
+    merged_in(works.born(), COAUTHOR).registered().procuring().quoted()
+    theirs = speaks_for_the_first_firm(works, login)
+    with pytest.raises(Refused, match="own_proposal"), act() as now:
+        award_actions.award(works.as_("officer"), works.project, theirs, "报价合理", now)
+
+
+def test_nor_do_they_come_to_speak_for_its_contractor(works: Works) -> None:
+    merged_in(works.born(), COAUTHOR).registered().procuring().quoted().awarded().contracted()
+    for login in (HOUSEMATE, COAUTHOR):
+        with pytest.raises(Refused, match="speaker_has_a_part"):
+            speaks_for_the_first_firm(works, login)
