@@ -11,7 +11,9 @@ from execution.projects.test_offered import buttons, holds, offered
 from sqlalchemy import select
 
 from makers.proposals import TEXT
+from makers.visits import Visits
 from makers.warranty import firm
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.execution import desk_queries
@@ -29,6 +31,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import apart_from
 from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -129,3 +132,11 @@ def test_whoever_else_is_named_as_close_stands_aside_as_well(works: Works) -> No
     neighbour, query = works.as_(NEIGHBOUR).id, select(Proposal.id)
     assert works.project.proposal_id in db.session.scalars(query.where(apart_from(neighbour))).all()
     assert not db.session.scalars(query.where(apart_from(neighbour, close=author))).all()
+
+
+def test_a_letter_sent_in_its_earlier_words_still_reads_in_english(works: Works) -> None:
+    words = "项目“%(title)s”有一步要由%(holder)s办理，但现任的%(holder)s都是提案人或与承接单位有关联，要回避：请管理员再登记一位。"
+    with act() as now:
+        inbox.send([works.as_("admin").id], say(words, title="座椅", holder="财务"), "/", now)
+    page = Visits(works.app, works.clock).browser("admin").get("/letters", headers={"Accept-Language": "en"})
+    assert "Everybody in that office" in page.text
