@@ -43,6 +43,11 @@ REVERSED_NET = {
         "项目%(code)s“%(title)s”第%(number)d号付款%(amount)s付错了，对方已退回，连同暂扣的质保金%(withheld)s已冲回。"
     ),
 }
+REVERSED_MENDING = REVERSED | {
+    "bank": N_(
+        "项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回，钱还要付给代修的单位。"
+    )
+}
 TO_POOL = N_("项目%(code)s“%(title)s”决算后冲回的%(amount)s不用再付，退回资金池。")
 
 
@@ -104,7 +109,8 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     move(request, PAYMENT, "reverse", by=by, at=now, project=project.id, fen=request.amount.fen)
     waiting.meet(project, "confirm_reversal", now, request.id)
     known = {"code": project.code, "title": project.title, "amount": request.amount}
-    words = say(REVERSED[made.cause], **known, number=request.number)
+    told = REVERSED if request.mending_id is None else REVERSED_MENDING
+    words = say(told[made.cause], **known, number=request.number)
     if request.withheld:
         net = {**known, "amount": request.amount - request.withheld}
         words = say(REVERSED_NET[made.cause], **net, number=request.number, withheld=request.withheld)

@@ -12,7 +12,7 @@ from makers.projects import credit
 from makers.visits import Visits
 from makers.warranty import finished, given_to, left_unmended, under_mending
 from micro_projects.community.people import queries as people
-from micro_projects.disclosure.log.models import ContentPart
+from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution import desk_queries
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.firms import actions as firm_actions
@@ -154,6 +154,8 @@ def test_its_pay_that_the_bank_sent_back_is_not_the_contractors(works: Works, pa
     pages.press("finance", "/payments/4/reverse", cause="bank", reason="账号不符")
     with act() as now:
         confirm_reversal(works.as_("officer"), works.project, payment(works.project.id, 4), now)
+    told = db.session.scalars(sa.select(LogEntry.sentence).filter_by(kind="money.reverse")).one()
+    assert told.endswith("钱还要付给代修的单位。")
     assert "重新请款" not in Visits(works.app, works.clock).sees("contractor1", "/desk")
     works.pass_days(35)
     assert "一直没有请款" not in pages.letters("contractor1")
