@@ -21,7 +21,8 @@ def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datet
     whose = (firm.name, firm.credit_code)
     rules.compare(details, whose, request.invoice_number, request.amount, now.astimezone(ZONE).date())
     awarded = queries.awarded_at(request).astimezone(ZONE).date()
-    require(details.issued_on >= awarded, rules.BEFORE_AWARD, day=awarded)
+    early = rules.BEFORE_AWARD if request.mending_id is None else rules.BEFORE_MENDING
+    require(details.issued_on >= awarded, early, day=awarded)
     db.session.add(
         Invoice(
             payment_id=request.id,

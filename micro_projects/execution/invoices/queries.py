@@ -11,7 +11,14 @@ from sqlalchemy import select
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.invoices.models import Invoice
-from micro_projects.execution.project.models import Award, Contract, Contractor, PaymentRequest, Project
+from micro_projects.execution.project.models import (
+    Award,
+    Contract,
+    Contractor,
+    Mending,
+    PaymentRequest,
+    Project,
+)
 from micro_projects.extensions import db
 
 
@@ -43,6 +50,8 @@ def firm(request: PaymentRequest) -> Contractor:
 
 def awarded_at(request: PaymentRequest) -> datetime:
     """When the work that it asks money for was given to the firm."""
+    if request.mending_id is not None:
+        return db.session.get_one(Mending, request.mending_id).at
     query = select(Award.at).join(Contract, Contract.award_id == Award.id)
     return db.session.scalars(query.where(Contract.id == request.contract_id)).one()
 

@@ -41,6 +41,12 @@ BEFORE_AWARD = Refusal(
     N_("请照发票核对开票日期；日期没有错的，请重开发票。"),
     422,
 )
+BEFORE_MENDING = Refusal(
+    "invoice_before_mending",
+    N_("开票日期比交给这家单位代修的那一天（%(day)s）还早，不会是这次代修的发票。"),
+    N_("请照发票核对开票日期；日期没有错的，请重开发票。"),
+    422,
+)
 TAX_TOO_HIGH = Refusal("invoice_tax", N_("税额不能比发票金额还大。"), N_("请照发票核对税额。"), 422)
 KNOWN = Refusal("invoice_details_known", N_("这张发票已经登记过。"), N_("不用再填写。"))
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import timedelta
 from typing import TYPE_CHECKING
 
 import pytest
@@ -162,3 +163,12 @@ def test_its_pay_that_the_bank_sent_back_is_not_the_contractors(works: Works, pa
     assert "被银行退回" in pages.letters("contractor2")
     assert "/payments/new" in pages.opens("contractor2").html
     assert offered(pages, 2)
+
+
+def test_its_invoice_is_not_older_than_the_order_to_mend(works: Works, pages: ProjectPages) -> None:
+    under_mending(pages)
+    asks(pages, 2, 100)
+    path, visits = f"/projects/{works.code}/payments/4/invoice", Visits(works.app, works.clock)
+    early = visits.sends("worker1", path, 422, issued_on=str(works.today() - timedelta(days=1)), tax="3")
+    assert "比交给这家单位代修的那一天" in early
+    visits.sends("worker1", path, 303, issued_on=str(works.today()), tax="3")
