@@ -264,6 +264,8 @@ class PaymentLine(NamedTuple):
     milestone: str | None
     verified_by: str | None
     released_by: str | None
+    release_until: datetime | None = None
+    """Finance's limit, which `payment` reads; none while something holds it."""
 
 
 def _payments(project_id: int) -> Any:
@@ -301,7 +303,13 @@ def _open_payments(project_id: int) -> Select[PaymentRequest]:
 
 def payment(project_id: int, number: int) -> PaymentLine:
     """One of them; refused (404) when there is none."""
-    query = _payments(project_id).where(PaymentRequest.number == number)
+    until = select(Wait.due_at).where(
+        Wait.project_id == project_id,
+        Wait.what == "release_payment",
+        Wait.ref_id == PaymentRequest.id,
+        Wait.met_at.is_(None),
+    )
+    query = _payments(project_id).add_columns(until.scalar_subquery()).where(PaymentRequest.number == number)
     return PaymentLine(*found(db.session.execute(query).first(), NO_SUCH_PART))
 
 

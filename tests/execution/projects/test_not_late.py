@@ -13,6 +13,7 @@ from micro_projects.execution.project import queries
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -85,3 +86,16 @@ def test_a_short_freeze_takes_none_of_the_days_to_pay(works: Works) -> None:
     due = waited(works, "release_payment").due_at
     thawed(works, frozen(works))
     assert waited(works, "release_payment").due_at == due
+
+
+@pytest.mark.each_database
+def test_a_payments_page_names_the_limit_that_the_clock_keeps(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().requested("advance", 4_000)
+    checked(works)
+    assert "付款期限" in pages.read("finance", "/payments/1")
+    number = frozen(works)
+    assert "付款期限" not in pages.read("finance", "/payments/1")
+    works.pass_days(40)
+    thawed(works, number)
+    due = waited(works, "release_payment").due_at
+    assert last_minute(due, lang="zh") in pages.read("finance", "/payments/1")

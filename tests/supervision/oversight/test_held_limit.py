@@ -34,3 +34,18 @@ def test_a_held_payment_has_no_limit_until_the_hold_ends(works: Watched, by_the_
             actions.close(first, finding, "好了", now)
     wait = waited(works, "release_payment")
     assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
+
+
+def test_the_clock_takes_away_a_limit_that_ran_on_under_a_hold(works: Watched) -> None:
+    works.born().drawn().registered().procuring().quoted().awarded().contracted().executing()
+    works.requested("advance", 4_000)
+    checked(works)
+    due, finding = waited(works, "release_payment").due_at, works.found()
+    with act() as now:
+        actions.hold_payments(works.as_(works.seated()[0]), finding, now)
+    wait = waited(works, "release_payment")
+    with act():
+        wait.due_at = due  # as an earlier release left it
+    works.pass_days(40)
+    wait = waited(works, "release_payment")
+    assert (wait.overdue_at, wait.due_at) == (None, None)
