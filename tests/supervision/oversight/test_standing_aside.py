@@ -8,6 +8,7 @@ from execution.projects.test_whose_turn import tied
 from makers.oversight import Watched
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import desk, queries
@@ -74,3 +75,16 @@ def test_nor_drawn_as_a_member_of_the_council(works: Watched) -> None:
     works.born(who="council01").pass_days(5)
     drawn = queries.candidates(works.prepared().id)
     assert [works.person(f"council0{n}") in drawn for n in (1, 2, 3)] == [False, False, True]
+
+
+def test_who_serves_and_came_to_live_with_the_author_raises_nothing(works: Watched) -> None:
+    first = works.drawn().seated()[0]
+    author, serving = (
+        db.session.query(RollEntry).filter_by(person_id=works.person(login)).one()
+        for login in ("resident01", first)
+    )
+    with act():
+        serving.household = author.household
+    with pytest.raises(Refused, match="interested"):
+        works.found()
+    Visits(works.app, works.clock).presses(first, f"/projects/{works.code}/oversight", "/leave")

@@ -27,11 +27,7 @@ from micro_projects.supervision.oversight.machine import SEAT
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_queries, seat_rules
 from micro_projects.supervision.oversight.supervisors.seat_queries import Drawn
-from micro_projects.supervision.oversight.supervisors.supervision_actions import (
-    named,
-    related,
-    url,
-)
+from micro_projects.supervision.oversight.supervisors.supervision_actions import named, related, url
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE

@@ -86,7 +86,7 @@ def interested(project: Project) -> set[int]:
 
 
 def related(project: Project) -> set[int]:
-    """They, and who lives with one of its authors: nobody of them is seated."""
+    """They, and who lives with one of its authors: nobody of them supervises it."""
     return interested(project) | households(project.proposal_id)
 
 

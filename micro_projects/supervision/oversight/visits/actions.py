@@ -15,7 +15,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.models import Inspection, InspectionItem, InspectionPhoto
-from micro_projects.supervision.oversight.supervisors.supervision_actions import interested
+from micro_projects.supervision.oversight.supervisors.supervision_actions import related
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
@@ -28,7 +28,7 @@ VISITED = N_(
 def require_serving(by: Actor, project: Project) -> None:
     """Refuse everybody but a supervisor in office of this very project, without an interest in it (invariant 9)."""
     require(by.id in queries.serving(project.id), rules.NOT_SERVING)
-    require(by.id not in interested(project), rules.INTERESTED)
+    require(by.id not in related(project), rules.INTERESTED)
 
 
 def record(
