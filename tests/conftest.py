@@ -12,6 +12,7 @@ import os
 import shutil
 import socket
 from collections.abc import Iterator
+from contextlib import nullcontext
 from datetime import datetime
 from functools import partial
 from pathlib import Path
@@ -37,6 +38,7 @@ from support import (
     pressed,
     quick,
     rundir,
+    swallowed,
 )
 from support import founded as founded_support
 from support import year as year_support
@@ -167,6 +169,13 @@ def no_network() -> Iterator[None]:
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(socket.socket, "connect", guarded)
+        yield
+
+
+@pytest.fixture(autouse=True)
+def no_error_is_logged(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Unless the test makes something fail, and says so with ``logs_errors``."""
+    with nullcontext() if request.node.get_closest_marker("logs_errors") else swallowed.nothing():
         yield
 
 

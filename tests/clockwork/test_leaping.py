@@ -84,6 +84,7 @@ def test_it_beats_at_once_and_until_it_is_told_to_stop() -> None:
 
 @pytest.mark.founded
 @pytest.mark.parametrize("by", [timedelta(hours=-8), timedelta(days=40)])
+@pytest.mark.logs_errors
 def test_nothing_is_done_by_a_clock_that_leapt(
     machine: Flask, founded: Founded, clock: SystemClock, client: Client, by: timedelta
 ) -> None:
@@ -104,6 +105,7 @@ def test_nothing_is_done_by_a_clock_that_leapt(
 
 
 @pytest.mark.founded
+@pytest.mark.logs_errors
 def test_somebody_who_compared_says_that_it_is_right(
     machine: Flask, founded: Founded, clock: SystemClock
 ) -> None:
@@ -173,6 +175,7 @@ def test_a_full_data_folder_stops_no_beat(inside: Flask, home: Path) -> None:
 
 
 @pytest.mark.founded
+@pytest.mark.logs_errors
 def test_what_fails_is_tried_once_in_a_tick_though_time_goes_on(inside: Flask, caplog) -> None:
     inside.extensions["vault"] = Vault(bytes(32))
     tick(inside)

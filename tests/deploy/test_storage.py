@@ -76,6 +76,7 @@ def test_what_is_uploaded_is_shown_and_swept_as_ever(
     assert [finding.check for finding in checks.stored()] == ["files"]
 
 
+@pytest.mark.logs_errors
 def test_a_storage_that_is_away_is_said_in_words(
     inside: Flask, client: Client, keep: Callable[[bytes], File]
 ) -> None:

@@ -103,6 +103,7 @@ def unwritable(app: Flask) -> Iterator[None]:
 
 
 @pytest.mark.founded
+@pytest.mark.logs_errors
 def test_a_file_that_went_read_only(app: Flask, resident: Client) -> None:
     before = counts(app)
     fresh_connections(app)
@@ -113,6 +114,7 @@ def test_a_file_that_went_read_only(app: Flask, resident: Client) -> None:
 
 
 @pytest.mark.founded
+@pytest.mark.logs_errors
 def test_a_disk_that_is_full(app: Flask, resident: Client) -> None:
     before = counts(app)
     fresh_connections(app)
@@ -151,6 +153,7 @@ class TestStopped:
         founded_support.copy_keys(cluster, url, home)
         return url
 
+    @pytest.mark.logs_errors
     def test_a_server_that_stops_and_comes_back_with_another_clock(
         self, app: Flask, resident: Client, cluster: Path, home: Path
     ) -> None:

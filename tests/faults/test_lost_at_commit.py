@@ -61,6 +61,7 @@ def drafts(app: Flask) -> int:
         return db.session.scalar(select(func.count()).select_from(ProposalDraft)) or 0
 
 
+@pytest.mark.logs_errors
 def test_what_the_page_says_is_true(
     app: Flask, resident: Client, cable: Cable, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -186,6 +186,7 @@ def test_restore_and_doctor_say_that_the_key_of_personal_data_was_not_brought(
     assert "people-1.key" not in run(there, "doctor").output
 
 
+@pytest.mark.logs_errors
 def test_a_page_and_a_command_say_that_the_key_of_personal_data_is_another(
     inside, client, environment, settings, caplog
 ):

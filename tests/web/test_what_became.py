@@ -23,6 +23,7 @@ def page(app: Flask, error: Exception) -> str:
 
 
 @pytest.mark.founded
+@pytest.mark.logs_errors
 def test_the_page_after_an_act(inside: Flask) -> None:
     inside.testing = False
     with inside.test_request_context("/"):

@@ -14,6 +14,8 @@ PACKAGE = ROOT / "micro_projects"
 WITHOUT = {
     "execution/funds/statement/closing_actions.py close_past_years": "by whoever operates the machine",
     "deliberation/conduct/review_actions.py may_decide": "a question, for showing the form",
+    "deliberation/conduct/review_actions.py may_read": "a question, for showing the form",
+    "execution/payments/actions.py require_apart_from_payee": "itself a guard: who is tied to the firm that is paid",
     "deliberation/discussion/questions/actions.py may_answer": "a question, for showing the form",
     "community/files/actions.py keep": "part of the act that a file belongs to",
     "disclosure/objections/actions.py standing_of": "a question, for showing the form",

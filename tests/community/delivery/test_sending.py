@@ -67,6 +67,7 @@ def test_an_answer_is_taken_for_what_it_says(visits, provider, channel, status, 
     assert sent(visits) == [state]
 
 
+@pytest.mark.logs_errors
 def test_one_message_that_breaks_its_channel_has_no_other_sent_again(visits, provider):
     def breaks(to, message):
         raise ValueError

@@ -198,6 +198,7 @@ def test_a_new_key_counts_only_once_it_was_witnessed(application: Flask, run: An
 # -- loss of the key ---------------------------------------------------------------------------------------
 
 
+@pytest.mark.logs_errors
 def test_a_lost_key_is_followed_by_a_new_log(application: Flask, run: Any, folder: Path, client: Any) -> None:
     assert run("log", "succeed", "--lost-key").exit_code == 1, "it is not lost"
     old = head()
@@ -243,6 +244,7 @@ def test_the_command_given_twice_begins_one_log(application: Flask, run: Any, fo
     assert (newest_log(), findings()) == ("QH-2", [])
 
 
+@pytest.mark.logs_errors
 def test_no_signature_is_promised_in_a_log_that_has_ended(
     application: Flask, run: Any, folder: Path, client: Any
 ) -> None:
@@ -333,6 +335,7 @@ def test_a_back_up_that_misses_nothing_goes_on_in_its_log(
 
 
 @pytest.mark.parametrize("since", [0, 1])
+@pytest.mark.logs_errors
 def test_signing_again_after_a_restore_that_nobody_told(application: Flask, run: Any, since: int) -> None:
     """The database file was put back by hand: the signer refuses, until somebody says what happened.
 

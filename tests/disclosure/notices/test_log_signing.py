@@ -132,6 +132,7 @@ def test_at_rest_a_pass_is_one_statement(inside: Flask, signed: list[LogCheckpoi
 @pytest.mark.parametrize(
     "told", [None, {"signed_size": 1}, {"predecessor": "XX"}, {"signed_root": "00" * 32}]
 )
+@pytest.mark.logs_errors
 def test_another_log_is_not_begun_behind_the_signers_back(
     inside: Flask, folder: Path, signed: list[LogCheckpoint], told: dict[str, Any] | None
 ) -> None:
@@ -168,6 +169,7 @@ def test_another_log_is_not_begun_behind_the_signers_back(
     assert heads() == signed
 
 
+@pytest.mark.logs_errors
 def test_a_forked_tree_is_not_signed_until_it_is_whole_again(
     inside: Flask, signed: list[LogCheckpoint]
 ) -> None:
@@ -185,6 +187,7 @@ def test_a_forked_tree_is_not_signed_until_it_is_whole_again(
     assert alarms() == [("fork", False)]
 
 
+@pytest.mark.logs_errors
 def test_a_tree_that_is_not_over_its_entries_is_not_signed(
     inside: Flask, signed: list[LogCheckpoint]
 ) -> None:
@@ -195,6 +198,7 @@ def test_a_tree_that_is_not_over_its_entries_is_not_signed(
     assert heads() == signed
 
 
+@pytest.mark.logs_errors
 def test_a_shorter_log_is_not_signed(inside: Flask, signed: list[LogCheckpoint], client: Any) -> None:
     size = signed[-1].size
     without_guards("UPDATE log SET size = :s", s=size - 1)
@@ -208,6 +212,7 @@ def test_a_shorter_log_is_not_signed(inside: Flask, signed: list[LogCheckpoint],
     assert "少了已经签过名的内容" in page
 
 
+@pytest.mark.logs_errors
 def test_another_logs_head_is_not_taken_for_ours(
     inside: Flask, folder: Path, signed: list[LogCheckpoint]
 ) -> None:
@@ -220,6 +225,7 @@ def test_another_logs_head_is_not_taken_for_ours(
     assert alarms() == [("fork", True)]
 
 
+@pytest.mark.logs_errors
 def test_an_older_memory_is_not_gone_on_from(
     inside: Flask, folder: Path, signed: list[LogCheckpoint]
 ) -> None:
@@ -234,6 +240,7 @@ def test_an_older_memory_is_not_gone_on_from(
 
 
 @pytest.mark.parametrize("lost", ["memory", "key"])
+@pytest.mark.logs_errors
 def test_without_key_or_memory_nothing_is_signed(
     inside: Flask, folder: Path, signed: list[LogCheckpoint], lost: str
 ) -> None:
@@ -246,6 +253,7 @@ def test_without_key_or_memory_nothing_is_signed(
 
 
 @pytest.mark.parametrize("by", [b"\n1\n", b"\n\xff\n"])
+@pytest.mark.logs_errors
 def test_a_memory_that_was_written_over_is_no_memory(
     inside: Flask, folder: Path, signed: list[LogCheckpoint], by: bytes
 ) -> None:
@@ -259,6 +267,7 @@ def test_a_memory_that_was_written_over_is_no_memory(
 @pytest.mark.parametrize(
     ("name", "mode"), [("log-QH-1.key", 0o640), ("log-QH.checkpoint", 0o604), (".", 0o750)]
 )
+@pytest.mark.logs_errors
 def test_what_others_may_read_is_refused_with_a_line(
     inside: Flask, folder: Path, signed: list[LogCheckpoint], name: str, mode: int
 ) -> None:

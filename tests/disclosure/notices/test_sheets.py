@@ -126,6 +126,7 @@ def test_sheets_are_made_once_after_signing(story, client) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.logs_errors
 def test_a_notice_posted_while_the_key_was_lost_gets_its_sheets_once_a_new_log_goes_on(story) -> None:
     settings = story.app.extensions["settings"]
     print_all(story)
@@ -139,6 +140,7 @@ def test_a_notice_posted_while_the_key_was_lost_gets_its_sheets_once_a_new_log_g
 
 
 @pytest.mark.each_database
+@pytest.mark.logs_errors
 def test_what_an_ended_log_never_signed_is_printed_all_the_same(story, client) -> None:
     settings = story.app.extensions["settings"]
     print_all(story)
@@ -177,6 +179,7 @@ def test_two_processes_at_once_and_somebody_else(story) -> None:
     assert refused.value.refusal == NOT_ALLOWED
 
 
+@pytest.mark.logs_errors
 def test_one_notice_that_cannot_be_printed_does_not_keep_the_others_back(story) -> None:
     print_all(story)
     broken = story.post("D1", story.subjects(1), **facts(1))

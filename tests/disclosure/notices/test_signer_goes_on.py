@@ -33,6 +33,7 @@ class _Mending(threading.Event):
 
 
 @pytest.mark.founded
+@pytest.mark.logs_errors
 def test_after_a_pass_that_failed_it_signs(app: Flask, caplog: pytest.LogCaptureFixture) -> None:
     with app.app_context(), act() as now:
         district = places.place("QH")

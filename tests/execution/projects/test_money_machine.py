@@ -357,6 +357,7 @@ def moment(
     return Purse.moment
 
 
+@pytest.mark.logs_errors  # the signer remembers what was taken back
 def test_no_fen_is_lost_or_paid_twice(moment: Moment) -> None:
     longer = os.environ.get("MONEY_MACHINE")
     lives, steps = map(int, (longer or "5x10").split("x"))

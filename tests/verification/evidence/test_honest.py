@@ -167,6 +167,7 @@ def test_what_was_disclosed_while_the_key_was_lost_is_in_the_bundle(
 
 
 @pytest.mark.each_database
+@pytest.mark.logs_errors
 def test_a_log_that_was_never_signed_is_in_the_bundle(
     works: Works, verify: Verify, inside, tmp_path: Path
 ) -> None:
