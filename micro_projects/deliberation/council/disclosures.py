@@ -55,8 +55,8 @@ KINDS = (
     ),
     DisclosureKind(
         "motion.to_residents",
-        N_("直接交居民投票"),
-        N_("扣除回避后不足五人，提案直接交居民投票时公开。"),
+        N_("直接进入商议公开"),
+        N_("扣除回避后不足五人，提案直接进入商议公开时公开。"),
         "motion.call",
     ),
     DisclosureKind(
@@ -82,7 +82,7 @@ CODES = {
         "refer": N_("转为诉求办理"),
         "grant": N_("街道同意"),
         "deny": N_("街道不同意"),
-        "to_residents": N_("直接交居民投票"),
+        "to_residents": N_("直接进入商议公开"),
         "to_office": N_("交街道决定"),
     },
     "purpose": {

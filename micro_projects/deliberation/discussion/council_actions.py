@@ -35,6 +35,10 @@ D2_TEXT = N_(
     "商议公开：%(year)d年周期有%(count)d件提案经议事会同意交付表决，文本、价格、意见和表决结果附后。"
     "公示期内，对其中任何一件或对程序，都可以提出异议。"
 )
+D2_WITHOUT_VOTE = N_(
+    "商议公开：%(year)d年周期有%(count)d件提案交付表决，其中%(few)d件扣除回避后应到不足五人，没有经过议事会表决；"
+    "文本、价格、意见和表决结果附后。公示期内，对其中任何一件或对程序，都可以提出异议。"
+)
 COMMENTS_SHOWN = 20
 REFUSALS = {
     "rerun": proposal_rules.RERUN_PENDING,
@@ -66,7 +70,8 @@ def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
         journal.write(by, "proposal.defer_again", proposal.ref, now)
     else:
         take(proposal, act, by=by, at=now)
-    letters.send([proposal.author_id], letters.COUNCIL[act], proposal, now)
+    told = letters.WITHOUT_VOTE if choice == "to_residents" else letters.COUNCIL[act]
+    letters.send([proposal.author_id], told, proposal, now)
 
 
 def require_may_advance(proposal: Proposal) -> None:
@@ -105,16 +110,18 @@ def _post(
 ) -> None:
     cycle = proposals.cycle_of(rows[0])
     facts = disclosed_facts([p.id for p in rows])
+    few = sum(motions[p.id].choice == "to_residents" for p in rows)
+    counts = {"year": cycle.year, "count": len(rows)}
     post_notice(
         by,
         "D2",
         cycle.subject,
         [p.ref for p in rows],
-        say(D2_TEXT, year=cycle.year, count=len(rows)),
+        say(D2_WITHOUT_VOTE, **counts, few=few) if few else say(D2_TEXT, **counts),
         now,
         facts={
             "session": session.code,
-            "proposals": [{**facts[p.id], "vote": _vote(motions[p.id])} for p in rows],
+            "proposals": [facts[p.id] | _vote(motions[p.id]) for p in rows],
         },
         supersedes=_before(rows),
     )
@@ -127,7 +134,10 @@ def _before(rows: Sequence[Proposal]) -> Any:
 
 
 def _vote(motion: Motion) -> dict[str, Any]:
-    return {"motion": motion.text, "yes": motion.yes, "no": motion.no, "abstain": motion.abstain}
+    """The council's vote, where there was one."""
+    if motion.choice == "to_residents":
+        return {}
+    return {"vote": {"motion": motion.text, "yes": motion.yes, "no": motion.no, "abstain": motion.abstain}}
 
 
 def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:

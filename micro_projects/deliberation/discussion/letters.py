@@ -27,6 +27,7 @@ NOT_MERGED = N_("提案《%(title)s》的合并建议没有达成一致，各自
 VISIT_PLANNED = N_("您的提案《%(title)s》安排了现场踏勘：%(at)s。")
 VISIT_CANCELLED = N_("提案《%(title)s》的现场踏勘取消了：%(reason)s")
 VISIT_REPORTED = N_("提案《%(title)s》的现场踏勘情况已经公开。")
+WITHOUT_VOTE = N_("提案《%(title)s》扣除回避后应到不足五人，不经议事会表决，接下来是商议公开。")
 COUNCIL = {
     "advance": N_("议事会同意提案《%(title)s》交付表决，接下来是商议公开。"),
     "not_advance": N_("议事会没有同意提案《%(title)s》交付表决，理由见会议纪要。"),

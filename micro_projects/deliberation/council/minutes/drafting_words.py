@@ -111,10 +111,12 @@ RESULT = {
     "fallen": N_("无人附议，不付表决。"),
     "split": N_("动议拆成几部分，分别表决。"),
     "lapsed": N_("没有付诸表决。"),
-    "to_residents": N_("扣除回避后应到不足五人，不经议事会表决，交居民投票决定。"),
+    "to_residents": N_("扣除回避后应到不足五人，不经议事会表决，直接进入商议公开。"),
     **dict.fromkeys(("to_office", "granted", "denied"), N_("扣除回避后应到不足五人，交街道决定。")),
 }
 """What became of a motion; an amended one is told by what it became."""
+TO_RESIDENTS_BEFORE = N_("扣除回避后应到不足五人，不经议事会表决，交居民投票决定。")
+"""As minutes of earlier versions say it; they are read in English too."""
 TIED = N_("票数相同，未通过。")
 
 DECIDED = N_("会议共作出%(decided)d项决定，其中通过%(carried)d项。")

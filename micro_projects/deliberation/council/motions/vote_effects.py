@@ -29,8 +29,12 @@ from micro_projects.web.sentence import Sentence, fill, say
 from micro_projects.web.show import ZONE
 
 TO_RESIDENTS = N_(
+    "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，不经议事会表决，直接进入商议公开。"
+)
+TO_RESIDENTS_BEFORE = N_(
     "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，不经议事会表决，直接交居民投票。"
 )
+"""As entries of earlier versions say it; the log is read in English too."""
 TO_OFFICE = N_(
     "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，交街道在%(until)s前决定。"
 )

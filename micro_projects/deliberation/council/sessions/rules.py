@@ -104,7 +104,7 @@ MOTION_STATES = {
     "amended": N_("已按修正案修改"),
     "split": N_("已拆成几项分别表决"),
     "lapsed": N_("没有付诸表决"),
-    "to_residents": N_("应到人数不足五人，不经议事会表决，交居民投票"),
+    "to_residents": N_("应到人数不足五人，不经议事会表决，进入商议公开"),
     "to_office": N_("应到人数不足五人，交街道决定"),
     "granted": N_("街道同意"),
     "denied": N_("街道不同意"),

@@ -1,0 +1,53 @@
+"""Fewer than five are left to decide: what is said of it is true, and the matter waits in one place."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers import conditions
+from makers.council import Council
+from makers.objecting import Objecting, newest
+from makers.proposals import OTHER, Story
+from micro_projects.cycles.pack import Pack
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def too_few(council: Council) -> str:
+    """A session on whose first item all but four stand aside."""
+    council.convene()
+    council.open(21)
+    council.open_item()
+    for n in range(1, 18):
+        council.recuse(n)
+    return council.call()
+
+
+def test_nobody_is_told_of_a_vote_that_was_not_or_will_not_be_held(council: Council) -> None:
+    story = Story(council.app, council.clock, council.founded).begin(Pack(resolve_by="council"))
+    other = story.screened(True, OTHER, "resident02")
+    proposal = story.deliberating()
+    for one in (other, proposal):
+        with act() as now:
+            conditions.opine(story.as_("officer"), one, one.estimate, now)
+    assert too_few(council) == "to_residents"
+    council.open_item(2)
+    council.call(2)
+    council.vote(2, yes=range(1, 22))
+    council.declare(2)
+    council.close()
+    council.draw()
+    council.sign()
+
+    visits, at = Objecting(story), f"/sessions/{council.code}"
+    (entry,) = [e for e in notices.entries_of(council.session.ref) if e.kind == "motion.to_residents"]
+    assert "交居民投票" not in entry.sentence
+    for path in (at, f"{at}/minutes"):
+        assert "交居民投票" not in visits.sees("", path)
+    d2 = visits.sees("", f"/notices/{newest(other, 'D2').code}")
+    assert "有2件提案交付表决，其中1件扣除回避后应到不足五人，没有经过议事会表决" in d2
+    assert ("赞成21、" in d2, "赞成0、" in d2) == (True, False)
+    assert "议事会同意提案" not in visits.sees("resident02", "/letters")
+    assert "议事会同意提案" in visits.sees("resident01", "/letters")
