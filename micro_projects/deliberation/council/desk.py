@@ -67,7 +67,7 @@ def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
 
     Either is due as many days before the time to vote ends as a session is called ahead.
     """
-    listed, items, waiting = queries.live_items(holding.place_id), [], []
+    listed, items, waiting = queries.live_items(holding.place_id, now), [], []
     dues = undecided(holding.place_id, now)
     timed = any(due.until for _, due in dues)
     ahead = timedelta(days=cycles.pack_of(holding.place_id).convene_days if timed else 0)

@@ -5,11 +5,14 @@ from __future__ import annotations
 import pytest
 
 from makers import conditions
-from makers.council import Council
+from makers.council import Council, Waiting
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, Story
 from micro_projects.cycles.pack import Pack
+from micro_projects.deliberation.council import desk
+from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.kernel.calls import calls
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -51,3 +54,18 @@ def test_nobody_is_told_of_a_vote_that_was_not_or_will_not_be_held(council: Coun
     assert ("赞成21、" in d2, "赞成0、" in d2) == (True, False)
     assert "议事会同意提案" not in visits.sees("resident02", "/letters")
     assert "议事会同意提案" in visits.sees("resident01", "/letters")
+
+
+def test_what_lies_with_the_sub_district_is_on_no_agenda_while_its_time_runs(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def waits() -> tuple[int, int]:
+        asked = [item for item in desk.desk(council.moderator, council.now) if item.what == desk.CONVENE]
+        return len(convening_actions.due_motions(council.founded.place().id, council.now)), len(asked)
+
+    waiting.answer(calls, "proposal.resolve", monkeypatch)
+    assert too_few(council) == "to_office"
+    council.close()
+    assert waits() == (0, 0)
+    council.clock.move_to(council.motion().due_at)
+    assert waits() == (1, 1)

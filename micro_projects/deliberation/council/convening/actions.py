@@ -63,8 +63,8 @@ def undecided(place_id: int, now: datetime) -> list[DueMotion]:
 
 
 def due_motions(place_id: int, now: datetime) -> list[DueMotion]:
-    """Of that, what is on no agenda."""
-    listed = queries.on_live_agendas(place_id)
+    """Of that, what is on no agenda, nor with the sub-district."""
+    listed = queries.on_live_agendas(place_id, now)
     return [one for one in undecided(place_id, now) if (one.purpose, one.due.subject.id) not in listed]
 
 

@@ -117,25 +117,29 @@ def without_quorum(place_id: int, form: str = "council") -> list[bool]:
     return list(db.session.scalars(query.order_by(CouncilSession.id.desc()).limit(2)))
 
 
-def on_live_agendas(place_id: int) -> set[tuple[str, int | None]]:
-    """(purpose, subject) of every item that a session still to be held has on its agenda."""
-    return set(live_items(place_id))
+def on_live_agendas(place_id: int, now: datetime | None = None) -> set[tuple[str, int | None]]:
+    """(purpose, subject) of every item that a session still to be held has on its agenda.
+
+    With `now`, also of those on which the sub-district still has time to decide.
+    """
+    return set(live_items(place_id, now))
 
 
-def live_items(place_id: int) -> dict[tuple[str, int | None], tuple[str, datetime]]:
+def live_items(
+    place_id: int, now: datetime | None = None
+) -> dict[tuple[str, int | None], tuple[str, datetime]]:
     """The same, each with that session's code and when it begins."""
     query = (
         select(AgendaItem.purpose, AgendaItem.subject_id, SubjectRow.code, CouncilSession.starts_at)
         .join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
-        .where(
-            SubjectRow.place_id == place_id,
-            CouncilSession.state.in_(LIVE),
-            AgendaItem.state.in_(("waiting", "open")),
-            AgendaItem.subject_id.is_not(None),
-        )
+        .where(SubjectRow.place_id == place_id, AgendaItem.subject_id.is_not(None))
     )
-    return {(row[0], row[1]): (row[2], row[3]) for row in db.session.execute(query)}
+    live = query.where(CouncilSession.state.in_(LIVE), AgendaItem.state.in_(("waiting", "open")))
+    passed = query.join(Motion, Motion.item_id == AgendaItem.id)
+    passed = passed.where(Motion.state == "to_office", Motion.kind == "main")
+    rows = db.session.execute(passed.where(Motion.due_at > now).union_all(live) if now else live)
+    return {(row[0], row[1]): (row[2], row[3]) for row in rows}
 
 
 def item(session_id: int, number: int) -> AgendaItem:
