@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import date, timedelta
+
 import pytest
 
 from makers import conditions
@@ -10,9 +12,11 @@ from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, Story
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council import desk
+from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -69,3 +73,31 @@ def test_what_lies_with_the_sub_district_is_on_no_agenda_while_its_time_runs(
     assert waits() == (0, 0)
     council.clock.move_to(council.motion().due_at)
     assert waits() == (1, 1)
+
+
+def test_a_topic_that_the_committee_passed_back_waits_for_the_council(council: Council) -> None:
+    def offered() -> bool:
+        return "楼道堆物" in Objecting(council).browser("moderator").get("/c/FT-LH/sessions/new").text
+
+    five, place = [council.member(n).id for n in range(1, 6)], council.founded.place()
+    with act() as now:
+        committee_actions.draft(council.moderator, place, five, ["free"], Money(0), date(2027, 12, 31), now)
+    council.convene()
+    council.open()
+    council.open_item()
+    council.call()
+    council.vote(yes=range(1, 17))
+    council.declare()
+    council.close()
+    council.convene("楼道堆物", committee=True)
+    council.open(5)
+    council.open_item()
+    council.recuse(5)
+    council.move("main", "请物业每周清理。")
+    council.second(1)
+    assert council.call() == "to_council"
+    council.close()
+    assert offered()
+    council.clock.forward(timedelta(days=1))
+    council.convene("别的事")
+    assert not offered()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import and_, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.council.sessions import rules
@@ -11,20 +11,32 @@ from micro_projects.extensions import db
 
 
 def topics_left(place_id: int) -> list[str]:
-    """The topics that the council's newest session put off, or all of them when it was cancelled; a line each."""
+    """The topics that the council's newest session put off, or all of them when it was cancelled; a line each.
+
+    Also those that its committee has put off, or passed back, since that session was called.
+    """
     newest = (
         select(func.max(CouncilSession.id))
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .where(SubjectRow.place_id == place_id, CouncilSession.form == "council")
         .correlate(None)
     )
+    called = select(CouncilSession.convened_at).where(CouncilSession.id == newest.scalar_subquery())
+    since = AgendaItem.state_since > called.correlate(None).scalar_subquery()
     query = (
         select(AgendaItem.text_zh)
         .join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
+        .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .where(
-            AgendaItem.session_id == newest.scalar_subquery(),
+            SubjectRow.place_id == place_id,
+            SubjectRow.kind == CouncilSession.KIND,
+            or_(
+                CouncilSession.id == newest.scalar_subquery(),
+                and_(CouncilSession.form == "committee", AgendaItem.state == "put_off", since),
+            ),
             AgendaItem.purpose == rules.FREE,
             or_(AgendaItem.state == "put_off", CouncilSession.state == "cancelled"),
         )
     )
-    return [" ".join(text.splitlines()) for text in db.session.scalars(query.order_by(AgendaItem.number))]
+    texts = db.session.scalars(query.order_by(AgendaItem.session_id, AgendaItem.number))
+    return list(dict.fromkeys(" ".join(text.splitlines()) for text in texts))
