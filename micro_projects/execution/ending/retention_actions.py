@@ -13,7 +13,7 @@ from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.procurement.opening_actions import tie_facts
-from micro_projects.execution.project import queries, refusals, waiting
+from micro_projects.execution.project import asked_queries, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import (
@@ -87,6 +87,7 @@ def order_mending(
     require(now >= mend_until, STILL_TIME, at=mend_until)
     contract = found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
     require(firm.id != contract.contractor_id, OWN_FIRM)
+    require(firm.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
     require_not_suspended(firm, now)
     ties = tie_queries.with_overseers(project, firm, now)
     require(by.id not in {tie.person for tie in ties}, TIED)

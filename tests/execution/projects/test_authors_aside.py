@@ -12,11 +12,12 @@ from sqlalchemy import select
 
 from makers.proposals import TEXT
 from makers.visits import Visits
-from makers.warranty import firm
+from makers.warranty import finished, firm, left_unmended
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.execution import desk_queries
+from micro_projects.execution.ending import retention_actions, retention_queries
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.payments import actions as payment_actions
@@ -140,3 +141,18 @@ def test_a_letter_sent_in_its_earlier_words_still_reads_in_english(works: Works)
         inbox.send([works.as_("admin").id], say(words, title="座椅", holder="财务"), "/", now)
     page = Visits(works.app, works.clock).browser("admin").get("/letters", headers={"Accept-Language": "en"})
     assert "Everybody in that office" in page.text
+
+
+@pytest.mark.parametrize("login", [COAUTHOR, THEIR_HOUSEMATE])
+def test_a_firm_they_speak_for_is_not_given_a_mending(works: Works, login: str) -> None:
+    finished(works)
+    left_unmended(merged_in(works, COAUTHOR))
+    holds(works, login, "contractor")
+    theirs = firm(works, 2)
+    with act() as now:
+        change = speaker_actions.propose(works.as_("officer"), theirs, login, "有书面委托", now)
+        speaker_actions.confirm(works.as_("finance"), theirs, change.id, now)
+    (left,) = retention_queries.defects(works.project, 5)
+    said = (left.defect.id, theirs, Money.yuan(100), "催了三次")
+    with pytest.raises(Refused, match="own_proposal"), act() as now:
+        retention_actions.order_mending(works.as_("officer"), works.project, *said, now)
