@@ -23,9 +23,10 @@ from micro_projects.execution.bank.models import (
 )
 from micro_projects.execution.bank.queries import PAID_OUT, in_places, left_to_order, refunds_to_order
 from micro_projects.execution.bank.statements.queries import unmatched
+from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.pledges.models import Pledge
-from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project
+from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
@@ -102,6 +103,7 @@ def to_order(by: Actor) -> Sequence[ToPay]:
     """What waits for an order, by the account that pays it; without one by the place that can open it.
 
     That is the office, or the community where others of the office have accounts of their own.
+    A payment is due when its release was, which a hold puts off; frozen money waits for nobody.
     """
     return [ToPay(*row) for row in db.session.execute(*_to_order(by))]
 
@@ -109,9 +111,16 @@ def to_order(by: Actor) -> Sequence[ToPay]:
 @built_once
 def _to_order(actor: Actor) -> Executable:
     where = (SubjectRow.path, SubjectRow.place_id)
+    limit = select(func.max(Wait.due_at)).where(
+        Wait.project_id == PaymentRequest.project_id,
+        Wait.what == "release_payment",
+        Wait.ref_id == PaymentRequest.id,
+    )
+    due = func.coalesce(limit.scalar_subquery(), PaymentRequest.due_at).label("due_at")
+    free = ~freezes.in_force(SubjectRow.id, SubjectRow.cycle_id)
     left = union_all(
-        left_to_order().with_only_columns(*where, PaymentRequest.due_at).order_by(None),
-        refunds_to_order().with_only_columns(*where, null()).order_by(None),
+        left_to_order().with_only_columns(*where, due).where(free).order_by(None),
+        refunds_to_order().with_only_columns(*where, null()).where(free).order_by(None),
     ).subquery()
     office, other = aliased(Place), aliased(PayingAccount)
     apart = exists().where(other.closed_at.is_(None), starts_with(other.path, office.path)).correlate(office)

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import pytest
+from execution.funds.test_freezes import frozen, thawed
+from execution.projects.test_not_late import checked, waited
 from sqlalchemy import select
 
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, refused
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
-from micro_projects.execution.bank import checks, queries
+from micro_projects.execution.bank import checks, desk_queries, queries
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.extensions import db
@@ -181,3 +184,23 @@ def test_the_number_is_nowhere_in_clear(bank: Bank) -> None:
                 text = value if isinstance(value, bytes) else str(value).encode()
                 assert NUMBERS[1].encode() not in text, table.name
                 assert OWN.encode() not in text, table.name
+
+
+@pytest.mark.each_database
+def test_the_desk_asks_for_an_order_by_the_limit_that_its_release_had(bank: Bank) -> None:
+    bank.to_execution().requested("advance", 4_000)
+    checked(bank)
+    number = frozen(bank)
+    bank.pass_days(40)
+    thawed(bank, number)
+    due = waited(bank, "release_payment").due_at
+    Visits(bank.app, bank.clock).sends("finance", f"/projects/{bank.code}/payments/1/release")
+    assert [one.due_at for one in desk_queries.to_order(bank.as_("finance"))] == [due]
+
+
+@pytest.mark.each_database
+def test_the_desk_asks_for_no_order_of_frozen_money(bank: Bank) -> None:
+    number = frozen(bank.paid_advance())
+    assert desk_queries.to_order(bank.as_("finance")) == []
+    thawed(bank, number)
+    assert [one.size for one in desk_queries.to_order(bank.as_("finance"))] == [1]
