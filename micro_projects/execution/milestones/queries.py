@@ -134,3 +134,16 @@ def used_before(attached: Iterable[Attached]) -> Mapping[int, Use]:
         if earlier is not None:
             found[photo.id] = earlier
     return found
+
+
+def first_with(project_id: int, number: int, token: str) -> Milestone | None:
+    """Of a project's milestones of one number, one for each contract, the first that had the picture of this photo."""
+    picture = select(File.sha256).where(File.token == token).correlate(None).scalar_subquery()
+    query = (
+        select(Milestone)
+        .join(EvidenceFile, EvidenceFile.milestone_id == Milestone.id)
+        .join(File, File.id == EvidenceFile.file_id)
+        .where(Milestone.project_id == project_id, Milestone.number == number)
+        .where(File.sha256 == picture, EvidenceFile.evidence_id.is_not(None))
+    )
+    return db.session.scalar(query.order_by(File.id).limit(1))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from flask import render_template, url_for
+from flask import render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -60,9 +60,10 @@ def plan(code: str) -> Any:
 @bp.get("/projects/<code>/milestones/<int:number>")
 @allow("project.read")
 def milestone(code: str, number: int) -> Any:
-    """A milestone with all that was shown and said."""
-    whole = page_queries.whole(code)
-    one = queries.milestone_of(whole.contract.id if whole.contract else 0, number)
+    """A milestone with all that was shown and said; with ``photo``, under the contract in which that stood first."""
+    whole, photo = page_queries.whole(code), request.args.get("photo")
+    one = evidence_queries.first_with(whole.project.id, number, photo) if photo else None
+    one = one or queries.milestone_of(whole.contract.id if whole.contract else 0, number)
     shown = evidence_queries.shown(one.id)
     attached = [file for row in shown for file in row.files]
     return render_template(

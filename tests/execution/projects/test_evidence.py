@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from io import BytesIO
 from typing import TYPE_CHECKING, Any
 
@@ -9,6 +10,7 @@ import pytest
 from PIL import Image
 
 from makers.pictures import PDF
+from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.community.files import exif
 from micro_projects.disclosure.log import queries as notices
@@ -90,6 +92,19 @@ def test_a_photo_used_before_is_named(works: Works, client: Client) -> None:
     people.post(f"{second}/deliver", text="也做完了")
     assert "这张照片以前用过" in people.get(second)
     assert "这张照片以前用过" not in people.get(first)
+
+
+@pytest.mark.each_database
+def test_a_photo_of_the_firm_before_leads_to_that_firms_milestone(works: Works, client: Client) -> None:
+    people, first = People(client), f"/projects/{works.to_execution().code}/milestones/1"
+    add(people.as_("contractor1"), first, "扶手", photo())
+    people.post(f"{first}/deliver", text="头一家做的")
+    ProjectPages(works.replaced()).next_firm("contractor2", 5_000)
+    add(people.as_("contractor2"), first, "扶手", photo())
+    people.post(f"{first}/deliver", text="第二家做的")
+    (link,) = re.findall(r'以前用过.*?href="([^"]+)"', people.nobody().get(first))
+    assert "头一家做的" in people.get(link)
+    assert "第二家做的" in people.get(f"{first}?photo=none")
 
 
 def reports(works: Works) -> list[str]:
