@@ -24,6 +24,7 @@ from micro_projects.execution.funds.pledges import actions as pledge_actions
 from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.acting import act
 from support.people import People
 
@@ -196,3 +197,13 @@ def test_it_comes_back_though_nobody_said_that_the_bank_had_the_order(owing: Ban
     people.post(f"{here}/statements/1/2", what=f"{match_actions.CAME_BACK}{line.code}", reason="账号有误")
     assert "已经交给银行" in people.get(f"{here}/orders/1")
     people.post(f"{here}/orders/new", payments=[line.code])
+
+
+@pytest.mark.each_database
+def test_what_went_out_and_came_back_is_no_red_flag(owing: Bank, client: Client) -> None:
+    (line,) = queries.to_order(owing.place.path)
+    both = [Entry(owing.today(), Money.yuan(yuan), text=line.code) for yuan in (-400, 400)]
+    owing.imported(csv_of(both, Money.yuan(9_000)))
+    said = {"what": f"{match_actions.CAME_BACK}{line.code}", "reason": "账号有误"}
+    People(client).as_("finance").post("/c/FT-LH/bank/statements/1/2", **said)
+    assert money_queries.money([owing.place.path], owing.now).lines == []

@@ -127,7 +127,7 @@ def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
     own, below = last.where(cycle.place_id == Place.id), last.where(cycle.path.startswith(Place.path))
     newest = func.coalesce(own.scalar_subquery(), below.scalar_subquery())  # a community's is found by index
     said = exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
-    denied = said.where(BankMatch.ground != "")
+    denied = said.where(BankMatch.ground != "", ~BankMatch.sent_back)
     words = cast(BankLine.booked_on, String) + " " + BankLine.codes
     return (
         _row(
