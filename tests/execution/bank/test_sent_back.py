@@ -86,3 +86,18 @@ def test_a_return_costs_no_second_reading_of_all_that_is_open(bank: Bank) -> Non
 def test_the_firm_is_told_the_sum_that_the_bank_sent_back(bank: Bank) -> None:
     bank.paid_advance().verified(1).paid("milestone", 3_000, 1).taken_back(2)
     assert "第2号付款¥2,910.00被银行退回" in ProjectPages(bank).letters("contractor1")
+
+
+@pytest.mark.each_database
+def test_nobody_is_asked_to_confirm_what_the_same_statement_shows_coming_back(bank: Bank) -> None:
+    out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
+    bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, text=f"退汇 {bank.code}-P1")], OPENING))
+    letters = ProjectPages(bank).letters("contractor1")
+    assert "被银行退回" in letters
+    assert "请确认收款" not in letters
+
+
+def test_nor_what_was_reversed_before_the_statement_came(bank: Bank) -> None:
+    out = Entry(bank.paid_advance().taken_back().today(), -ADVANCE, text=f"{bank.code}-P1")
+    bank.imported(csv_of([out], OPENING))
+    assert "请确认收款" not in ProjectPages(bank).letters("contractor1")

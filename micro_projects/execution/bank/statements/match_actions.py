@@ -66,7 +66,7 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
         for part in parts:
             if part.refund_id is not None:
                 _tell_back(part, now)
-            elif part.payment_id is not None and part.amount < ZERO:
+            elif part.payment_id in payees and part.amount < ZERO:
                 _tell(part, payees[part.payment_id], now)
 
 

@@ -45,11 +45,12 @@ def is_known(account_id: int, digest: bytes) -> int | None:
 
 
 def payees(payment_ids: Collection[int]) -> dict[int, int]:
-    """Who speaks now for the firm of each of these payments."""
+    """Who speaks now for the firm of each of these payments, but for those that came back or were reversed."""
+    back = exists().where(BankLine.returned_id == PaymentRequest.id)
     query = (
         select(PaymentRequest.id, Contractor.person_id)
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
-        .where(PaymentRequest.id.in_(payment_ids))
+        .where(PaymentRequest.id.in_(payment_ids), PaymentRequest.state != "reversed", ~back)
     )
     return {row[0]: row[1] for row in db.session.execute(query)}
 
