@@ -12,6 +12,7 @@ from sqlalchemy import select
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name
 from makers.pressing import Pressing
 from makers.projects import credit
+from makers.visits import Visits
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -223,3 +224,15 @@ def test_matching_once_more_says_what_it_found(bank: Bank, client: Client) -> No
     page = people.send(page, "/match")
     assert "又对上了1笔" in page.text
     assert "流水都已核对" in page.text
+
+
+def test_there_is_a_receipt_only_while_the_bank_shows_the_payment(bank: Bank, client: Client) -> None:
+    out = Entry(bank.paid_advance().today(), Money.yuan(-4_000), text=f"{bank.code}-P1")
+    bank.imported(csv_of([out], Money.yuan(90_000)))
+    people, page = Visits(bank.app, bank.clock), f"/projects/{bank.code}/payments/1"
+    people.sends("contractor1", f"{page}/received")
+    assert "收款收据" in people.sees("", page)
+    people.sends("finance", "/c/FT-LH/bank/statements/1/1/undo", reason="对错了")
+    assert "收款收据" not in people.sees("", page)
+    assert "已收到：银行" not in people.sees("", page)
+    assert client.get(f"{page}/receipt.pdf").status_code == 404

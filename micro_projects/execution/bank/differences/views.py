@@ -80,6 +80,7 @@ def _receipt(code: str, number: int) -> Document:
     request = projects.payment(whole.project.id, number)
     way = found(order_payments.way(request.id), refusals.NO_RECEIPT)
     received_at = found(way.received_at, refusals.NO_RECEIPT)
+    found(way.booked_on, refusals.NO_LINE_FOR_RECEIPT)
     pieces = [
         paper.lead(
             _("%(firm)s收到%(payer)s付来的%(amount)s。", firm=way.firm, payer=way.payer, amount=way.amount)
