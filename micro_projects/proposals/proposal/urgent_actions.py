@@ -12,6 +12,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.queries import history
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import KINDS
+from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.kernel.actor import Actor
@@ -52,7 +53,8 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     letters.send(calls("panel_members", "place", cycle.place_id), letters.URGENT, proposal, now)
     letters.send([author], letters.CARRIED, proposal, now)
     sentence = say(ORDERED, title=words.title, code=proposal.code, estimate=words.estimate)
-    facts = {"proposal": proposal.code, "estimate": words.estimate.fen}
+    what = {"kind": words.kind, "location": words.location, "wish": said(words.wish)}
+    facts = {"proposal": proposal.code, "estimate": words.estimate.fen, **what}
     post_notice(by, "E8", cycle.subject, [proposal.ref], sentence, now, facts=facts)
     return proposal
 

@@ -51,6 +51,10 @@ class Dataset:
             if told.kind in ("notice.D1", "notice.D2"):
                 for row in told.facts.get("proposals", ()):
                     found.setdefault(row["proposal"], {}).update(row.get("text") or {})
+            elif told.kind == "notice.E8" and "kind" in told.facts:  # earlier entries do not say it
+                found[told.facts["proposal"]] = {
+                    key: told.facts.get(key) for key in ("kind", "location", "wish")
+                }
         return found
 
     @cached_property

@@ -1,0 +1,34 @@
+"""An urgent order was never seconded, in D1 or voted on: pages, search and open data tell it as it is."""
+
+from __future__ import annotations
+
+import pytest
+from neighbourhood.test_pages import text
+from neighbourhood.troubles.test_urgent import WHY, ordered
+
+from makers.troubles import Neighbourhood
+
+pytestmark = pytest.mark.founded
+CODE = "FT-LH-2026-001"
+TO_PROJECT = f'href="/projects/{CODE}"'
+
+
+@pytest.fixture
+def born(here: Neighbourhood, client):
+    """The matter of an urgent project whose notice is over."""
+    here.begin()
+    matter = ordered(here, client)
+    here.pass_days(8)
+    here.code = CODE
+    return here.read(matter)
+
+
+def test_open_data_says_what_and_where_it_is(born, here: Neighbourhood, client) -> None:
+    here.procuring().pass_days(0.01)
+    at = "/open-data/FT-LH/2026"
+    assert f"{CODE},井盖缺失（第2网格）,works,第2网格," in client.get(f"{at}/projects.csv").text
+    (project,) = client.get(f"{at}/oc4ids.json").json["projects"]
+    assert project["description"] == WHY["urgent-wish"]
+    tender = client.get(f"{at}/ocds-releases.json").json["releases"][-1]["tender"]
+    assert tender["mainProcurementCategory"] == "works"
+    assert WHY["urgent-wish"] in text(client.get("/notices/FT-LH-2026-E8"))
