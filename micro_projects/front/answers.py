@@ -10,5 +10,5 @@ LISTENS = (
     ("withheld", "disclosure", indexing.withheld),
     ("list_published", "place", indexing.list_published),
     ("proposal_written", "proposal", indexing.proposal_written),
-    ("proposal_approved", "proposal", indexing.proposal_approved),
+    ("project_funded", "project", indexing.project_funded),
 )

@@ -13,6 +13,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import ContentPart, Notice
 from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.front import search_queries, search_rules
 from micro_projects.front.models import SearchEntry, SearchTerm
@@ -46,11 +47,15 @@ def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) 
     put("proposal", proposal.code, proposal.path, words.title, body, now)
 
 
-def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
-    """An approved proposal is a project now, found by its title and place."""
-    db.session.flush()
-    project = projects.project(proposal.code)
+def project_funded(project: Project, by: Actor, now: datetime) -> None:
+    """A project, approved or ordered as urgent, is found by its title and place."""
     put("project", project.code, project.path, project.title, project.location, now)
+
+
+def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
+    """The same by its proposal, as the first release had it."""
+    db.session.flush()
+    project_funded(projects.project(proposal.code), by, now)
 
 
 def list_published(place: Place, kind: str, lines: Sequence[ListLine], now: datetime) -> None:

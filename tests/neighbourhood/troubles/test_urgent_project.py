@@ -32,3 +32,7 @@ def test_open_data_says_what_and_where_it_is(born, here: Neighbourhood, client) 
     tender = client.get(f"{at}/ocds-releases.json").json["releases"][-1]["tender"]
     assert tender["mainProcurementCategory"] == "works"
     assert WHY["urgent-wish"] in text(client.get("/notices/FT-LH-2026-E8"))
+
+
+def test_the_search_finds_its_project(born, client) -> None:
+    assert TO_PROJECT in client.get("/search?q=井盖").text
