@@ -31,6 +31,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
+from micro_projects.proposals.proposal.life import ANSWERS_NOW
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.sentence import AgendaDue, Sentence, say
 
@@ -200,12 +201,13 @@ def cycle_unfinished(cycle_id: int) -> bool:
 
 def proposal_life(proposal_id: int) -> dict[str, str] | None:
     """The project a proposal became, for the proposal's page."""
-    if db.session.get_one(Proposal, proposal_id).state != "approved":  # on its page it is loaded already
+    state = db.session.get_one(Proposal, proposal_id).state  # on its page it is loaded already
+    if state not in ("approved", "urgent", "ratified", "not_ratified"):
         return None
     born = asked_queries.of_proposal(proposal_id)
     if born is None:
         return None
-    said = ENDED.get(born.state)
+    said = ENDED.get(born.state, None if state == "approved" else ANSWERS_NOW[state])
     return {
         "title": _("项目：%(state)s", state=_(STATES[born.state])),
         "url": url_for("projects.project", code=born.code),

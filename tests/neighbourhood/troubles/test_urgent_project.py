@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from neighbourhood.test_pages import text
-from neighbourhood.troubles.test_urgent import WHY, ordered
+from neighbourhood.troubles.test_urgent import WHY, ordered, ratify
 
 from makers.troubles import Neighbourhood
 
@@ -36,3 +36,11 @@ def test_open_data_says_what_and_where_it_is(born, here: Neighbourhood, client) 
 
 def test_the_search_finds_its_project(born, client) -> None:
     assert TO_PROJECT in client.get("/search?q=井盖").text
+
+
+def test_its_page_and_its_matters_lead_to_the_project(born, here: Neighbourhood, client) -> None:
+    assert TO_PROJECT in client.get(f"/proposals/{CODE}").text
+    ratify(here, born, "lose")
+    for page in (f"/matters/{born.code}", f"/proposals/{CODE}"):
+        assert TO_PROJECT in client.get(page).text
+    assert "街道按应急立了项，议事会没有追认。" in text(client.get(f"/proposals/{CODE}"))
