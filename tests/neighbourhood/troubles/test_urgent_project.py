@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 from neighbourhood.test_pages import text
-from neighbourhood.troubles.test_urgent import WHY, ordered, ratify
+from neighbourhood.troubles.test_urgent import WHY, on_notice, ordered, ratify
 
+from makers.objecting import newest
 from makers.troubles import Neighbourhood
 
 pytestmark = pytest.mark.founded
@@ -44,3 +45,11 @@ def test_its_page_and_its_matters_lead_to_the_project(born, here: Neighbourhood,
     for page in (f"/matters/{born.code}", f"/proposals/{CODE}"):
         assert TO_PROJECT in client.get(page).text
     assert "街道按应急立了项，议事会没有追认。" in text(client.get(f"/proposals/{CODE}"))
+
+
+def test_its_page_names_who_carries_it_and_asks_for_no_seconds(here: Neighbourhood, client) -> None:
+    _, proposal, visits = on_notice(here, client)
+    pages = [visits.sees("", f"/proposals/{CODE}")]
+    visits.decides(visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), CODE)))
+    for page in (*pages, visits.sees("", f"/proposals/{CODE}")):
+        assert [word for word in ("经办人", "提案人", "代为填写", "附议人数") if word in page] == ["经办人"]
