@@ -17,11 +17,13 @@ class Look(NamedTuple):
 
 
 EVERY = (
-    Look(N_("做成的和居民表决通过的内容一致")),
+    Look(N_("做成的和立项的内容一致")),
     Look(N_("没有安全隐患，可以正常使用")),
     Look(N_("老人、孩子和坐轮椅的人也能用")),
 )
 """What every acceptance looks at, after the milestones themselves."""
+AS_VOTED = N_("做成的和居民表决通过的内容一致")
+"""The first of them as earlier lists keep it; here for its translation."""
 CLEARED = Look(N_("现场已清理，没有遗留的材料和垃圾"))
 PAPERS = Look(N_("使用说明、保修卡等资料已移交"), pictured=False)
 OF_KIND = {

@@ -55,7 +55,7 @@ DEFECTS = ("defect", "serious")
 """Severities that count against a firm."""
 RAISED_AS = {"supervisor": N_("居民监督员"), "auditor": N_("审计员"), "affairs": N_("居务监督委员会")}
 CHECKS = {
-    "as_resolved": N_("做的和居民表决通过的文本一致"),
+    "as_resolved": N_("做的和立项的文本一致"),
     "materials": N_("材料、数量和合同一致"),
     "safety": N_("围挡、警示、用电安全做到位"),
     "neighbours": N_("不影响老人、孩子和车辆通行"),

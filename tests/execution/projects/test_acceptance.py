@@ -62,7 +62,7 @@ def test_the_list_begins_with_the_milestones_and_always_asks_whether_old_people_
     assert texts[:2] == ["第1步", "第2步"]
     assert any("轮椅" in text for text in texts)
     assert any("安全" in text for text in texts)
-    assert any("表决通过" in text for text in texts)
+    assert any("立项的内容" in text for text in texts)
     assert len(texts) == len(set(texts))
     assert acceptance_rules.stands(["passed", "waiting", "failed"]) == "looking"
     assert acceptance_rules.stands(["passed", "answered"]) == "open"

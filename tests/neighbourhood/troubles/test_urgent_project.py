@@ -8,6 +8,8 @@ from neighbourhood.troubles.test_urgent import WHY, on_notice, ordered, ratify
 
 from makers.objecting import newest
 from makers.troubles import Neighbourhood
+from micro_projects.execution.acceptance import rules as acceptance
+from micro_projects.supervision.oversight.rules import CHECKS
 
 pytestmark = pytest.mark.founded
 CODE = "FT-LH-2026-001"
@@ -53,3 +55,9 @@ def test_its_page_names_who_carries_it_and_asks_for_no_seconds(here: Neighbourho
     visits.decides(visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), CODE)))
     for page in (*pages, visits.sees("", f"/proposals/{CODE}")):
         assert [word for word in ("经办人", "提案人", "代为填写", "附议人数") if word in page] == ["经办人"]
+
+
+def test_nothing_about_its_project_says_that_residents_voted(born, here: Neighbourhood, client) -> None:
+    told = [text(client.get(f"/c/FT-LH/2026/{page}")) for page in ("projects", "money")]
+    told += [*CHECKS.values(), *(look.text for look in acceptance.listed("works", ()))]
+    assert [one for one in told if "居民表决" in one or "居民选出" in one] == []
