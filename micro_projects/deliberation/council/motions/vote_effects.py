@@ -170,13 +170,14 @@ def void_session(by: Actor, session_id: int, now: datetime) -> None:
 
 
 def void_about(by: Actor, subject_id: int, now: datetime) -> None:
-    """A subject went back to be decided anew: the newest result about it is void."""
+    """A proposal went back to be decided anew: the newest result on advancing it is void."""
     void_about_each(by, [subject_id], now)
 
 
 def void_about_each(by: Actor, subject_ids: Sequence[int], now: datetime) -> None:
     """The same of several."""
-    void(by, [newest for newest, *_ in queries.decided_about_each(subject_ids).values()], now)
+    decided = queries.decided_about_each(subject_ids, "proposal.advance")
+    void(by, [newest for newest, *_ in decided.values()], now)
 
 
 def _disclose(

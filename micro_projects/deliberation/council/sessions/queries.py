@@ -295,14 +295,16 @@ def decided_about(subject_id: int) -> Sequence[Motion]:
     return decided_about_each([subject_id]).get(subject_id, [])
 
 
-def decided_about_each(subject_ids: Sequence[int]) -> dict[int | None, list[Motion]]:
-    """The same by subject, of those that have any."""
+def decided_about_each(subject_ids: Sequence[int], purpose: str = "") -> dict[int | None, list[Motion]]:
+    """The same by subject, of those that have any; of one purpose, or of all."""
     query = select(AgendaItem.subject_id, Motion).join(Motion, AgendaItem.id == Motion.item_id)
     query = query.where(
         AgendaItem.subject_id.in_(subject_ids),
         Motion.kind.in_(("main", "defer", "refer")),
         Motion.state.in_(("carried", "lost", "to_residents")),
     )
+    if purpose:
+        query = query.where(AgendaItem.purpose == purpose)
     found: dict[int | None, list[Motion]] = {}
     for subject_id, one in db.session.execute(query.order_by(Motion.id.desc())):
         found.setdefault(subject_id, []).append(one)

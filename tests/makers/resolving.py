@@ -1,0 +1,59 @@
+"""One proposal before real sessions of the council, and what outsiders get of it."""
+
+from __future__ import annotations
+
+import csv
+import io
+from pathlib import Path
+
+from verification.verifying.conftest import asked
+
+from makers import conditions
+from makers.council import Council
+from makers.proposals import Story
+from micro_projects.cycles.pack import Pack
+from micro_projects.disclosure.open_data import producing
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.verification.evidence import bundle
+from micro_projects.web.acting import act
+
+
+def priced(council: Council, resolve_by: str = "council") -> tuple[Story, Proposal]:
+    """A proposal that waits for the council."""
+    story = Story(council.app, council.clock, council.founded).begin(Pack(resolve_by=resolve_by))
+    proposal = story.deliberating()
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.meet(story.as_("officer"), proposal, now)
+    return story, proposal
+
+
+def minuted(council: Council) -> None:
+    """The session is closed, and its minutes stand."""
+    council.close()
+    council.draw()
+    council.sign()
+
+
+def carries(council: Council) -> str:
+    """A session that carries its first item; its code."""
+    council.convene()
+    council.open()
+    council.open_item()
+    council.call()
+    council.vote(yes=range(1, 17))
+    council.declare()
+    minuted(council)
+    return council.code
+
+
+def faults(council: Council, code: str, folder: Path) -> list[object]:
+    """What `verify` finds in a bundle made now."""
+    council.tick()
+    (folder / "b.zip").write_bytes(b"".join(bundle.make(code)))
+    return asked(folder / "b.zip")[1]["findings"]
+
+
+def table(name: str, year: int = 2026) -> list[dict[str, str]]:
+    """The rows of a year's open data."""
+    return list(csv.DictReader(io.StringIO(producing.files("FT-LH", year)[name].decode("utf-8-sig"))))
