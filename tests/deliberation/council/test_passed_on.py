@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, timedelta
+from pathlib import Path
 
 import pytest
 
@@ -10,6 +11,7 @@ from makers import conditions
 from makers.council import Council, Waiting
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, Story
+from makers.resolving import carries, faults, minuted, priced, table
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council import desk
 from micro_projects.deliberation.council.committee import actions as committee_actions
@@ -101,3 +103,18 @@ def test_a_topic_that_the_committee_passed_back_waits_for_the_council(council: C
     council.clock.forward(timedelta(days=1))
     council.convene("别的事")
     assert not offered()
+
+
+def test_open_data_has_no_figures_of_a_void_vote_where_the_repeat_had_none(
+    council: Council, tmp_path: Path
+) -> None:
+    story, proposal = priced(council)
+    carries(council)
+    visits = Objecting(story)
+    visits.decides(
+        visits.takes_up(visits.objects("resident05", newest(proposal, "D2"), proposal.code)), "procedure"
+    )
+    assert too_few(council) == "to_residents"
+    minuted(council)
+    assert faults(council, "FT-LH/2026", tmp_path) == []
+    assert [(row["stage"], row["council_yes"]) for row in table("proposals.csv")] == [("advanced", "")]

@@ -103,11 +103,10 @@ def _advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _corrected(told: Disclosure) -> Iterator[tuple[str, Row]]:
-    """A supplement to D2 says where the proposal stands, and leaves the council's vote as it was."""
+    """A supplement to D2 says where the proposal stands, and leaves the council's vote; a session's D2 replaces it."""
     for said, (code, row) in zip(told.facts.get("proposals", ()), _advanced(told), strict=True):
-        kept = {
-            name: value for name, value in row.items() if "vote" in said or not name.startswith("council_")
-        }
+        anew = "vote" in said or "outcome" not in said
+        kept = {name: value for name, value in row.items() if anew or not name.startswith("council_")}
         yield code, kept | {"stage": said.get("outcome") or "advanced"}
 
 
