@@ -42,9 +42,7 @@ def test_one_left_off_the_ballot_says_why(story, client):
     story.open_cycle()
     held, _free = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     address, code = f"/proposals/{held.code}", object_to(story, held, "D2")
-    assert lede(client, address).startswith(
-        "居民议事会同意交付表决，但有异议没有办结，暂时不能列入投票：街道最迟"
-    )
+    assert lede(client, address).startswith("商议已经结束，但有异议没有办结，暂时不能列入投票：街道最迟")
     assert "keeps it off the ballot: to be taken up by" in lede(client, address, "en")
 
     story.freeze()

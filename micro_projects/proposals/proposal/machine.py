@@ -72,7 +72,7 @@ STATES = {
     "screened_out": N_("初审未通过"),
     "deliberating": N_("商议中"),
     "merged": N_("已合并"),
-    "advanced": N_("议事会同意交付表决"),
+    "advanced": N_("商议结束，待交付表决"),
     "not_advanced": N_("议事会未同意"),
     "deferred": N_("顺延"),
     "referred": N_("转为诉求办理"),

@@ -118,3 +118,16 @@ def test_open_data_has_no_figures_of_a_void_vote_where_the_repeat_had_none(
     minuted(council)
     assert faults(council, "FT-LH/2026", tmp_path) == []
     assert [(row["stage"], row["council_yes"]) for row in table("proposals.csv")] == [("advanced", "")]
+
+
+@pytest.mark.parametrize("resolve_by", ["residents", "council"])
+def test_no_page_says_that_the_council_agreed_where_it_could_not_vote(
+    council: Council, resolve_by: str
+) -> None:
+    story, proposal = priced(council, resolve_by)
+    assert too_few(council) == "to_residents"
+    minuted(council)
+    visits, own = Objecting(story), f"/proposals/{proposal.code}"
+    assert [path for path in (own, "/c/FT-LH") if "议事会同意" in visits.sees("", path)] == []
+    visits.objects("resident05", newest(proposal, "D2"), proposal.code)
+    assert "议事会同意" not in visits.sees("", own)

@@ -43,7 +43,7 @@ DENIED = N_("会议%(session)s第%(item)d项，街道决定：不同意。理由
 
 
 def pass_on(by: Actor, hall: Hall, item: AgendaItem, called: Motion, now: datetime) -> str:
-    """Fewer than five may decide: a proposal goes to the residents' vote, another motion to the sub-district.
+    """Fewer than five may decide: a proposal advances without a vote, another motion goes to the sub-district.
 
     Whatever was called, what goes on is what would decide the item: its main motions. Of a challenged recusal the
     sub-district decides that alone, and the item waits for it. A committee passes it back to the whole council.

@@ -137,7 +137,7 @@ FREE = "free"
 PROCEDURAL = {"proposal.advance": ("defer", "refer", "table"), FREE: ("table",)}
 """What else than yes or no the council may decide, by separate motions voted first (P8)."""
 TO_RESIDENTS = frozenset({"proposal.advance"})
-"""Purposes that go to the residents' vote when too few are left to decide; all others to the sub-district."""
+"""Purposes that go on without a vote when too few are left to decide; all others go to the sub-district."""
 OVERTAKEN = "overtaken"
 """The `reason` of a motion that lapsed because what it was about changed, or ended, during its item."""
 REPLACED = "replaced"

@@ -81,7 +81,7 @@ WORDS = {
     "motion.second": N_("附议动议"),
     "motion.split": N_("拆开动议"),
     "motion.to_office": N_("动议交街道决定"),
-    "motion.to_residents": N_("动议交居民投票"),
+    "motion.to_residents": N_("提案不经表决进入商议公开"),
     "motion.void": N_("表决作废"),
     "motion.vote": N_("成员表决"),
     "motion.withdraw": N_("撤回动议"),

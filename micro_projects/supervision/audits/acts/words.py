@@ -208,7 +208,7 @@ WORDS = talking_acts.WORDS | {
     "suspension.impose": N_("暂停承接生效"),
     "suspension.void": N_("不暂停承接"),
     "project.withdraw_quotation": N_("撤回报价"),
-    "proposal.advance": N_("议事会同意交付表决"),
+    "proposal.advance": N_("商议结束，待交付表决"),
     "proposal.amend": N_("修改文本"),
     "proposal.answer_merge": N_("答复合并"),
     "proposal.appeal": N_("对初审申诉"),
