@@ -9,7 +9,9 @@ from typing import Any
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import together
+from micro_projects.deliberation.council.motions.queries import decided_in_office
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -36,6 +38,9 @@ from micro_projects.web.sentence import Sentence, say
 
 ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。")
 RESOLVED = N_("议事会对%(round)s的项目逐项表决完毕：%(winners)d个项目入选，共%(spent)s。")
+RESOLVED_WITH_OFFICE = N_(
+    "%(round)s的项目逐项决定完毕，扣除回避后应到不足五人的由街道代为决定：%(winners)d个项目入选，共%(spent)s。"
+)
 VOIDED = N_("%(round)s作废：%(ground)s。有关提案回到待投票状态，30天内重新投票。")
 VOIDED_IN_PART = N_(
     "%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，被它们排除的互斥提案不再表决；"
@@ -63,6 +68,10 @@ RESULT = N_(
 RESULT_COUNCIL = N_(
     "居民议事会逐项表决，选出%(winners)d个项目，共%(spent)s，预算%(budget)s，投票编号%(round)s。"
     "对结果有异议的，可以在公示期内提出。"
+)
+RESULT_WITH_OFFICE = N_(
+    "项目逐项决定完毕，其中%(few)d个扣除回避后应到不足五人，由街道代为决定；"
+    "选出%(winners)d个项目，共%(spent)s，预算%(budget)s，投票编号%(round)s。对结果有异议的，可以在公示期内提出。"
 )
 
 
@@ -110,7 +119,13 @@ def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> No
     if decided + 1 == len(lines):
         enrolment.finish(round_)
         journal.move(round_, MACHINE, "resolve", by=by, at=now)
-        _adopted(by, round_, RESOLVED, now)
+        _adopted(by, round_, RESOLVED_WITH_OFFICE if _by_office(round_) else RESOLVED, now)
+
+
+def _by_office(round_: Round) -> int:
+    """On how many of its projects the sub-district decided, too few of the council being left."""
+    ids = [line.project.proposal_id for line in queries.result(round_.id) if line.project.proposal_id]
+    return decided_in_office("proposal.resolve", ids, entries_of(round_.ref)[0].issued_at)
 
 
 # -- voiding -----------------------------------------------------------------------------------------------
@@ -259,7 +274,8 @@ def _sentence(round_: Round) -> Sentence:
         "budget": round_.budget,
     }
     if round_.ballots is None:
-        return say(RESULT_COUNCIL, **facts)
+        few = _by_office(round_)
+        return say(RESULT_WITH_OFFICE, **facts, few=few) if few else say(RESULT_COUNCIL, **facts)
     result = IN_HOUSEHOLDS[RESULT] if round_.unit == "household" else RESULT
     return say(result, **facts, ballots=round_.ballots, roll=round_.roll_size)
 

@@ -16,6 +16,7 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council import desk
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.convening import actions as convening_actions
+from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
@@ -131,3 +132,25 @@ def test_no_page_says_that_the_council_agreed_where_it_could_not_vote(
     assert [path for path in (own, "/c/FT-LH") if "议事会同意" in visits.sees("", path)] == []
     visits.objects("resident05", newest(proposal, "D2"), proposal.code)
     assert "议事会同意" not in visits.sees("", own)
+
+
+@pytest.mark.parametrize("grant", [True, False])
+def test_d3_says_what_the_sub_district_decided_in_the_councils_place(
+    council: Council, tmp_path: Path, grant: bool
+) -> None:
+    story, proposal = priced(council)
+    carries(council)
+    story.pass_until(proposal, "on_ballot")
+    assert too_few(council) == "to_office"
+    minuted(council)
+    with act() as now:
+        vote_effects.decide_in_office(
+            council.as_("officer"), council.session, council.motion(), grant, "已核实。", now
+        )
+    story.pass_days(1)
+    visits = Objecting(story)
+    assert "其中1个扣除回避后应到不足五人，由街道代为决定" in visits.sees(
+        "", f"/notices/{newest(proposal, 'D3').code}"
+    )
+    assert "逐项表决完毕" not in visits.sees("", "/log/QH/entries")
+    assert faults(council, "FT-LH/2026", tmp_path) == []
