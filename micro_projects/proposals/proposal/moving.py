@@ -9,6 +9,7 @@ from typing import Any
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
+from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log.disclosing import disclose_about, many
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -56,6 +57,12 @@ TOLD_BY = {
 """Steps that are disclosed otherwise, and by which kind."""
 QUIET = (("draft", "withdraw"), ("draft", "lapse"), ("refused", "lapse"), ("deliberating", "defer"))
 """A draft is nobody's business; the last two are told as ``proposal.refused_finally`` and in the minutes."""
+OF_OLDER_CYCLE = {
+    "not_advance": N_("议事会没有同意提案%(code)s《%(title)s》交付表决。"),
+    "refer": N_("提案%(code)s《%(title)s》经议事会表决，转为诉求办理。"),
+    "defer": STEPPED["defer"],
+}
+"""Told all the same while a newer cycle is open: the minutes are filed under that one."""
 
 
 def take(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
@@ -69,7 +76,9 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
     journal.move_all(proposals, MACHINE, act, by=by, at=at, **facts)
     for proposal in proposals:
         if act in STEPPED and (before, act) not in QUIET:
-            _disclose(proposal, act, before, at)
+            _disclose(proposal, STEPPED[act], before, at)
+        elif act in OF_OLDER_CYCLE and _of_older_cycle(proposal):
+            _disclose(proposal, OF_OLDER_CYCLE[act], before, at)
         calls.emit("proposal_moved", "proposal", proposal, act, at)
     calls.emit("proposals_moved", "proposal", proposals, act, by, at)
 
@@ -86,11 +95,16 @@ def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetim
             take_all(alike, act, by=by, at=at, **facts)
 
 
-def _disclose(proposal: Proposal, act: str, before: str, at: datetime) -> None:
+def _of_older_cycle(proposal: Proposal) -> bool:
+    current = cycles.current(proposal.place_id)
+    return current is not None and current.id != proposal.cycle_id
+
+
+def _disclose(proposal: Proposal, words: str, before: str, at: datetime) -> None:
     disclose_about(
         proposal,
         "proposal.moved",
-        say(STEPPED[act], code=proposal.code, title=proposal.title),
+        say(words, code=proposal.code, title=proposal.title),
         at=at,
         facts={
             "became": proposal.state,
