@@ -31,12 +31,11 @@ def select_households(people: Select[int]) -> Select[int]:
     )
 
 
-def select_written(person_id: int | None, close: Select[int] | None = None) -> Select[int]:
-    """The proposals of which somebody, or one `close` to them (else: of their household), is an author."""
+def select_written(person_id: int | None) -> Select[int]:
+    """The proposals of which somebody, or one of their household, is an author."""
     part, reader = another(Proposal, "part"), another(Person, "reader")
     they = select(reader.id).where(reader.id == person_id)
     parts = select(part.id, part.merged_into_id)
-    close = select_households(they) if close is None else close
-    own = parts.where(part.author_id.in_(close.union(they))).cte(recursive=True)
+    own = parts.where(part.author_id.in_(select_households(they).union(they))).cte(recursive=True)
     own = own.union(parts.where(part.id == own.c.merged_into_id))
     return select(own.c.id)

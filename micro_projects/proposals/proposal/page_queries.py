@@ -107,10 +107,9 @@ def households(proposal_id: int) -> set[int]:
     return set(db.session.scalars(select_households(select_authors(proposal_id))))
 
 
-def apart_from(person_id: int | None, close: Select[int] | None = None) -> ColumnElement[bool]:
-    """Of a `Proposal`: they did not enter it, and it is none of those that `select_written` finds."""
-    written = select_written(person_id, close)
-    return Proposal.id.not_in(written) & Proposal.entered_by.is_distinct_from(person_id)
+def apart_from(person_id: int | None) -> ColumnElement[bool]:
+    """Of a `Proposal`: they did not enter it, and neither they nor their household wrote it or a part merged in."""
+    return Proposal.id.not_in(select_written(person_id)) & Proposal.entered_by.is_distinct_from(person_id)
 
 
 def refused(place_id: int) -> Sequence[Proposal]:

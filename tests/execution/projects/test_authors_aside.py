@@ -8,14 +8,13 @@ from typing import TYPE_CHECKING
 
 import pytest
 from execution.projects.test_offered import buttons, holds, offered
-from sqlalchemy import select
 
 from makers.proposals import TEXT
 from makers.visits import Visits
 from makers.warranty import finished, firm, left_unmended
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters.models import Letter
-from micro_projects.community.people.models import Person, RoleHolding
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.execution import desk_queries
 from micro_projects.execution.ending import retention_actions, retention_queries
 from micro_projects.execution.firms import actions as firm_actions
@@ -29,8 +28,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.page_queries import apart_from
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 
@@ -126,13 +123,6 @@ def test_nor_do_they_come_to_speak_for_its_contractor(works: Works) -> None:
     for login in (HOUSEMATE, COAUTHOR):
         with pytest.raises(Refused, match="speaker_has_a_part"):
             speaks_for_the_first_firm(works, login)
-
-
-def test_whoever_else_is_named_as_close_stands_aside_as_well(works: Works) -> None:
-    author = select(Person.id).where(Person.id == works.born().project.author_id)
-    neighbour, query = works.as_(NEIGHBOUR).id, select(Proposal.id)
-    assert works.project.proposal_id in db.session.scalars(query.where(apart_from(neighbour))).all()
-    assert not db.session.scalars(query.where(apart_from(neighbour, close=author))).all()
 
 
 def test_a_letter_sent_in_its_earlier_words_still_reads_in_english(works: Works) -> None:
