@@ -137,8 +137,10 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
     judged = and_(Evaluation.number == 1, Evaluation.solved.is_not(None))
     reported = and_(_in_year(Matter.reported_at, years_), Matter.joined_id.is_(None), stands())
     rated = _newest_word(years_)
-    voted = select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id)
-    newest = voted.where(SubjectRow.cycle_id == Cycle.id, Round.state != "void").correlate(Cycle)
+    voted = (
+        select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id).where(Round.state != "void")
+    )
+    newest = voted.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == Round.KIND).correlate(Cycle)
     whole = and_(TurnoutCell.round_id == newest.scalar_subquery(), TurnoutCell.part == "all")
     return {
         "turnout": _asked(select(TurnoutCell.voted).where(whole)),
@@ -198,7 +200,8 @@ def _ever_late() -> ColumnElement[bool]:
 def _of_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     query, at = select(func.count(model.id)), model
     if issubclass(model, IsSubject):
-        query, at = query.join(SubjectRow, SubjectRow.id == model.id), SubjectRow
+        query = query.join(SubjectRow, SubjectRow.id == model.id).where(SubjectRow.kind == model.KIND)
+        at = SubjectRow
     return query.where(at.place_id == _HERE.place_id, *where).correlate(Cycle, _HERE).scalar_subquery()
 
 
