@@ -187,3 +187,19 @@ def test_what_is_funded_only_because_it_costs_nothing_is_explained(rule: str) ->
 def test_what_costs_nothing_and_nobody_chose_lacked_a_voter() -> None:
     said = said_of({"a": 20, "b": 0}, "a", 20, Rule("mes"))
     assert said["b"].startswith("“b”没有入选：没有人选它；它需要 0，至少要有 1 人选它才够。")
+
+
+def test_with_raised_starts_a_cost_is_told_as_found_and_nothing_of_those_below_it() -> None:
+    """More money may buy less: funded at 11, it is not at every cost up to that."""
+    votes, rule = "acde abd bd ade abde cde", Rule("mes_add1+greedy", overshoot=Fraction(1, 5))
+    at = {n: said_of(dict.fromkeys("abcde", 3) | {"a": n}, votes, 17, rule)["a"] for n in range(3, 13)}
+    funded = [cost for cost, said in at.items() if said.startswith("“a”入选")]
+    assert (funded[0], funded[-1]) == (3, 11)
+    assert len(funded) < 9
+    assert "它的费用是 11 时会入选" in at[3]
+    assert "费用降到 11，它" in at[12]
+
+
+def test_with_raised_starts_a_cost_that_was_not_found_is_not_said_to_be_none() -> None:
+    said = said_of({"a": 20, "b": 5}, "a", 20, Rule("mes_add1"))["b"]
+    assert ("没有找到能让它入选的更低费用" in said, "降到多少都" in said) == (True, False)

@@ -116,7 +116,7 @@ class Explanation:
                  would not have been at any
     beyond       its cost exceeds the whole budget and what it may be exceeded by
     searched     both were found by counting again: true at the value and false one step short, but a value
-                 further off may be true as well (`mes_add1`, where more money may buy less)
+                 further off may be either (`mes_add1`, where more money may buy less)
     shares       how it fared under equal shares; None under the greedy kinds
     """
 

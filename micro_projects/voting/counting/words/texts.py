@@ -73,6 +73,21 @@ BEYOND = {
     False: N_("它的费用超过整笔预算（%(budget)s），票再多也不会入选。"),
 }
 """For what costs more than there is: by whether a lower cost would have done."""
+AS_FOUND = {
+    STILL: N_("其他都不变，它的费用是 %(highest)s 时会入选。"),
+    OTHERWISE[True, True]: N_("其他都不变，%(more)s，它就会入选；费用降到 %(highest)s，它也会入选。"),
+    OTHERWISE[True, False]: N_("其他都不变，%(more)s，它就会入选；没有找到能让它入选的更低费用。"),
+    OTHERWISE[False, True]: N_(
+        "其他都不变，费用降到 %(highest)s，它就会入选；费用不变的话，投过票的人全都选它也不会入选。"
+    ),
+    OTHERWISE[False, False]: N_(
+        "其他都不变，投过票的人全都选它，它也不会入选；没有找到能让它入选的更低费用。"
+    ),
+    BEYOND[True]: N_(
+        "其他都不变，费用降到 %(highest)s，它就会入选；它的费用超过整笔预算，票再多也不会入选。"
+    ),
+}
+"""Where the cost was searched for: a lower one may not be funded, and one that is may have been missed."""
 TIE_REPORT = N_(
     "%(order)s 得分相同（%(score)s）：按这个次序入选的是 %(funded)s；换成 %(other_order)s，入选的是 %(other)s。"
 )
@@ -149,12 +164,16 @@ def _otherwise(plain: Explanation, voice: Voice) -> list[str]:
         "highest": "" if highest is None else voice.money(highest),
     }
     searched = [voice.say(words_shares.SEARCHED)] if plain.searched else []
-    if plain.funded:
-        return [] if highest is None else [voice.say(STILL, **facts), *searched]
     lower = highest is not None
+
+    def say(words: str) -> str:
+        return voice.say(AS_FOUND.get(words, words) if plain.searched else words, **facts)
+
+    if plain.funded:
+        return [say(STILL), *searched] if lower else []
     if plain.beyond and more is None:
-        return [voice.say(BEYOND[lower], **facts)]
-    return [voice.say(OTHERWISE[more is not None, lower], **facts), *searched]
+        return [say(BEYOND[lower])]
+    return [say(OTHERWISE[more is not None, lower]), *searched]
 
 
 def tie_sentence(tie: Tie, form: str | None, voice: Voice) -> str:
