@@ -190,7 +190,8 @@ def difference(base: Outcome, other: Outcome) -> Difference:
         return Difference(more, fewer)
     foremost = max(fewer, key=lambda project: (scores[project], -fewer.index(project)))
     turn = next(turn for turn in other.counted.allocation.turns if turn.project == foremost)
-    trace = other.counted.allocation.trace
-    behind = None if trace is None else trace.start * other.counted.votes[foremost]
+    trace, data = other.counted.allocation.trace, other.counted.data
+    supporters = (times for ballot, times in data.ballots if foremost in _wanted(data, ballot))
+    behind = None if trace is None else trace.start * sum(supporters)
     needed = other.counted.allocation.threshold
     return Difference(more, fewer, foremost, turn.outcome, turn, needed, behind)

@@ -134,3 +134,10 @@ def test_the_command(tmp_path) -> None:  # type: ignore[no-untyped-def]
     assert CliRunner().invoke(simulate_command, [str(tmp_path / "none.pb")]).exit_code == 2
     path.write_text("META\n")
     assert CliRunner().invoke(simulate_command, [str(path)]).exit_code == 2
+
+
+def test_who_gave_it_no_points_has_no_share_behind_it() -> None:
+    ballots = ((Ballot(("a",), (9,)), 1), (Ballot(("a", "b"), (0, 1)), 3))
+    data = RoundData((Project("a", 60), Project("b", 50)), ballots, 100, "points")
+    outcomes = compare(data, [Rule("greedy"), Rule("mes")], Ties("cost"))
+    assert "份额合起来只有 25，不够它的 60" in beside(outcomes, 1, Voice())
