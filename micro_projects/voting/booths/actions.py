@@ -64,7 +64,7 @@ def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> N
     require(shift.closed_at is None and now < shift.ends_at, code_rules.BOOTH_NOT_OPEN, **hours(shift))
     shift.closed_at = now
     journal.write(by, "booth.close", round_.ref, now, shift=shift.number)
-    _disclose("round.booth_closed", TAKEN_BACK if now < shift.starts_at else CLOSED, round_, shift, now)
+    _disclose("round.booth_closed", TAKEN_BACK if shift.taken_back else CLOSED, round_, shift, now)
 
 
 def _disclose(kind: str, msgid: str, round_: Round, shift: BoothShift, now: datetime) -> None:

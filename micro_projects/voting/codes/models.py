@@ -79,6 +79,16 @@ class BoothShift(Base):
     opened_at: Mapped[datetime]
     closed_at: Mapped[datetime | None]
 
+    @property
+    def taken_back(self) -> bool:
+        """Closed before it began."""
+        return self.closed_at is not None and self.closed_at < self.starts_at
+
+    @property
+    def until(self) -> datetime:
+        """When it closes or closed; of one taken back, when it would have."""
+        return self.ends_at if self.taken_back else self.closed_at or self.ends_at
+
 
 class BoothCheckin(Base):
     """A voter whose identity a worker saw at a booth; the one-time code (现场码) given for the tablet, as an HMAC."""

@@ -11,6 +11,7 @@ from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
 from support.client import Client
 from support.voting import Story
 
@@ -41,3 +42,15 @@ def test_a_booth_taken_back_is_said_never_to_open_and_another_is_asked_for(
     said = client.get("/log/QH/entries").text
     assert ("取消，不再开放" in said, "提前关闭，开到" in said) == (True, False)
     assert week.ANNOUNCE in [item.what for item in week.desk(worker, now)]
+
+
+def test_a_booth_taken_back_does_not_close_before_it_opens(client: Client, voting: Story, sees) -> None:
+    worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
+    with act() as now:
+        shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
+    voting.clock.forward(timedelta(minutes=77))
+    close(voting, shift)
+    here = f"/rounds/{voting.round.code}"
+    for address in (here, f"{here}/booths", f"{here}/booths/1", f"/booth/{shift.token}"):
+        page = sees("worker1", address)
+        assert ("已取消" in page, last_minute(voting.clock.now()) in page) == (True, False), address
