@@ -177,7 +177,9 @@ def _ballots(data: bytes, _: Asked) -> Answer:
         if serial and not re.fullmatch("[0-9]{8}", serial):
             faults.append(Fault(row.line, WRONG_SERIAL.why, {"typed": row.cells["serial"][:40]}))
         rows.append({"票号": serial, "选择": " ".join(marks)})
-    return _answer(rows, found.notes, faults)
+    in_doubt = [str(row.line) for row in found.rows if isinstance(row.cells["marks"], ballot_table.InDoubt)]
+    said = [Note(ballot_table.IN_DOUBT, {"lines": ", ".join(in_doubt)})] if in_doubt else []
+    return _answer(rows, [*said, *found.notes], faults)
 
 
 def _map(data: bytes, _: Asked) -> Answer:

@@ -192,6 +192,13 @@ def test_ballots() -> None:
         assert of("ballots", content).rows == [{"票号": "47110815", "选择": "3 7"}]
 
 
+def test_ballots_whose_code_may_have_lost_its_zero_are_named() -> None:
+    found = of("ballots", "票号,选择\n47110815,2\n47110816,02\n47110817,5\n47110818,4\n")
+    assert "把代码 01 至 04 变成 1 至 4。请对照选票核对第 2, 5 行" in found.notes[0]
+    assert not found.faults
+    assert not of("ballots", "票号,选择\n47110816,02\n").notes
+
+
 def test_statements() -> None:
     (line,) = of("bank", BANK + "本月合计,4000.00,0.00,,,,,\n").rows
     assert (line["交易日期"], line["借方金额"], line["余额"]) == ("2026-03-05", "4000.00", "96000.00")

@@ -22,10 +22,6 @@ from micro_projects.web.tables import Shown, shown
 from micro_projects.web.tables import fault as fault_said
 
 _TWICE = N_("票号和第%(other)d行重复。")
-_IN_DOUBT = N_(
-    "“选择”一列没有设为“文本”时，表格软件会把代码 01 至 04 变成 1 至 4。请对照选票核对第 %(lines)s 行："
-    "现在读成只选了那一号；是不算数的选票，请把这一列设为“文本”，重新输入。"
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,7 +61,7 @@ def check(round_: Round, person_id: int, data: bytes, told: Mapping[str, str] | 
     faults = sorted(faults, key=lambda fault: fault.line)
     understood = shown(table, paper_table.BALLOTS, told)
     if in_doubt:
-        understood.notes.insert(0, _(_IN_DOUBT) % {"lines": ", ".join(in_doubt)})
+        understood.notes.insert(0, _(paper_table.IN_DOUBT) % {"lines": ", ".join(in_doubt)})
     return Checked(good, faults, understood)
 
 
