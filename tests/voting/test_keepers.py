@@ -252,6 +252,22 @@ def test_late_keepers_are_named_by_seat_and_two_lost_shares_void_the_round(
     assert not list(round_keys.path(round_.code).parent.glob(f"{round_.code}.*"))
 
 
+def test_ballots_of_a_round_voided_after_its_count_are_not_said_to_be_unopened(
+    kept: Story, shares: dict[str, Share], sees
+) -> None:
+    kept.cast_many([[kept.codes[0]]] * 16)
+    kept.close()
+    for seat in ("affairs", "auditor"):
+        give_back(kept, seat, spelled(shares[seat]))
+    kept.to(kept.clock.now())
+    with act() as now:
+        result_actions.ask_void(kept.actor("affairs"), kept.round, "roll", "名册有错。", now)
+        result_actions.void_decided(kept.actor("moderator"), kept.round, True, now)
+    assert kept.round.state == "void"
+    page = sees("resident01", f"/rounds/{kept.round.code}/key")
+    assert ("选票已经打开" in page, "没有打开" in page) == (True, False)
+
+
 def test_the_database_takes_no_share_back_before_the_roots(kept: Story, shares: dict[str, Share]) -> None:
     statements = (
         (
