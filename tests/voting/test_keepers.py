@@ -22,6 +22,7 @@ from micro_projects.voting.keepers import checks as keeper_checks
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers import words as keeper_words
 from micro_projects.voting.keepers.models import KeyShare
+from micro_projects.voting.keepers.pages import desk
 from micro_projects.voting.keepers.words import Share
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import keys as round_keys
@@ -266,6 +267,19 @@ def test_ballots_of_a_round_voided_after_its_count_are_not_said_to_be_unopened(
     assert kept.round.state == "void"
     page = sees("resident01", f"/rounds/{kept.round.code}/key")
     assert ("选票已经打开" in page, "没有打开" in page) == (True, False)
+
+
+def test_the_third_keeper_is_asked_for_nothing_once_two_shares_are_back(
+    kept: Story, shares: dict[str, Share], sees
+) -> None:
+    kept.cast_many([[kept.codes[0]]] * 16)
+    kept.close()
+    asked = []
+    for seat in ("affairs", "auditor"):
+        give_back(kept, seat, spelled(shares[seat]))
+        page = sees("moderator", f"/rounds/{kept.round.code}/key")
+        asked.append(("请交回您保管的份额" in page, len(desk(kept.actor("moderator"), kept.clock.now()))))
+    assert asked == [(True, 1), (False, 0)]
 
 
 def test_the_database_takes_no_share_back_before_the_roots(kept: Story, shares: dict[str, Share]) -> None:

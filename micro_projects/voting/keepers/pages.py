@@ -94,7 +94,8 @@ def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> b
         s for s in shares if s.person_id == actor.person_id or actor.holds(frozenset({s.seat}), round_.path)
     ]
     gave = any(share.returned_by == actor.person_id for share in shares)
-    return round_.opened_at is None and not gave and any(s.returned_at is None for s in theirs)
+    needed = not keeper_rules.enough([share for share in shares if share.returned_at])
+    return needed and not gave and any(s.returned_at is None for s in theirs)
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
