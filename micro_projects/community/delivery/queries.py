@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from flask import current_app
-from sqlalchemy import ColumnElement, Row, exists, func, select, true
+from sqlalchemy import ColumnElement, Row, case, exists, func, select, true
 
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
 from micro_projects.community.letters.models import Letter
@@ -15,7 +15,14 @@ from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.rules import ADDRESSES
-from micro_projects.community.people.models import Account, Person, PersonKey, RoleHolding, RollEntry
+from micro_projects.community.people.models import (
+    Account,
+    Person,
+    PersonKey,
+    PersonSecret,
+    RoleHolding,
+    RollEntry,
+)
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.statements import in_or_below
@@ -43,9 +50,16 @@ def choice(person_id: int) -> Chosen:
 
 
 def choices(person_ids: Sequence[int]) -> dict[int, Chosen]:
-    """The same of each of these."""
-    query = select(DeliveryChoice).where(DeliveryChoice.person_id.in_(person_ids))
-    own = {row.person_id: Chosen(row.channel, row.least) for row in db.session.scalars(query)}
+    """The same of each of these; SMS stands in for a channel whose address was deleted since."""
+    kept = exists().where(
+        PersonSecret.person_id == DeliveryChoice.person_id,
+        PersonSecret.kind == case(ADDRESSES, value=DeliveryChoice.channel),
+    )
+    query = select(DeliveryChoice, kept).where(DeliveryChoice.person_id.in_(person_ids))
+    own = {
+        row.person_id: Chosen("sms" if row.channel and not is_kept else row.channel, row.least)
+        for row, is_kept in db.session.execute(query)
+    }
     return dict.fromkeys(person_ids, Chosen("sms", DEADLINE)) | own
 
 

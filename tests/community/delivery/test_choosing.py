@@ -55,3 +55,18 @@ def test_wecom_s_word_for_everybody_is_nobody_s_account(visits, settings, provid
     with pytest.raises(adapters.NotTaken):
         adapters.configured(settings)["wecom"]("@all", adapters.Message("1", "", "请答复。"))
     assert provider.told == []
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("channel", "reached"), [("mail", [counter.NEW_PHONE]), ("", [])])
+@pytest.mark.parametrize("deleted", ["contacts", "close"])
+def test_whose_chosen_address_is_gone_hears_by_their_telephone(visits, deleted, channel, reached):
+    person = counter.person_of("resident05")
+    visits.sends("resident05", AT, channel=channel, least="0", mail="five@example.cn")
+    visits.sends("resident05", f"/account/data/{deleted}")
+    at = f"/c/FT-LH/roll/{people.entry_of(person).code}/mend"
+    visits.sends("worker1", at, grid="", why="", phone=counter.NEW_PHONE)  # of which they are told
+    visits.days(1)
+    got = []
+    sending.send_due(visits.app, {"sms": lambda to, message: got.append(to)})
+    assert got == reached
