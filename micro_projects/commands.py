@@ -227,10 +227,12 @@ def tour() -> None:
 @click.argument("path", type=click.Path(path_type=Path, file_okay=False))
 def backup(path: Path) -> None:
     """Copy the database and the stored files to the folder PATH while everything runs. Keys stay where they are."""
-    from micro_projects.keeping import back_up, say_lost
+    from micro_projects.community.files.stores import Folder
+    from micro_projects.keeping import back_up, say_damaged, say_lost
 
     with application() as app:
         back_up(app, path)
+        say_damaged(Folder(path / "files"))
         if say_lost():
             raise NotDone(f"{path} holds the database and no stored file; look at MICRO_PROJECTS_STORAGE_URL")
     click.echo(f"backed up to {path}")
@@ -241,13 +243,15 @@ def backup(path: Path) -> None:
 def restore(path: Path) -> None:
     """Bring back a back-up into an empty database, once its log is found whole."""
     from micro_projects import starting
+    from micro_projects.community.files import storage
     from micro_projects.keeping import restore as run
-    from micro_projects.keeping import say_lost
+    from micro_projects.keeping import say_damaged, say_lost
 
     with application() as app:
         starting.check_database()
         starting.check_storage(app)
         begun = run(app, path)
+        say_damaged(storage.store())
         say_lost()
         starting.check_key()
     click.echo("restored")

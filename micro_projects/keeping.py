@@ -120,6 +120,16 @@ def say_lost() -> bool:
     return bool(lost) and not any(store.root.glob("??") if isinstance(store, Folder) else store.tokens())
 
 
+def say_damaged(store: Store) -> None:
+    """Name the files there that are not what was uploaded, while an older back-up may still have them whole."""
+    for token, part, whole in queries.named():
+        with suppress(FileNotFoundError):  # lost, or uploaded since it was copied
+            if sha256(store.read(token, part)).digest() != whole:
+                click.echo(
+                    f"the file {token}/{part} is damaged; an older back-up may have it whole", err=True
+                )
+
+
 def _copy_files(source: Store, target: Store, engine: Engine) -> None:
     """What they hold, not who may write them: from a read-only medium they would come back read-only."""
     if not (isinstance(source, Folder) and isinstance(target, Folder)):

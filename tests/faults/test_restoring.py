@@ -309,3 +309,16 @@ def test_a_part_without_a_hash_is_completed_and_never_cut(copy, inside, emptied)
     assert storage.read(token, "document") == b"%PDF"
     keeping.back_up(inside, copy)
     assert kept.read_bytes() == b"%PDF"
+
+
+def test_a_restore_names_a_damaged_file_of_which_there_is_no_other_copy(named, copy, environment, tmp_path):
+    (kept,) = copy.rglob(f"{named[0]}/document")
+    kept.write_bytes(b"damaged")
+    done = run(another_machine(environment, tmp_path / "new"), "restore", copy)
+    assert (done.exit_code, [token in done.stderr for token in named]) == (0, [True, False])
+
+
+def test_a_back_up_names_it_while_older_ones_still_have_it_whole(named, copy, environment, tmp_path):
+    storage.part(named[0], "document").write_bytes(b"damaged")
+    done = run(environment, "backup", tmp_path / "tonight")
+    assert (done.exit_code, [token in done.stderr for token in named]) == (0, [True, False])

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from sqlalchemy import select
+from sqlalchemy.orm import load_only
 
 from micro_projects.community.files import rules, storage
 from micro_projects.community.files.models import File
@@ -74,8 +75,9 @@ class Named(NamedTuple):
 
 
 def named() -> list[Named]:
-    """Every file that the database names."""
-    return [Named(row.token, part_name(row), row.sha256) for row in db.session.scalars(select(File))]
+    """Every file that the database names; by columns that it has before an upgrade too, for its back-up."""
+    rows = db.session.scalars(select(File).options(load_only(File.token, File.media, File.sha256)))
+    return [Named(row.token, part_name(row), row.sha256) for row in rows]
 
 
 def unnamed() -> set[str]:
