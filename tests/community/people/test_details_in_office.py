@@ -69,3 +69,24 @@ def test_nor_of_who_comes_onto_the_roll_by_it(visits: Visits, person: int, phone
     assert (KEPT in brought(visits, "worker1", NUMBER, phone)) == (phone != PHONE)
     assert is_unchanged(person)
     assert queries.entry_of(person)
+
+
+def test_age_and_sex_do_not_follow_a_number_that_is_not_taken(visits: Visits, person: int) -> None:
+    assert KEPT in brought(visits, "worker1", OTHER_NUMBER, PHONE)  # a man's
+    assert queries.entry_of(person).sex == "female"
+    assert KEPT in brought(visits, "worker1", "110105198912310028", PHONE)
+    assert queries.entry_of(person).age_band == "65_up"
+
+
+@pytest.mark.parametrize(("number", "why"), [(NUMBER, "旧号码"), (OTHER_NUMBER, "有任职")])
+def test_a_line_that_is_not_followed_is_counted_once(
+    visits: Visits, person: int, number: str, why: str
+) -> None:
+    at = f"/c/FT-LH/roll/{queries.entry_of(person).code}/mend"
+    visits.sends("admin", at, grid="", why="", phone=NEW_PHONE)
+    shown = brought(visits, "worker1", number, PHONE)
+    assert (shown.count(KEPT), why in shown) == (1, True)
+    assert (queries.secret(person, "phone"), queries.person_with("national_id", NUMBER)) == (
+        NEW_PHONE,
+        person,
+    )

@@ -62,7 +62,10 @@ class Renewal:
     outdated: int = 0
     """How many lines have a telephone that was replaced by hand: they are read as if they had none."""
     in_office: int = 0
-    """How many would change number or telephone of somebody in office, which whoever brings the file may not."""
+    """How many would change number or telephone of somebody in office, which whoever brings the file may not.
+
+    A line is counted once: here only where more of it is passed over than an outdated telephone.
+    """
 
     @property
     def arrivals(self) -> list[tuple[Brought, There]]:
@@ -99,11 +102,12 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
     persons = known([one.number for one in found.new if one.number])
     outdated = {one: _without_phone(one) for one in _outdated(found, persons)}
     in_office = _in_office(by, place, found, persons) if by.person_id else {}
+    in_office = {one: read for one, read in in_office.items() if read.line != outdated.get(one, one).line}
     if without := outdated | in_office:
         found = compare([without.get(one, one) for one in brought], on_roll)
     there = _elsewhere(list(persons.values()))
     keys = _keys([*persons.values(), *(one.was.person_id for one in (*found.changed, *found.older))])
-    return Renewal(place, found, persons, there, since, keys, len(outdated), len(in_office))
+    return Renewal(place, found, persons, there, since, keys, len(without) - len(in_office), len(in_office))
 
 
 def _without_phone(one: Brought) -> Brought:
@@ -121,8 +125,10 @@ def _in_office(
     beyond, instead = in_office_beyond(by, place.path, [*stay, *come], now()), {}
     for person in beyond & stay.keys():
         one = stay[person]
-        number = "" if NUMBER in one.what else one.now.line.national_id
-        instead[one.now] = Brought(replace(one.now.line, national_id=number, phone=""), one.was.number, None)
+        line = replace(one.now.line, phone="")
+        if NUMBER in one.what:  # nor what is read from the number
+            line = replace(line, national_id="", age_band=None, sex=None)
+        instead[one.now] = Brought(line, one.was.number, None)
     for person in beyond & come.keys():
         if not phone_forms(queries.secret(person, "phone") or "") & phone_forms(come[person].line.phone):
             instead[come[person]] = _without_phone(come[person])
