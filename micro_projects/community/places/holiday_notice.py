@@ -30,6 +30,8 @@ _BROKEN = re.compile(rf"(?<!。)\n(?!{_HEAD})|\n(?=\d)")  # zh only
 _DAY = r"(?:(\d{4})年)?(?:(\d{1,2})月)?(\d{1,2})日(?:[(（]([^)）]*)[)）])?"  # zh only
 _ONE = re.compile(_DAY)
 _SPAN = re.compile(rf"{_DAY}(?:\s*[至到—-]\s*{_DAY})?")  # zh only
+_INSTEAD = re.compile(r"([^，,]+)补[休假]")  # zh only
+"""The days off for a feast that falls on a weekend."""
 _WEEK = "一二三四五六日"  # zh only
 _FEASTS = ("元旦", "春节", "清明", "劳动", "端午", "中秋", "国庆")  # zh only
 
@@ -44,6 +46,8 @@ def read(text: str, year: int) -> list[Day]:
                 special |= dict.fromkeys(_days(sentence, year), (True, f"{name}调休上班"))  # zh only
             elif "放假" in sentence:  # zh only
                 special |= dict.fromkeys(_span(sentence, year), (False, name))
+            for clause in _INSTEAD.findall(sentence):
+                special |= dict.fromkeys(_days(clause, year), (False, name))
     read_of = "".join(name for working, name in special.values() if not working)
     named = sum(feast in read_of for feast in _FEASTS)
     require(named >= FEWEST, NO_HOLIDAYS, found=named, wanted=FEWEST)
@@ -84,7 +88,7 @@ def _day(said: tuple[str | None, ...], year: int, month: int) -> date:
         made = date(int(own_year or year), int(own_month or month), int(day or 0))
     except ValueError as wrong:
         raise Refused(NO_HOLIDAYS, found=0, wanted=FEWEST) from wrong
-    weekday = re.search(rf"周([{_WEEK}])", aside or "")  # zh only
+    weekday = re.search(rf"(?:周|星期)([{_WEEK}])", aside or "")  # zh only
     if weekday and _WEEK.index(weekday[1]) != made.weekday():
         raise Refused(OTHER_YEAR, day=made.isoformat(), said=weekday[0], year=str(year))
     return made

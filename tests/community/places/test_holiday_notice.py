@@ -42,3 +42,22 @@ def test_copied_from_a_pdf_with_its_lines_and_spaces_it_says_the_same(width: int
     lines = [line[at : at + width] for line in signed.splitlines() for at in range(0, len(line), width)]
     copied = "\r\n".join(re.sub(r"\d+", r" \g<0> ", line) if spaced else line for line in lines)
     assert holiday_notice.read(copied, 2026) == holiday_notice.read(NOTICE, 2026)
+
+
+OF_2017 = """一、元旦：1月1日放假，1月2日（星期一）补休。
+二、春节：1月27日至2月2日放假调休，共7天。1月22日（星期日）、2月4日（星期六）上班。
+三、清明节：4月2日至4日放假调休，共3天。4月1日（星期六）上班。
+四、劳动节：5月1日放假，与周末连休。
+五、端午节：5月28日至30日放假调休，共3天。5月27日（星期六）上班。
+六、中秋节、国庆节：10月1日至8日放假调休，共8天。9月30日（星期六）上班。"""
+
+
+@pytest.mark.parametrize("text", [OF_2017, OF_2017.replace("放假，1月2日", "放假。1月2日")])
+def test_the_day_off_for_a_feast_on_a_weekend_is_a_holiday(text: str) -> None:
+    days = holiday_notice.read(text, 2017)
+    assert {day.on: day.working for day in days} == {row.date: row.working for row in rows([2017])}
+
+
+def test_another_years_notice_is_known_by_either_word_for_the_week() -> None:
+    with pytest.raises(Refused, match="other_year"):
+        holiday_notice.read(OF_2017, 2027)
