@@ -43,7 +43,7 @@ NOT_JSON = _refusal("not_json", N_("文件不是 GeoJSON：读不出来，或者
 NOT_COLLECTION = _refusal("not_collection", N_("文件最外层要是 FeatureCollection，里面是 features 列表。"))
 OTHER_SYSTEM = _refusal(
     "other_system",
-    N_("文件写明了别的坐标系（crs）。地图只收 WGS-84 经纬度。"),
+    N_("文件写明了别的坐标系（crs）。地图只收 WGS-84 或 CGCS2000 经纬度。"),
     N_("请在制图软件里导出为 WGS-84（EPSG:4326），再上传一次。"),
 )
 KML = _refusal(
@@ -189,10 +189,13 @@ def codes_in(data: bytes) -> set[str]:
 
 
 def _is_wgs84(crs: Any) -> bool:
-    """Whether a file names no system, or WGS-84 with the longitude first, as QGIS writes it."""
+    """Whether a file names no system, or WGS-84 with the longitude first, as QGIS writes it.
+
+    Or CGCS2000 (EPSG:4490), in which planning offices survey: the two are at most about a metre apart.
+    """
     about = crs.get("properties") if isinstance(crs, dict) else None
     name = about.get("name") if isinstance(about, dict) else None
-    return crs is None or (isinstance(name, str) and re.search(r"(CRS:?84|EPSG:+4326)$", name) is not None)
+    return crs is None or (isinstance(name, str) and bool(re.search(r"(CRS:?84|EPSG:+(4326|4490))$", name)))
 
 
 def _json(data: bytes) -> Any:
@@ -237,16 +240,19 @@ class _Reading:
         else:
             require(kind == "Point", WRONG_SHAPE, n=n)
             name = about.get("name")
-            named = isinstance(name, str) and 0 < len(name.strip()) <= LONGEST_NAME and name.isprintable()
-            require(named, WRONG_NAME, n=n)
-            self.spots.append(Spot(name.strip(), self._positions(n, [inner])[0]))
+            name = " ".join(name.split()) if isinstance(name, str) else ""
+            require(0 < len(name) <= LONGEST_NAME and name.isprintable(), WRONG_NAME, n=n)
+            self.spots.append(Spot(name, self._positions(n, [inner])[0]))
 
     def _grid(self, n: int, code: Any, polygons: Any) -> None:
         require(isinstance(code, str) and code.strip(), NO_CODE, n=n)
         code = next((known for known in self.codes if known.casefold() == code.strip().casefold()), code)
         require(code in self.codes, UNKNOWN_GRID, n=n, grid=code[:40])
         require(code not in self.grids, TWICE, grid=code)
-        made = tuple(tuple(self._ring(n, ring) for ring in _list(n, p)) for p in _list(n, polygons))
+        drawn = [[self._ring(n, ring) for ring in _list(n, p)] for p in _list(n, polygons)]
+        # joining plots leaves slivers, as holes and as parts, that have no area once they are rounded
+        made = tuple(tuple(filter(doubled_area, rings)) for rings in drawn if doubled_area(rings[0]))
+        require(made, FLAT_RING, n=n)
         self.grids[code] = Grid(code, made)
 
     def _ring(self, n: int, ring: Any) -> Ring:
@@ -254,7 +260,6 @@ class _Reading:
         if points[0] != points[-1]:
             points += points[:1]  # some programs leave out the last point, which is the first
         require(len(points) > 3, OPEN_RING, n=n)
-        require(doubled_area(points), FLAT_RING, n=n)
         return points
 
     def _positions(self, n: int, listed: Any) -> tuple[Position, ...]:

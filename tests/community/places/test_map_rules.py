@@ -177,3 +177,26 @@ CRS84 = {"type": "name", "properties": {"name": "urn:ogc:def:crs:OGC:1.3:CRS84"}
 def test_what_mapping_programs_write_is_the_same_map(data: bytes) -> None:
     codes = {"FT-LH-G1"}
     assert map_rules.read(data, codes) == map_rules.read(file(grid(SQUARE)), codes)
+
+
+def test_the_national_survey_s_longitudes_and_latitudes_are_taken_and_its_metres_are_not() -> None:
+    def surveyed(number: int) -> bytes:
+        return file(
+            grid(SQUARE), crs={"type": "name", "properties": {"name": f"urn:ogc:def:crs:EPSG::{number}"}}
+        )
+
+    assert map_rules.read(surveyed(4490), CODES) == map_rules.read(file(grid(SQUARE)), CODES)
+    for other in (4547, 4214, 4610):  # its projection for Shenzhen; Beijing 1954, Xi'an 1980
+        with pytest.raises(Refused, match="map_other_system"):
+            map_rules.read(surveyed(other), CODES)
+
+
+def test_slivers_that_joining_plots_leaves_are_passed_over() -> None:
+    sliver = [[114.002, 22.002], [114.003, 22.00200004], [114.003, 22.002], [114.002, 22.002]]
+    joined = feature("MultiPolygon", [[SQUARE, sliver, HOLE], [moved(sliver, 0.02)]], grid="FT-LH-G1")
+    assert map_rules.read(file(joined), CODES) == map_rules.read(file(grid(SQUARE, HOLE)), CODES)
+
+
+def test_a_wide_space_in_a_name_is_a_space() -> None:
+    made = map_rules.read(file(grid(SQUARE), feature("Point", SQUARE[0], name="东\u3000门")), CODES)
+    assert [spot.name for spot in made.spots] == ["东 门"]
