@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import NamedTuple
 
-from micro_projects.community.places.map_rules import Extent, Map, Position, Ring, doubled_area
+from micro_projects.community.places.map_rules import Extent, Map, Polygon, Position, doubled_area
 
 SIDE = 1000
 EDGE = 30
@@ -111,7 +111,7 @@ def draw(map_: Map) -> Drawing:
         Area(
             g.code,
             "".join(f"{_path(r)}Z" for r in rings[g.code]),
-            *_name_at([to.place(*p) for p in _main(g.polygons)]),
+            *_name_at([[to.place(*p) for p in ring] for ring in _main(g.polygons)]),
         )
         for g in map_.grids
     )
@@ -136,20 +136,21 @@ def _path(points: Sequence[Spot]) -> str:
     return "M" + " ".join(f"{x} {y}" for x, y in points)
 
 
-def _main(polygons: Sequence[Sequence[Ring]]) -> Ring:
-    return max((polygon[0] for polygon in polygons), key=doubled_area)
+def _main(polygons: Sequence[Polygon]) -> Polygon:
+    return max(polygons, key=lambda polygon: doubled_area(polygon[0]))
 
 
-def _name_at(ring: Sequence[Spot]) -> Spot:
-    """The middle of the longest stretch inside, half-way up: inside whatever the shape is."""
-    heights = [y for _x, y in ring]
+def _name_at(rings: Sequence[Sequence[Spot]]) -> Spot:
+    """The middle of the longest stretch inside, half-way up: inside whatever the shape is, and in no hole."""
+    heights = [y for _x, y in rings[0]]
     y = (min(heights) + max(heights)) / 2 + 0.5
+    edges = (edge for ring in rings for edge in pairwise(ring))
     crossed = sorted(
-        ax + (bx - ax) * (y - ay) / (by - ay) for (ax, ay), (bx, by) in pairwise(ring) if (ay > y) != (by > y)
+        ax + (bx - ax) * (y - ay) / (by - ay) for (ax, ay), (bx, by) in edges if (ay > y) != (by > y)
     )
     stretches = list(zip(crossed[::2], crossed[1::2], strict=False))
     if not stretches:
-        return ring[0]
+        return rings[0][0]
     left, right = max(stretches, key=lambda s: s[1] - s[0])
     return round((left + right) / 2), round(y)
 

@@ -200,3 +200,12 @@ def test_slivers_that_joining_plots_leaves_are_passed_over() -> None:
 def test_a_wide_space_in_a_name_is_a_space() -> None:
     made = map_rules.read(file(grid(SQUARE), feature("Point", SQUARE[0], name="东\u3000门")), CODES)
     assert [spot.name for spot in made.spots] == ["东 门"]
+
+
+def test_the_name_of_a_grid_around_another_stands_in_its_own() -> None:
+    made = map_rules.read(file(grid(SQUARE, HOLE), grid(HOLE, code="FT-LH-G2")), CODES)
+    drawing = map_drawing.draw(made)
+    assert [made.grid_at(*drawing.to.position(one.x, one.y)) for one in drawing.areas] == [
+        "FT-LH-G1",
+        "FT-LH-G2",
+    ]
