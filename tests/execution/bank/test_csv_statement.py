@@ -296,3 +296,71 @@ def test_below_zero_however_it_is_written(below: str) -> None:
 def test_two_signs_or_half_a_bracket_are_no_amount(typed: str) -> None:
     (fault,) = csv_statement.read(PLAIN.replace("500.00,9", f"{typed},9").encode(), TODAY).faults
     assert (fault.line, fault.why, fault.facts) == (3, csv_statement.BAD_SUM, {"typed": typed})
+
+
+@pytest.mark.parametrize(
+    ("change", "to"),
+    [
+        ("A2\n", "A2\n总收入笔数,总收入金额,总支出笔数,总支出金额\n1,500.00,1,4000.00\n"),
+        ("A2\n", "A2\n借方交易笔数:,1,借方交易金额:,4000.00\n"),
+        ("A2\n", "A2\n借方发生总额,4000.00\n温馨提示：请及时核对\n"),
+        ("A2\n", "A2\n2026-03-31,,,96500.00,,,期末余额,,\n"),
+        ("流水号\n", "流水号\n2026-03-01,,,100000.00,,,承前余额,,\n"),
+    ],
+)
+def test_sums_and_carried_balances_are_no_lines(change: str, to: str) -> None:
+    read = only(PLAIN.replace(change, to))
+    assert [line.amount for line in read.lines] == [Money.yuan(-4_000), Money.yuan(500)]
+
+
+def test_a_line_without_a_day_below_the_sums_is_still_named() -> None:
+    assert faults(PLAIN + "总笔数,2\n,25.00,,96475.00,,,手续费,,A3\n") == {5: csv_statement.BAD_DAY}
+
+
+@pytest.mark.parametrize("both", ["收(付)方", "收（付）方"])
+def test_payee_or_payer_in_one_column_beside_the_own_account(both: str) -> None:
+    headings = f"账号,交易日,交易类型,借方金额,贷方金额,余额,{both}名称,{both}账号"
+    read = only(f"{headings}\n{ACCOUNT},2026-03-10,对公转账,4000,,96000,青禾,755900000000011111")
+    assert (read.account, read.lines[0].name, read.lines[0].number) == (ACCOUNT, "青禾", "755900000000011111")
+
+
+@pytest.mark.parametrize(
+    "above",
+    [
+        f"查询账号[ Inquirer account number ],{ACCOUNT}\t",
+        f"账号:{ACCOUNT[:2]}-{ACCOUNT[2:]},户名:莲花社区",
+        f"账号：{ACCOUNT},2026年3月",
+        "账号,4400 0000 0000 0000 0009\n20260301-20260331",
+    ],
+)
+def test_the_account_named_above_the_headings(above: str) -> None:
+    assert only(f"{above}\n{PLAIN}").account == ACCOUNT
+
+
+def test_an_accounts_number_is_no_day_of_a_quiet_month() -> None:
+    text = f"账号：4000020120315001234\n{PLAIN.splitlines()[0]}"
+    quiet = only(text, opening=Money.yuan(5), closing=Money.yuan(5))
+    assert (quiet.since, quiet.until) == (date(2026, 3, 31), date(2026, 3, 31))
+
+
+@pytest.mark.parametrize(
+    ("lines", "yuan"),
+    [
+        ("收费,-25,975", [-25]),
+        ("转账,-25,975 付息,5,980", [-25, 5]),
+        ("往账,-25,975 往账,25,1000 来账,5,1005", [-25, 25, 5]),
+        ("借,-25,975 贷,5,980", [-25, 5]),
+        ("借,25,975 借,-25,1000 贷,5,1005 贷,-5,1000", [-25, 25, 5, -5]),
+        ("转出,25,975 转入,5,980", [-25, 5]),
+        ("支出（转账）,25,975 收入（利息）,5,980", [-25, 5]),
+    ],
+)
+def test_a_sign_beside_a_mark_or_a_kind_of_business(lines: str, yuan: list[int]) -> None:
+    rows = [f"2026-03-0{day},{line}" for day, line in enumerate(lines.split(), 1)]
+    read = only("\n".join(["交易日期,交易类型,交易金额,余额", *rows]))
+    assert [line.amount for line in read.lines] == [Money.yuan(one) for one in yuan]
+    assert read.opening == Money.yuan(1_000)
+
+
+def test_a_kind_of_business_without_a_sign_says_no_way() -> None:
+    assert faults("交易日期,交易类型,交易金额,余额\n2026-03-05,转账,25,975") == {2: csv_statement.NO_WAY}

@@ -60,6 +60,7 @@ TEXTS = _WORDS.split()
 SAMPLE = "交易日期,借方金额,贷方金额,余额,对方户名,对方账号,摘要,流水号\r\n"  # zh only
 """An empty statement, for whoever copies it from paper."""
 _KNOWN = {*TEXTS, *(name for names in COLUMNS.values() for name in names)}
+_OR_PAYER = re.compile("(?<=收)[(（](付)[)）]")  # zh only
 HEADED_WITHIN = 40
 """Lines that may stand above the headings."""
 MOST = 50_000
@@ -84,7 +85,7 @@ class Found:
     """A statement's lines as texts, and where its columns are."""
 
     above: str
-    """What stands above the headings."""
+    """What stands above the headings, a tab between its cells."""
     rows: Sequence[tuple[int, list[str]]]
     """Each with something in it, by its number in the file."""
     places: Mapping[str, int]
@@ -141,7 +142,7 @@ def _on(sheet: Sheet, said: Mapping[str, str]) -> Found | None:
         said_units = zip_longest(map(str, heading), units, fillvalue="")
         wan = next((name for name, unit in said_units if "万元" in name + unit), "")
         require(not wan, TEN_THOUSANDS, heading=wan)
-        above = " ".join(as_text(cell) for row in sheet.rows[:at] for cell in row)
+        above = "\t".join(as_text(cell) for row in sheet.rows[:at] for cell in row)
         count = sum(1 for row in sheet.rows[at + 1 :] if any(row))
         require(count <= MOST, TOO_MANY_ROWS, rows=count, most=MOST)
         lengths = {len(row) for row in sheet.rows[at + 1 :] if any(row)}
@@ -184,7 +185,8 @@ def _places(heading: Sequence[str], said: Mapping[str, str]) -> tuple[dict[str, 
     """Where each column is, by its surest name, and all that hold words. What a person `said` is surer."""
     named = [plain(cell) for cell in heading]
     own = {said[name]: at for at, name in enumerate(named) if said.get(name)}
-    free = ["" if name in said else name for name in named]
+    whole = [plain(_OR_PAYER.sub(r"\1", cell)) for cell in heading]
+    free = ["" if name in said else called for name, called in zip(named, whole, strict=True)]
     places = {}
     for column, names in COLUMNS.items():
         at = own.get(column, next((free.index(name) for name in names if name in free), None))

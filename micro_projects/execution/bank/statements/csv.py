@@ -7,7 +7,7 @@ beside it; the newest line may stand first. Where the file gives balances, each 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from itertools import pairwise
@@ -57,8 +57,13 @@ ZERO_LINES = N_("没有读第 %(rows)s 行：金额是 0。")
 OTHER_OWN = N_("同一个文件里有两个账户，请分开下载。")
 BREAKS = N_("余额与上一笔对不上，这中间可能少了一行或改动过。")
 
-_FOOT = re.compile("合计|总计|小计|累计|本页|期初|期末|上期|承前|打印|制表|说明|共计|[Tt]otal")  # zh only
-_OWN = re.compile(r"(?:账号|帐号|卡号|账户)\s*[:：]?\s*([0-9*][0-9* ]{9,39})")  # zh only
+_FOOT = re.compile(
+    "[合总小累共]计|笔数|总额|本页|期初|期末|上期|承前|打印|制表|说明|提示|[Tt]otal"  # zh only
+)
+_CARRIED = re.compile("期初|期末|上期|承前")  # zh only
+_OWN = re.compile(
+    r"(?:账号|帐号|卡号|账户)\s*(?:\[[^\]]*\]\s*)?[:：]?\s*((?:[0-9]{2}-)?[0-9*][0-9* ]{9,39})"  # zh only
+)
 _DAY = re.compile(
     r"(\d{4})[-/.年](\d{1,2})[-/.月](\d{1,2})日?(?:[ T\-].*)?"  # zh only
     r"|(\d{4})(\d{2})(\d{2})(?:[ T]?\d{2}:?\d{2}.*)?"
@@ -67,7 +72,10 @@ _DAY_WITHIN = re.compile(r"(20\d{2})[-/.年]?(\d{1,2})[-/.月]?(\d{1,2})")  # zh
 _SCIENTIFIC = re.compile(r"\d(?:\.\d+)?E\+?\d+", re.IGNORECASE)
 _BELOW = re.compile(r"¥?-(\d[\d,.]*)|¥?\(¥?(\d[\d,.]*)\)|¥?(\d[\d,.]*)-")
 _SUMS = ("out", "in", "amount", "balance")
-_OUT, _IN = tuple("借支付出往D-"), tuple("贷收入进来C+")  # zh only
+_OUT, _IN = ("转出", *"借支付出往D-"), ("转入", "存入", *"贷收入进来C+")  # zh only
+_MARK = re.compile(
+    "([借贷][方记]?|[收支付]款?|[收转存]入|[支转付]出|支取|[出入进][账帐]?|[DC]R?|DEBIT|CREDIT|[+-])?"  # zh only
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +107,7 @@ def read(
 
 
 def _read(found: columns.Found, today: date, opening: Money | None, closing: Money | None) -> Read:
-    rows = _plain_out([row for row in _rows(found) if not _is_foot(row, found.day)])
+    rows = _plain_out(_by_mark([*_without_feet(_rows(found), found.day)]))
     lines, faults = [], [Fault(rows[0].line, NO_WAY)] if _says_no_way(rows) else []
     zero = [row.line for row in rows if _is_zero(row.cells)]
     for row in rows:
@@ -133,7 +141,7 @@ def _quiet(above: str, today: date, opening: Money | None, closing: Money | None
     """A month without a line: until the last day the file names, or else the last of the month before."""
     require(opening is not None and closing is not None, QUIET)
     assert opening is not None and closing is not None
-    days = [_as_date(match) for match in _DAY_WITHIN.finditer(normalize("NFKC", above))]
+    days = [_as_date(match) for match in _DAY_WITHIN.finditer(normalize("NFKC", _OWN.sub("", above)))]
     named = sorted(day for day in days if day and day <= today)
     until = named[-1] if named else today.replace(day=1) - timedelta(days=1)
     made = Statement((), opening, closing, named[0] if named else until, until, own)
@@ -181,11 +189,39 @@ def _signed(typed: str) -> str:
     return "-" + "".join(below.groups("")) if below else typed
 
 
+def _without_feet(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
+    """Some banks write how many lines there were, and their sums, in a row below these words."""
+    before = ""
+    for row in rows:
+        first = row.cells["first"]
+        counts = before.endswith("笔数") and re.fullmatch("[0-9]{1,5}", first)  # zh only
+        if not _is_foot(row, day) and not (counts and not _DAY.fullmatch(row.cells["on"])):
+            yield row
+        before = first
+
+
 def _is_foot(row: _Row, day: str) -> bool:
-    """A sum or a remark below the lines, or the headings of the next page: no day, and it says what it is."""
+    """A sum, a remark, the headings of the next page: it says what it is. With a day, only a balance carried over."""
     if _DAY.fullmatch(row.cells["on"]):
-        return False
+        moved = any(re.search("[0-9]", row.cells.get(column, "")) for column in ("out", "in", "amount"))
+        return not moved and _CARRIED.search(row.text) is not None
     return _FOOT.search(row.cells["first"]) is not None or plain(row.cells["on"]) == day
+
+
+def _by_mark(rows: list[_Row]) -> list[_Row]:
+    """One column of amounts as two, by the mark beside it. Beside signed ones a kind of business (收费) is no mark."""
+    if not rows or "way" not in rows[0].cells or {"out", "in"} <= rows[0].cells.keys():
+        return rows
+    ways = [row.cells["way"].upper() for row in rows]
+    if any(row.cells["amount"].startswith(("-", "+")) for row in rows) and not all(
+        map(_MARK.fullmatch, ways)
+    ):
+        return [replace(row, cells={k: v for k, v in row.cells.items() if k != "way"}) for row in rows]
+    sides = ["out" if way.startswith(_OUT) else "in" if way.startswith(_IN) else "" for way in ways]
+    return [
+        replace(row, cells=row.cells | {"out": "", "in": "", side: row.cells["amount"]}) if side else row
+        for row, side in zip(rows, sides, strict=True)
+    ]
 
 
 def _plain_out(rows: list[_Row]) -> list[_Row]:
@@ -269,12 +305,9 @@ def _amount(cells: Mapping[str, str]) -> Money:
     amount = _sum(cells["amount"])
     if not amount:
         raise _Wrong(NO_SUM)
-    if "way" not in cells:
-        return amount
-    way = cells["way"].strip().upper()[:1]
-    if way not in _OUT + _IN:
+    if "way" in cells:
         raise _Wrong(NO_WAY)
-    return Money(-abs(amount.fen) if way in _OUT else abs(amount.fen))
+    return amount
 
 
 def _sum(typed: str) -> Money:
