@@ -21,6 +21,7 @@ from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.subject import Subject
@@ -202,5 +203,6 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
 def release_rest(by: Actor, cycle: Cycle, now: datetime) -> None:
     """X1: what no proposal can claim any more returns after D3."""
     permit(by, "funds.release_rest", cycle.place_id, cycle.path)
+    require(queries.has_rest(cycle.id), WRONG_STATE)  # another round may have frozen since the clock looked
     amount = queries.balance(cycle.id, "reserved")
     post(by, "release", cycle.subject, [("reserved", "pool", amount)], say(REST, amount=amount), now)

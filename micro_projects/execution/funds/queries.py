@@ -219,6 +219,12 @@ def rests() -> Sequence[Rest]:
     return [Rest(row[0], row[1], row[2]) for row in db.session.execute(*_rests()) if row[2] is not None]
 
 
+def has_rest(cycle_id: int) -> bool:
+    """Whether it is one of `rests`."""
+    query, _ = _rests()
+    return db.session.execute(query.where(LedgerAccount.owner_id == cycle_id)).first() is not None
+
+
 @built_once
 def _rests() -> Select[int, int, datetime | None]:
     any_ = aliased(Posting)

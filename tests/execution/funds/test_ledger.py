@@ -12,15 +12,18 @@ from sqlalchemy.exc import DBAPIError
 from makers.projects import Works
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles.pack import Pack
-from micro_projects.execution.funds import actions, queries, rules
+from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.execution.funds import actions, jobs, queries, rules
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.statement.adding_up import add_up
 from micro_projects.execution.funds.statement.closing_queries import moved
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.due import Due
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
 from support.plain_sql import sql
 
 if TYPE_CHECKING:
@@ -79,9 +82,6 @@ def test_the_rest_waits_for_d3(works: Works) -> None:
 
 
 def test_the_rest_goes_back_once_d3_is_over_and_nobody_waits(works: Works) -> None:
-    from micro_projects.disclosure.notices import actions as notice_actions
-    from micro_projects.web.sentence import say
-
     frozen(works)
     with act() as now:
         cycle = works.cycle
@@ -252,3 +252,12 @@ def test_reconcile_names_what_is_wrong(works: Works) -> None:
     wrong = queries.reconcile()
     assert [(w.kind, w.balance - w.sum) for w in wrong] == [("pool", 1)]
     db.session.rollback()
+
+
+@pytest.mark.each_database
+def test_the_clock_takes_no_budget_that_was_reserved_since_it_looked(works: Works) -> None:
+    due = Due(f"{works.cycle_id}:0", works.now)
+    frozen(works)
+    with pytest.raises(Refused, match="wrong_state"), act() as now:
+        jobs.release_rest(due, now)
+    assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
