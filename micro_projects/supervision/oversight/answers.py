@@ -139,7 +139,7 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
 
 
 def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
-    """Supervisors let a limit pass (X8): as many are replaced as stand by; without any, those in office stay."""
+    """Supervisors let a limit pass (X8): as many are replaced as stand by, and all who must stand aside."""
     began = [wait.since for wait in projects.late(project_id, now) if wait.what == what]
     seat_actions.replace_silent(by, projects.by_id(project_id), max(began, default=now), now)
 

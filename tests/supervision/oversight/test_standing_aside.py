@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from execution.projects.test_whose_turn import tied
 
-from makers.oversight import Watched
+from makers.oversight import VOLUNTEERS, Watched
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry
@@ -88,3 +88,27 @@ def test_who_serves_and_came_to_live_with_the_author_raises_nothing(works: Watch
     with pytest.raises(Refused, match="interested"):
         works.found()
     Visits(works.app, works.clock).presses(first, f"/projects/{works.code}/oversight", "/leave")
+
+
+@pytest.mark.each_database
+def test_who_must_stand_aside_gives_way_though_nobody_stands_by(works: Watched) -> None:
+    works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
+    for login in works.seated() + works.standing_by():
+        tied(works, login)
+    works.delivered(1).pass_days(10)
+    assert {seat.left_for for seat in queries.seats(works.project.id)} == {"conflict"}
+    works.numbered(works.prepared())
+    assert len(works.seated()) == 2
+    assert "查验节点" in Visits(works.app, works.clock).sees(works.seated()[0], "/supervise")
+
+
+def test_they_are_not_called_silent_and_go_before_who_was(works: Watched) -> None:
+    works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
+    (first, second), (third, fourth) = works.seated(), works.standing_by()
+    tied(works, second)
+    tied(works, fourth)
+    works.delivered(1).pass_days(10)
+    assert works.seated() == [first, third]
+    assert {seat.left_for for seat in queries.seats(works.project.id) if seat.state == "ended"} == {
+        "conflict"
+    }

@@ -16,6 +16,7 @@ from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.execution.project.asked_queries import standing_aside
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import NOT_RUNNING
@@ -138,7 +139,9 @@ def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, 
 
 
 def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) -> None:
-    """Who was in office `since` the wait began gives way, as far as somebody can take over."""
+    """Who must stand aside gives way; then who was in office `since` the wait began, if somebody can take over."""
+    if aside := sorted(queries.serving(project.id) & standing_aside(project.id)):
+        replace(by, project.id, aside, "conflict", now)
     seats = queries.seats(project.id)
     ready = {seat.person_id for seat in seats if seat.state == "reserve"} - _kept_out(project, now)
     if ready:
