@@ -14,6 +14,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.execution.project.models import Evidence, EvidenceFile, Milestone, MilestoneCheck, Project
 from micro_projects.extensions import db
+from micro_projects.statements import another
 
 
 class Attached(NamedTuple):
@@ -85,8 +86,15 @@ def shown(milestone_id: int) -> Sequence[Shown]:
 
 
 def handed_in(milestone_id: int) -> int:
-    """How often the contractor has handed it in: a look is at the newest."""
-    return db.session.scalar(select(func.count()).where(Evidence.milestone_id == milestone_id)) or 0
+    """How often one of its number was handed in, under any contract of the project: a look is at the newest."""
+    this = another(Milestone, "this")
+    query = (
+        select(func.count())
+        .select_from(this)
+        .join(Milestone, (Milestone.project_id == this.project_id) & (Milestone.number == this.number))
+        .join(Evidence, Evidence.milestone_id == Milestone.id)
+    )
+    return db.session.scalar(query.where(this.id == milestone_id)) or 0
 
 
 def fingerprints(milestone_id: int) -> dict[str, list[str]]:

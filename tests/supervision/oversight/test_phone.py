@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from concurrent.futures import ThreadPoolExecutor
 from io import BytesIO
 
@@ -10,7 +11,10 @@ from execution.projects.test_whose_turn import tied
 
 from makers.oversight import Watched
 from makers.pictures import picture
+from makers.project_pages import ProjectPages
 from micro_projects.community.files import storage
+from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import MilestoneCheck
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
@@ -238,3 +242,32 @@ def test_who_is_tied_to_the_firm_is_not_sent_to_inspect(watched: Watched, client
     tied(watched, first)
     assert "查验节点" not in text(signed_in(client, first).get("/supervise"))
     assert "查验节点" in text(signed_in(client, second).get("/supervise"))
+
+
+def inspection(works: Watched) -> dict:
+    photo = {"photo": (BytesIO(picture()), "photo.jpg"), "alt": "装好的座椅"}
+    return {"key": KEY, "written_at": int(works.now.timestamp()), "passed": "yes", "text": "看过了", **photo}
+
+
+@pytest.mark.each_database
+def test_an_inspection_sent_again_leads_to_no_milestone_of_the_next_firm(watched: Watched, client) -> None:
+    watched.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
+    address, login = f"/supervise/{watched.code}/milestones/1", watched.seated()[0]
+    assert send(signed_in(client, login), address, inspection(watched)).status_code == 200
+    ProjectPages(watched.replaced()).next_firm("contractor2", 5_000)
+    again = send(signed_in(client, login), address, inspection(watched))
+    assert again.json == {"url": f"/projects/{watched.code}"}
+
+
+@pytest.mark.each_database
+def test_what_was_seen_of_one_firms_work_does_not_pass_the_next_firms(watched: Watched, client) -> None:
+    watched.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
+    address, login = f"/supervise/{watched.code}/milestones/1", watched.seated()[0]
+    shown = re.findall(r'name="page-shown" value="(\w+)"', text(signed_in(client, login).get(address)))[0]
+    ProjectPages(watched.replaced()).next_firm("contractor2", 5_000)
+    with act() as now:
+        theirs = projects.milestone(watched.project.id, 1)
+        milestone_actions.deliver(watched.as_("contractor2"), watched.project, theirs, "已完成", now)
+    late = send(signed_in(client, login), address, {**inspection(watched), "page-shown": shown})
+    assert late.status_code == 409
+    assert db.session.scalars(db.select(MilestoneCheck)).all() == []

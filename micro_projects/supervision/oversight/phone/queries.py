@@ -10,7 +10,7 @@ from sqlalchemy import Select, and_, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.asked_queries import has_interest
-from micro_projects.execution.project.models import Milestone, MilestoneCheck, Project, Wait
+from micro_projects.execution.project.models import Contract, Milestone, MilestoneCheck, Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.statements import built_once
@@ -29,18 +29,21 @@ from micro_projects.web import acting
 def address_of(key: str, person_id: int) -> str:
     """Where to see what came under a key of this person's phone; empty when nothing did."""
     query = (
-        select(Inspection.code, SubjectRow.code, Milestone.number, PhoneEntry.turn_id)
+        select(Inspection.code, SubjectRow.code, Milestone.number, PhoneEntry.turn_id, Contract.ended_at)
         .select_from(PhoneEntry)
         .outerjoin(Inspection, Inspection.id == PhoneEntry.inspection_id)
         .outerjoin(MilestoneCheck, MilestoneCheck.id == PhoneEntry.check_id)
         .outerjoin(Milestone, Milestone.id == MilestoneCheck.milestone_id)
+        .outerjoin(Contract, Contract.id == Milestone.contract_id)
         .outerjoin(SubjectRow, SubjectRow.id == Milestone.project_id)
         .where(PhoneEntry.key == key, PhoneEntry.person_id == person_id)
     )
     row = db.session.execute(query).one_or_none()
     if row is None:
         return ""
-    visit, project, number, turn = row
+    visit, project, number, turn, ended = row
+    if ended is not None:  # its number is the next firm's by now
+        return f"/projects/{project}"
     if turn is not None:
         return str(calls("turn_address", "matter", turn))
     return f"/inspections/{visit}" if visit else f"/projects/{project}/milestones/{number}"
