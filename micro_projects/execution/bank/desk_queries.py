@@ -103,7 +103,8 @@ def to_order(by: Actor) -> Sequence[ToPay]:
     """What waits for an order, by the account that pays it; without one by the place that can open it.
 
     That is the office, or the community where others of the office have accounts of their own.
-    A payment is due when its release was, which a hold puts off; frozen money waits for nobody.
+    A payment is due when its release was, which a hold puts off; frozen money waits for nobody,
+    and a limit that ran out meanwhile is none.
     """
     return [ToPay(*row) for row in db.session.execute(*_to_order(by))]
 
@@ -116,7 +117,8 @@ def _to_order(actor: Actor) -> Executable:
         Wait.what == "release_payment",
         Wait.ref_id == PaymentRequest.id,
     )
-    due = func.coalesce(limit.scalar_subquery(), PaymentRequest.due_at).label("due_at")
+    until = func.coalesce(limit.correlate(PaymentRequest).scalar_subquery(), PaymentRequest.due_at)
+    due = case((~freezes.was_in_force(until, SubjectRow.id, SubjectRow.cycle_id), until)).label("due_at")
     free = ~freezes.in_force(SubjectRow.id, SubjectRow.cycle_id)
     left = union_all(
         left_to_order().with_only_columns(*where, due).where(free).order_by(None),

@@ -204,3 +204,18 @@ def test_the_desk_asks_for_no_order_of_frozen_money(bank: Bank) -> None:
     assert desk_queries.to_order(bank.as_("finance")) == []
     thawed(bank, number)
     assert [one.size for one in desk_queries.to_order(bank.as_("finance"))] == [1]
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("before", "during", "kept"), [(0, 40, False), (0, 1, True), (40, 1, True)])
+def test_a_limit_that_ran_out_while_the_money_was_frozen_is_none(
+    bank: Bank, before: int, during: int, kept: bool
+) -> None:
+    (first,) = desk_queries.to_order(bank.paid_advance().as_("finance"))
+    bank.pass_days(before)
+    number = frozen(bank)
+    bank.pass_days(during)
+    thawed(bank, number)
+    (again,) = desk_queries.to_order(bank.as_("finance"))
+    assert first.due_at is not None
+    assert again.due_at == (first.due_at if kept else None)

@@ -51,6 +51,12 @@ def in_force(*owner_ids: Any) -> ColumnElement[bool]:
     return query.exists()
 
 
+def was_in_force(at: Any, *owner_ids: Any) -> ColumnElement[bool]:
+    """The condition that it was frozen at an instant, and thawed since."""
+    query = select(MoneyFreeze.id).where(MoneyFreeze.owner_id.in_(owner_ids), MoneyFreeze.state == "thawed")
+    return query.where(MoneyFreeze.confirmed_at < at, MoneyFreeze.state_since >= at).exists()
+
+
 def over(*owner_ids: int) -> Sequence[MoneyFreeze]:
     """What stops the money of any of these owners now."""
     return db.session.scalars(*_over(owner_ids)).all()
