@@ -14,6 +14,7 @@ from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
     BankStatement,
+    PaymentReceipt,
 )
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.refusals import NO_SUCH
@@ -45,12 +46,13 @@ def is_known(account_id: int, digest: bytes) -> int | None:
 
 
 def payees(payment_ids: Collection[int]) -> dict[int, int]:
-    """Who speaks now for the firm of each of these payments, but for those that came back or were reversed."""
+    """Who speaks now for the firm of each of these payments, unless it came back, was reversed or is confirmed."""
     back = exists().where(BankLine.returned_id == PaymentRequest.id)
+    got = exists().where(PaymentReceipt.payment_id == PaymentRequest.id)
     query = (
         select(PaymentRequest.id, Contractor.person_id)
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
-        .where(PaymentRequest.id.in_(payment_ids), PaymentRequest.state != "reversed", ~back)
+        .where(PaymentRequest.id.in_(payment_ids), PaymentRequest.state != "reversed", ~back, ~got)
     )
     return {row[0]: row[1] for row in db.session.execute(query)}
 
