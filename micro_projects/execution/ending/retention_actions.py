@@ -61,6 +61,9 @@ TIED = Refusal(
 OWN_FIRM = Refusal(
     "mending_own_firm", N_("代修要交给另一家单位，不能是原来的承接单位。"), N_("请选另一家。"), 422
 )
+OF_AUTHOR = Refusal(
+    "own_proposal", N_("这家单位的经办人是提案人或其同户家人，不能由它代修。"), N_("请选另一家。"), 403
+)
 OVER_RETENTION = Refusal(
     "over_retention",
     N_("质保金只剩%(left)s可以用，不够%(amount)s。"),
@@ -87,7 +90,7 @@ def order_mending(
     require(now >= mend_until, STILL_TIME, at=mend_until)
     contract = found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
     require(firm.id != contract.contractor_id, OWN_FIRM)
-    require(firm.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
+    require(firm.person_id not in asked_queries.proposers(project), OF_AUTHOR)
     require_not_suspended(firm, now)
     ties = tie_queries.with_overseers(project, firm, now)
     require(by.id not in {tie.person for tie in ties}, TIED)

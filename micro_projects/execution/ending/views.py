@@ -18,7 +18,7 @@ from micro_projects.execution.ending import (
 )
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.project import page_queries, parties, queries
+from micro_projects.execution.project import asked_queries, page_queries, parties, queries
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer
 from micro_projects.execution.project.forms import Confirm
@@ -243,7 +243,8 @@ def order_mending(code: str) -> Any:
     """Another firm mends what the contractor did not."""
     project, form = queries.project(code), settlement_forms.Mend()
     open_ = retention_queries.defects(project, pack_of(project).defect_days)
-    firms = retention_queries.other_firms(project.id)
+    apart = asked_queries.proposers(project)
+    firms = [firm for firm in retention_queries.other_firms(project.id) if firm.person_id not in apart]
     form.defect.choices = [SelectChoice(one.defect.id, one.defect.title) for one in open_ if one.mend_until]
     form.firm.choices = [SelectChoice(firm.id, firm.name) for firm in firms]
 

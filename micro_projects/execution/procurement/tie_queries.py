@@ -20,6 +20,7 @@ from micro_projects.execution.procurement.rules import Bidder, Overseer, Tie, ti
 from micro_projects.execution.project import parties, queries
 from micro_projects.execution.project.models import Contractor, FirmMark, PaymentRequest, Project
 from micro_projects.extensions import db
+from micro_projects.proposals.proposal.author_queries import select_authors
 from micro_projects.web.show import ZONE
 
 REMEMBERED = timedelta(days=365)
@@ -39,11 +40,12 @@ def bidders(firms: Sequence[Contractor], now: datetime) -> list[Bidder]:
 
 
 def overseers(project: Project, now: datetime) -> list[Overseer]:
-    """Officers, workers and finance there, the author, supervisors drawn, members in office; one may be several."""
+    """Officers, workers and finance there, the authors, supervisors drawn, members in office; one may be several."""
     today = now.astimezone(ZONE).date()
     offices = people.holders(project.path, now, ("officer", "worker", "finance"))
     roles = [(h.role, h.person_id) for h in offices]
-    roles.append(("author", project.author_id))
+    authors = {project.author_id, *db.session.scalars(select_authors(project.proposal_id))}
+    roles += [("author", person_id) for person_id in sorted(authors)]
     roles += [("supervisor", person_id) for person_id in sorted(parties.supervisors(project))]
     assert project.place_id is not None
     roles += [("council_member", m.person_id) for m in council.members(project.place_id, today)]

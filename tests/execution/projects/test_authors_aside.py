@@ -14,6 +14,7 @@ from makers.visits import Visits
 from makers.warranty import finished, firm, left_unmended
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.execution import desk_queries
 from micro_projects.execution.ending import retention_actions, retention_queries
@@ -21,7 +22,7 @@ from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions
+from micro_projects.execution.procurement import award_actions, tie_queries
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.letters import ALL_APART
 from micro_projects.extensions import db
@@ -144,5 +145,17 @@ def test_a_firm_they_speak_for_is_not_given_a_mending(works: Works, login: str) 
         speaker_actions.confirm(works.as_("finance"), theirs, change.id, now)
     (left,) = retention_queries.defects(works.project, 5)
     said = (left.defect.id, theirs, Money.yuan(100), "催了三次")
-    with pytest.raises(Refused, match="own_proposal"), act() as now:
+    with pytest.raises(Refused, match="own_proposal") as refused, act() as now:
         retention_actions.order_mending(works.as_("officer"), works.project, *said, now)
+    assert refused.value.refusal is retention_actions.OF_AUTHOR
+    form = Visits(works.app, works.clock).sees("officer", f"/projects/{works.code}/warranty/mend")
+    assert (theirs.name in form, firm(works, 3).name in form) == (False, True)
+
+
+def test_a_firm_is_compared_with_the_author_of_a_merged_part(works: Works) -> None:
+    merged_in(works.born(), COAUTHOR).registered(1)
+    with act() as now:
+        said = works.firm(1, owner=people.secret(works.as_(COAUTHOR).id, "name"))
+        firm_actions.register_contractor(works.as_("contractor1"), said, now)
+    ties = tie_queries.with_overseers(works.project, firm(works, 1), works.now)
+    assert (works.as_(COAUTHOR).id, "author", "name") in {(tie.person, tie.role, tie.why) for tie in ties}
