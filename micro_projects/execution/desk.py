@@ -57,7 +57,7 @@ def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """The items of `actor`'s roles in the places they hold them, soonest first; at most three statements."""
+    """The items of `actor`'s roles in the places they hold them, soonest first; three statements, more for mendings."""
     items = [
         DeskItem(
             TITLES[row.what],
@@ -65,7 +65,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             row.due_at,
             {"project": row.project, "title": row.title},
         )
-        for row in desk_queries.waiting_for(actor)
+        for row in desk_queries.waiting_for(actor, now=now)
         if row.what in TITLES
     ]
     if "contractor" in actor.roles:

@@ -27,7 +27,7 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.payments.queries import select_tied_to_payee
-from micro_projects.execution.procurement.tie_queries import barred_from
+from micro_projects.execution.procurement.tie_queries import mendings_barred
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import (
     BidderTie,
@@ -67,20 +67,17 @@ class Row(NamedTuple):
     project: str
 
 
-def waiting_for(actor: Actor, limit: int = MOST) -> Sequence[Row]:
+def waiting_for(actor: Actor, limit: int = MOST, now: datetime | None = None) -> Sequence[Row]:
     """What waits for a person: for their office in its places, for their firm, for them as drawn supervisor."""
     supervises = "supervisor" in actor.roles and calls.knows("supervised_by", "project")
     if not (supervises or actor.roles & {*OFFICES, "contractor"}):
         return []
     supervised = list(calls("supervised_by", "project", actor.id)) if supervises else []
     rows = db.session.execute(*_waiting_for(actor, supervised, limit)).all()
-    return [Row(*row) for *row, mending in rows if mending is None or not _tied_to_mender(actor, mending)]
-
-
-def _tied_to_mender(actor: Actor, request_id: int) -> bool:
-    """No table says so: a firm that mends is compared whenever it is to be paid."""
-    request = db.session.get_one(PaymentRequest, request_id)
-    return actor.id in barred_from(db.session.get_one(Project, request.project_id), request, acting.now())
+    # no table says who is tied to a firm that mends: it is compared whenever it is to be paid
+    mendings = [row[-1] for row in rows if row[-1] is not None]
+    barred = mendings_barred(actor.id, mendings, now or acting.now()) if mendings else set()
+    return [Row(*row) for *row, mending in rows if mending not in barred]
 
 
 @built_once

@@ -9,8 +9,9 @@ from collections import defaultdict
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
-from sqlalchemy import or_, select
+from sqlalchemy import exists, or_, select
 
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import alike
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.council.recusals.interest_models import Interest
@@ -83,3 +84,26 @@ def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set
         return tied_to_payee(request.id)
     firm = queries.contractor(request.invoice_issuer)
     return {tie.person for tie in with_overseers(project, firm, now) if tie.person is not None}
+
+
+def mendings_barred(person_id: int, request_ids: Sequence[int], now: datetime) -> set[int]:
+    """Of these requests for mendings, those that a worker or finance there is `barred_from`: three statements.
+
+    Only who stands in a council's register of interests is compared request by request.
+    """
+    declared = exists().where(Interest.place_id == SubjectRow.place_id, Interest.person_id == person_id)
+    query = (
+        select(PaymentRequest, Contractor, declared)
+        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .join(SubjectRow, SubjectRow.id == PaymentRequest.project_id)
+        .where(PaymentRequest.id.in_(request_ids))
+    )
+    rows = db.session.execute(query).all()
+    own = Overseer(person_id, "", alike.marks_of([person_id])[person_id])
+    tied = {tie.firm for tie in ties(bidders([row[1] for row in rows], now), [own])}
+    return {
+        request.id
+        for request, firm, in_register in rows
+        if firm.id in tied
+        or (in_register and person_id in barred_from(queries.by_id(request.project_id), request, now))
+    }

@@ -25,6 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from support.statements import counted
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -172,3 +173,21 @@ def test_its_invoice_is_not_older_than_the_order_to_mend(works: Works, pages: Pr
     early = visits.sends("worker1", path, 422, issued_on=str(works.today() - timedelta(days=1)), tax="3")
     assert "比交给这家单位代修的那一天" in early
     visits.sends("worker1", path, 303, issued_on=str(works.today()), tax="3")
+
+
+@pytest.mark.each_database
+def test_a_desk_asks_as_often_for_two_mendings_as_for_one(works: Works, pages: ProjectPages) -> None:
+    def asked(rows: int) -> int:
+        worker = works.as_("worker1")
+        db.session.expire_all()
+        with counted() as statements:
+            assert [row.what for row in desk_queries.waiting_for(worker)].count("verify_payment") == rows
+        return len(statements)
+
+    under_mending(pages)
+    asks(pages, 2, 100)
+    one = asked(1)
+    left_unmended(works, "resident11", "扶手生锈脱落")
+    given_to(pages, 3, 100)
+    asks(pages, 3, 100)
+    assert asked(2) == one == 4
