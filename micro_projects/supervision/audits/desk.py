@@ -44,17 +44,20 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         elif asked:
             items.append(DeskItem(HEARD, "audits.audit", where, audit.hear_until, facts))
     if audits_in:
-        for code, number in db.session.execute(*_to_look_again(audits_in, now.astimezone(ZONE).date())):
+        handled = tuple(sorted({one.path for one in actor.bound_by if one.role in rules.HANDLES}))
+        today = now.astimezone(ZONE).date()
+        for code, number in db.session.execute(*_to_look_again(audits_in, today, handled=handled)):
             items.append(DeskItem(AGAIN, "audits.audit", {"code": code}, None, {"code": code, "n": number}))
     return items
 
 
 @built_once
-def _to_look_again(below: Sequence[str], today: date) -> Select[str, int]:
+def _to_look_again(below: Sequence[str], today: date, *, handled: tuple[str, ...]) -> Select[str, int]:
     return (
         select(SubjectRow.code, func.count())
         .join(FollowUp, FollowUp.audit_id == SubjectRow.id)
         .where(FollowUp.due_on <= today, FollowUp.done_at.is_(None), in_or_below(SubjectRow.path, below))
+        .where(~overlapping(SubjectRow.path, handled))
         .group_by(SubjectRow.code)
         .order_by(SubjectRow.code)
         .limit(MOST)

@@ -9,6 +9,7 @@ from supervision.audits.test_audit import opened, part
 
 from makers.oversight import Watched
 from makers.visits import Visits
+from micro_projects.community.people.actions import hold
 from micro_projects.execution.procurement import actions as procurement
 from micro_projects.supervision.audits import queries
 from micro_projects.supervision.oversight.findings import actions as findings
@@ -118,3 +119,19 @@ def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
     again = visits.presses("auditor", stale, look, 409, outcome="relapsed", text="又不见了")
     assert "已经做过了" in again.text
     assert again.form(other).values["text"].strip() == ""
+
+
+@pytest.mark.each_database
+def test_who_came_to_handle_the_place_is_not_asked_to_look_again(works: Watched) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+    who = works.as_("auditor")
+    with act() as now:
+        one = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
+        findings.answer(works.as_("worker1"), one, "已补", now)
+        findings.close(who, one, "", now)
+    visits.presses("auditor", at, f"/follow-ups/{one.code}", due=day(works, 1))
+    visits.days(1)
+    assert "该做后续检查" in visits.sees("auditor", "/desk")
+    with act() as now:
+        hold(works.as_("admin"), works.founded.community, who.id, "worker", works.today(), None, now)
+    assert "该做后续检查" not in visits.sees("auditor", "/desk")
