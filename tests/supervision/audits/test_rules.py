@@ -122,6 +122,10 @@ def test_paper_out_of_proportion() -> None:
     assert flag_rules.paper({"R1": {"web": 61, "paper": 39}}) == []
 
 
+def test_a_vote_by_code_is_neither_paper_nor_booth() -> None:
+    assert flag_rules.paper({"R1": {"web": 50, "letter_code": 45, "paper": 5}}) == []
+
+
 def test_acceptance_and_residents_apart() -> None:
     (row,) = flag_rules.apart([project(1, answers=10, yes=5), project(2, answers=10, yes=6)])
     assert (row.url, row.percent) == ("/projects/FT-LH-2026-001", "50.0")

@@ -233,7 +233,7 @@ def apart(projects: Iterable[Project]) -> list[Apart]:
 def paper(rounds: Mapping[str, Mapping[str, int]]) -> list[Paper]:
     """Rounds (code → channel → votes) with `PAPER_TIMES` the others' share of paper; one alone: `PAPER` percent."""
     counted = {
-        code: (sum(by.values()), sum(n for c, n in by.items() if c != "web")) for code, by in rounds.items()
+        code: (sum(by.values()), by.get("paper", 0) + by.get("booth", 0)) for code, by in rounds.items()
     }
     all_votes, all_paper = sum(v for v, _ in counted.values()), sum(p for _, p in counted.values())
     found = []
