@@ -66,7 +66,7 @@ def begun(path: str) -> list[Begun]:
     return [Begun(*row) for row in db.session.execute(query.order_by(Place.code))]
 
 
-def without_what_is_there(plan: Plan) -> tuple[Plan, int]:
+def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
     """The plan without the offices and seats that the same people hold in that term already; how many those are.
 
     A row lengthens no term, and without a first day renews none that has ended: it is left out, and named.
@@ -92,7 +92,9 @@ def without_what_is_there(plan: Plan) -> tuple[Plan, int]:
                 days = {"last_on": (until - timedelta(days=1)).isoformat(), "from_on": until.isoformat()}
                 named.append(Remark("", 0, reading.LONGER, facts | days))
             return False
-        if one.dated and all(term.from_on != one.from_on for term in held):
+        # the founding begins an administrator's term early: one that lies ahead may be the one that was ended
+        begun_early = role == "admin" and one.from_on > today and one.from_on != until
+        if one.dated and not begun_early and all(term.from_on != one.from_on for term in held):
             return True
         named.append(Remark("", 0, reading.ENDED, facts))
         return False
@@ -121,4 +123,4 @@ def planned(
         for one in plan.contacts
         if one.address not in ("", there[one.key].address) or one.phone not in ("", there[one.key].phone)
     ]
-    return without_what_is_there(replace(plan, contacts=other))
+    return without_what_is_there(replace(plan, contacts=other), today)

@@ -56,7 +56,7 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
     tree = Tree(known)
     tree.add(top)
     tree.read(rows.places, top)
-    reader = _Reader(tree, top, today, words.term(term) if term else None)
+    reader = _Reader(tree, top, today, words.term(term) if term else None, founding=not known)
     reader.numbers = _numbers([*rows.staff, *rows.members])
     for row in rows.staff:
         reader.office(row)
@@ -101,8 +101,8 @@ def _numbers(people: Sequence[Line]) -> dict[tuple[str, str], str]:
 class _Reader:
     """Rows of people, one after the other."""
 
-    def __init__(self, tree: Tree, top: Key, today: date, term: words.Term | None) -> None:
-        self.tree, self.top, self.today, self.term = tree, top, today, term
+    def __init__(self, tree: Tree, top: Key, today: date, term: words.Term | None, *, founding: bool) -> None:
+        self.tree, self.top, self.today, self.term, self.founding = tree, top, today, term, founding
         self.offices: list[Office] = []
         self.members: list[Member] = []
         self.faults: list[Remark] = []
@@ -163,7 +163,7 @@ class _Reader:
         if place is None or role is None or term is None:
             return
         dated = not words.is_open(_first(row))
-        if role == "admin" and term.from_on > self.today:
+        if self.founding and role == "admin" and place == self.top and term.from_on > self.today:
             self._from_today.append(Remark(row.sheet, row.line, FROM_TODAY, {"name": who.name}))
             term, dated = term._replace(from_on=self.today), False
         at = self._seen.setdefault((who.same, role, place), row.line)

@@ -17,12 +17,12 @@ from support.first_day import workbook
 pytestmark = pytest.mark.founded
 
 
-def bring(visits: Visits, term: str) -> str:
-    """A workbook with one finance officer, confirmed where that is offered; what its preview said."""
+def bring(visits: Visits, term: str, role: str = "财务", place: str = "福田坊街道") -> str:
+    """A workbook with one person in office, confirmed where that is offered; what its preview said."""
     book, file = Workbook(), BytesIO()
     book.active.title = "工作人员"
     book.active.append(["姓名", "证件号码", "手机", "职务", "所在单位", "任期"])
-    book.active.append([counter.NAME, counter.NUMBER, counter.PHONE, "财务", "福田坊街道", term])
+    book.active.append([counter.NAME, counter.NUMBER, counter.PHONE, role, place, term])
     book.save(file)
     page = visits.sends("admin", "/people/add", 200, file=(BytesIO(file.getvalue()), "a.xlsx"))
     if "/people/add/confirm" in page:
@@ -79,3 +79,18 @@ def test_a_community_has_the_address_that_a_later_workbook_gives_it(inside, cloc
     home = visits.sees("", "/c/FT-LH")
     assert ("新洲路 99 号" in home, phone in home) == (taken, True)
     assert "没有需要添加的" in looked_at()
+
+
+def test_an_administrator_who_comes_later_begins_on_their_day_and_can_be_renewed(inside, clock, founded):
+    visits = Visits(inside, clock)
+    assert "没有人能进来" not in bring(visits, "2027.1.1-2027.12.31", "管理员", "青禾区")
+    person = people.person_with("national_id", counter.NUMBER)
+    assert people.actor(person, clock.now()).roles == set()
+    assert "/people/add/confirm" in bring(visits, "2028.1.1-2029.12.31", "管理员", "青禾区")
+
+
+def test_an_administrator_who_began_early_and_left_is_not_appointed_again(inside, clock, founded):
+    visits = Visits(inside, clock)
+    bring(visits, "2026.3.2-2026.3.5", "管理员", "青禾区")
+    visits.days(10)
+    assert "任期已经结束" in bring(visits, "2027.1.1-2029.12.31", "管理员", "青禾区")
