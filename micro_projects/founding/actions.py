@@ -23,16 +23,14 @@ from micro_projects.community.places.models import Place
 from micro_projects.community.places.naming import Key
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import member_actions
-from micro_projects.deliberation.council.seats import queries as seat_queries
-from micro_projects.deliberation.council.seats.rules import BY_ELECTION_ONLY, SEAT_TAKEN
 from micro_projects.disclosure.log import standing
 from micro_projects.disclosure.log.disclosing import begin_log, many
 from micro_projects.extensions import db
 from micro_projects.founding import queries, rules
 from micro_projects.founding.plan import Human, Member, NewPlace, Office, Plan
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.refusal import found as there
-from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 from micro_projects.web.acting import act
 from micro_projects.web.acting import now as time_now
@@ -93,27 +91,9 @@ def add_in_turns(plan: Plan, write: Callable[[Plan, datetime], None]) -> None:
     there(queries.district(), rules.NOT_FOUNDED)
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
     require(plan.changes, rules.NOTHING_NEW)
-    _require_free(plan)
     for part in plan.in_turns():
         with act() as now:
             write(part, now)
-
-
-def _require_free(plan: Plan) -> None:
-    """The seats that are there already can be taken in these terms."""
-    where = places.by_names()
-    seats = queries.seats({where[one.community].id for one in plan.members if one.community in where})
-    for one in plan.members:
-        place = where.get(one.community)
-        seat = seats.get((place.id, one.number)) if place else None
-        if seat is not None:
-            _require_regular(seat.id)
-            require(not seat_queries.sits(seat.id, one.from_on, one.until_on), SEAT_TAKEN)
-
-
-def _require_regular(seat_id: int) -> None:
-    vacancy = seat_queries.open_vacancy(seat_id)
-    require(vacancy is None or not vacancy.early, BY_ELECTION_ONLY)
 
 
 def add(by: Actor, plan: Plan, now: datetime) -> None:
@@ -223,8 +203,8 @@ def _seat(by: Actor, new: Sequence[Member], where: dict[Key, Place], known: _Peo
         seat = there.get((place.id, one.number))
         if seat is None:
             seat = seat_actions.make_seat(by, place, one.number, one.kind, one.name, grid, one.from_on, now)
-        else:
-            _require_regular(seat.id)
+        elif refusal := queries.why_not_seated(seat, one):
+            raise Refused(refusal)
         member_actions.seat_member(
             by, place, known.id_of(one.who), seat, one.chosen, one.from_on, one.until_on, now
         )

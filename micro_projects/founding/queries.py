@@ -18,10 +18,13 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.naming import Key
 from micro_projects.cycles.models import Cycle
+from micro_projects.deliberation.council.seats import queries as seat_queries
+from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat
 from micro_projects.extensions import db
 from micro_projects.founding import reading, rules, sheets
 from micro_projects.founding.plan import Member, Office, Plan, Remark
+from micro_projects.kernel.refusal import Refusal
 from micro_projects.tables import Workbook
 from micro_projects.web.show import ZONE
 
@@ -45,6 +48,31 @@ def seats(place_ids: Collection[int]) -> dict[tuple[int, int], CouncilSeat]:
     """The seats that these communities' councils have, by community and number."""
     query = select(CouncilSeat).where(CouncilSeat.place_id.in_(place_ids))
     return {(seat.place_id, seat.number): seat for seat in db.session.scalars(query)}
+
+
+def why_not_seated(seat: CouncilSeat, member: Member) -> Refusal | None:
+    """What keeps a workbook from giving a seat that is there to somebody for their term."""
+    vacancy = seat_queries.open_vacancy(seat.id)
+    if vacancy is not None and vacancy.early:
+        return seat_rules.BY_ELECTION_ONLY
+    if vacancy is not None and seat_queries.running(vacancy.id) is not None:
+        return seat_rules.BY_ELECTION_RUNS
+    return seat_rules.SEAT_TAKEN if seat_queries.sits(seat.id, member.from_on, member.until_on) else None
+
+
+def _with_seats(plan: Plan, where: Mapping[Key, Place]) -> Plan:
+    """The plan with what is to be said of the seats that are there."""
+    members = [one for one in plan.members if one.community in where]
+    there = seats({where[one.community].id for one in members})
+    faults = []
+    for one in members:
+        seat = there.get((where[one.community].id, one.number))
+        if seat is None:
+            continue
+        facts = {"place": one.community[-1], "number": one.number, "name": one.who.name}
+        if refusal := why_not_seated(seat, one):
+            faults.append(Remark("", 0, reading.NOT_FREE, facts | {"why": refusal.why, "next": refusal.next}))
+    return replace(plan, faults=[*plan.faults, *faults])
 
 
 class Begun(NamedTuple):
@@ -123,4 +151,5 @@ def planned(
         for one in plan.contacts
         if one.address not in ("", there[one.key].address) or one.phone not in ("", there[one.key].phone)
     ]
-    return without_what_is_there(replace(plan, contacts=other), today)
+    plan, held = without_what_is_there(replace(plan, contacts=other), today)
+    return _with_seats(plan, there), held

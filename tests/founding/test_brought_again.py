@@ -6,9 +6,11 @@ import re
 from io import BytesIO
 
 import pytest
+from deliberation.council.test_members import announce
 from openpyxl import Workbook
 
 from makers import counter
+from makers.council import Council
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
@@ -94,3 +96,28 @@ def test_an_administrator_who_began_early_and_left_is_not_appointed_again(inside
     bring(visits, "2026.3.2-2026.3.5", "管理员", "青禾区")
     visits.days(10)
     assert "任期已经结束" in bring(visits, "2027.1.1-2029.12.31", "管理员", "青禾区")
+
+
+def seating(visits: Visits, seat: str, term: str, status: int = 200, n: int = 1, **more: str) -> str:
+    """A council's list with one member, confirmed where that is offered; what its preview said."""
+    row = {"社区": "莲花社区", "姓名": "周明", "手机": f"1350000000{n}", "席位": seat, "任期": term, **more}
+    file = workbook({"议事会成员": [list(row), list(row.values())]})
+    page = visits.sends("admin", "/people/add", status, file=(BytesIO(file), "a.xlsx"))
+    if "/people/add/confirm" in page:
+        visits.sends(
+            "admin", "/people/add/confirm", token=re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
+        )
+    return page
+
+
+def test_a_seat_that_is_taken_is_named_before_anything_is_offered(inside, clock, founded):
+    page = seating(Visits(inside, clock), "第3席", "2026.1.1-2028.12.31", 422)
+    assert "莲花社区第3席（周明）：这个席位在那段时间里已经有成员。" in page
+
+
+def test_a_workbook_does_not_overtake_a_by_election(inside, clock, founded):
+    visits = Visits(inside, clock)
+    seating(visits, "第30席", "2026.1.1-2026.3.5")
+    visits.days(10)
+    announce(Council(inside, clock, founded), 30, "resident05")
+    assert "这个席位的补选已经公告" in seating(visits, "第30席", "2026.3.6-2028.12.31", 422, 2)
