@@ -12,6 +12,8 @@ from sqlalchemy import select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import identity
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places import queries as places
@@ -64,7 +66,7 @@ def _with_seats(plan: Plan, where: Mapping[Key, Place]) -> Plan:
     """The plan with what is to be said of the seats that are there."""
     members = [one for one in plan.members if one.community in where]
     there = seats({where[one.community].id for one in members})
-    faults = []
+    faults, kept = [], []
     for one in members:
         seat = there.get((where[one.community].id, one.number))
         if seat is None:
@@ -72,7 +74,9 @@ def _with_seats(plan: Plan, where: Mapping[Key, Place]) -> Plan:
         facts = {"place": one.community[-1], "number": one.number, "name": one.who.name}
         if refusal := why_not_seated(seat, one):
             faults.append(Remark("", 0, reading.NOT_FREE, facts | {"why": refusal.why, "next": refusal.next}))
-    return replace(plan, faults=[*plan.faults, *faults])
+        elif one.name not in (seat.name, reading.EVERYBODY):
+            kept.append(Remark("", 0, reading.SEAT_STAYS, facts | {"seat": seat.name, "other": one.name}))
+    return replace(plan, faults=[*plan.faults, *faults], left_out=[*kept, *plan.left_out])
 
 
 class Begun(NamedTuple):
@@ -97,7 +101,7 @@ def begun(path: str) -> list[Begun]:
 def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
     """The plan without the offices and seats that the same people hold in that term already; how many those are.
 
-    A row lengthens no term, and without a first day renews none that has ended: it is left out, and named.
+    A row changes no term, and without a first day renews none that has ended: it is left out, and named.
     """
     every = list(plan.humans())
     known = {who.same: one for who, one in zip(every, identity.recognised(every), strict=True) if one}
@@ -115,10 +119,15 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
             return True
         facts = {"name": one.who.name, "place": place[-1], "role": ROLES[role]}
         until = max(term.until_on or date.max for term in held)
-        if until > one.from_on:
-            if until < (one.until_on or date.max):
-                days = {"last_on": (until - timedelta(days=1)).isoformat(), "from_on": until.isoformat()}
+        ends = one.until_on or date.max
+        during = [term for term in held if term.from_on < ends and one.from_on < (term.until_on or date.max)]
+        if during:
+            last = max(term.until_on or date.max for term in during)
+            if last < ends:
+                days = {"last_on": (last - timedelta(days=1)).isoformat(), "from_on": last.isoformat()}
                 named.append(Remark("", 0, reading.LONGER, facts | days))
+            elif last > ends or min(term.from_on for term in during) > max(one.from_on, today):
+                named.append(Remark("", 0, reading.SOONER, facts))
             return False
         # the founding begins an administrator's term early: one that lies ahead may be the one that was ended
         begun_early = role == "admin" and one.from_on > today and one.from_on != until
@@ -130,7 +139,19 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
     offices = [o for o in plan.offices if is_new(o, o.role, o.place)]
     members = [m for m in plan.members if is_new(m, "council_member", m.community)]
     left = len(plan.offices) + len(plan.members) - len(offices) - len(members) - len(named)
-    return replace(plan, offices=offices, members=members, left_out=[*named, *plan.left_out]), left
+    plan = replace(plan, offices=offices, members=members, left_out=[*named, *plan.left_out])
+    return replace(plan, taken_as=[*_other_names(plan, known), *plan.taken_as]), left
+
+
+def _other_names(plan: Plan, known: Mapping[tuple[str, ...], int]) -> list[Remark]:
+    """A number in the wrong row would give an office to somebody else; a name may also have changed."""
+    numbered = {who: known[who.same] for who in plan.humans() if who.national_id and who.same in known}
+    names = people.secrets(list(numbered.values()), "name")
+    return [
+        Remark("", 0, reading.OTHER_NAME, {"name": who.name})
+        for who, person_id in numbered.items()
+        if bare(names.get(person_id, who.name)) != bare(who.name)
+    ]
 
 
 def planned(

@@ -43,6 +43,11 @@ LONGER = N_(
     "%(name)s在%(place)s担任“%(role)s”的任期登记到%(last_on)s为止，不照这份表格延长；"
     "要续任，请把任期改成从%(from_on)s或更晚开始。"
 )
+SOONER = N_("%(name)s在%(place)s担任“%(role)s”的任期已经登记，不照这份表格提前开始或者提前结束。")
+SEAT_STAYS = N_(
+    "%(place)s第%(number)d席仍然代表“%(seat)s”，不照这份表格改成“%(other)s”；要代表别的，请用新的席位号。"
+)
+OTHER_NAME = N_("%(name)s的证件号码登记的是另一个姓名，任职会记在登记的那个人名下；请先核对号码。")
 NOT_FREE = N_("%(place)s第%(number)d席（%(name)s）：%(why)s%(next)s")
 STANDING = N_("常务委员由议事会自己表决设立，这里没有登记；召集人可以在社区的“议事会成员”页起草。")
 WARDEN = N_("网格员没有登记：要在系统里办事的，请写进“工作人员”，带上证件号码或手机。")

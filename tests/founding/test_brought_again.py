@@ -121,3 +121,28 @@ def test_a_workbook_does_not_overtake_a_by_election(inside, clock, founded):
     visits.days(10)
     announce(Council(inside, clock, founded), 30, "resident05")
     assert "这个席位的补选已经公告" in seating(visits, "第30席", "2026.3.6-2028.12.31", 422, 2)
+
+
+@pytest.mark.parametrize("other", ["2026.1.1-2029.12.31", "2027.1.1-2027.12.31"])
+def test_a_term_that_begins_or_ends_sooner_is_named_and_not_counted_as_there(inside, clock, founded, other):
+    visits = Visits(inside, clock)
+    bring(visits, "2027.1.1-2029.12.31")
+    page = bring(visits, other)
+    assert "不照这份表格提前开始或者提前结束" in page
+    assert "个任职和席位已经登记过" not in page
+    assert "/people/add/confirm" in bring(visits, "2026.1.1-2026.12.31")
+    assert "1 个任职和席位已经登记过" in bring(visits, "2026.1.1-2026.12.31")
+
+
+def test_a_seat_keeps_what_it_speaks_for_and_the_preview_says_so(inside, clock, founded):
+    visits = Visits(inside, clock)
+    seating(visits, "第30席（商户）", "2026.1.1-2026.12.31")
+    assert "第30席仍然代表“商户”" in seating(visits, "第30席（老年人）", "2027.1.1-2027.12.31")
+    assert "仍然代表" not in seating(visits, "第30席", "2028.1.1-2028.12.31")
+
+
+def test_a_number_that_is_known_under_another_name_is_pointed_out(inside, clock, founded):
+    visits, said = Visits(inside, clock), "周明的证件号码登记的是另一个姓名"
+    bring(visits, "长期")
+    assert "另一个姓名" not in bring(visits, "长期")
+    assert said in seating(visits, "第30席", "长期", 证件号码=counter.NUMBER)
