@@ -50,7 +50,7 @@ class Term(NamedTuple):
     until_on: date | None
 
 
-_DAY = re.compile(r"(\d{4})\s*[-./年]\s*(\d{1,2})\s*(?:[-./月]\s*(\d{1,2})\s*日?|月)?")  # zh only
+_DAY = re.compile(r"(\d{4})\s*[-./年]\s*(\d{1,2})\s*(?:[-./月]\s*(\d{1,2})(?!\d)\s*日?|月)?")  # zh only
 _FROM = re.compile(rf"起?\s*{_DAY.pattern}[\s起至到\-—~]*(今|长期)?")  # zh only
 """A first day alone. A last day alone says no term."""
 
