@@ -25,6 +25,11 @@ _LATER = N_("“%(role)s”不在这里登记：承接单位自己注册，居�
 _TERM = N_("没有认出任期“%(term)s”，请写成 2027.1.1-2029.12.31。")
 NO_TERM = N_("没有写任期。")
 _BACKWARDS = N_("任期的结束日期早于开始日期。")
+BESIDE = {
+    _TERM: N_("没有认出任期“%(term)s”，请另外填写成 2027.1.1-2029.12.31 这样。"),
+    _BACKWARDS: N_("另外填写的任期，结束日期早于开始日期。"),
+}
+"""The same of the term that was said beside the file."""
 _NUMBER = N_("没有认出席位“%(seat)s”，请写成“第3席”。")
 _TAKEN = N_("%(place)s第%(number)d席和第%(other)d行重复。")
 _SEATED_TWICE = N_("此人在第%(other)d行已经有一个席位。")
@@ -62,7 +67,7 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
     tree = Tree(known)
     tree.add(top)
     tree.read(rows.places, top)
-    reader = _Reader(tree, top, today, words.term(term) if term else None, founding=not known)
+    reader = _Reader(tree, top, today, term.strip(), founding=not known)
     reader.numbers = _numbers([*rows.staff, *rows.members])
     for row in rows.staff:
         reader.office(row)
@@ -107,8 +112,8 @@ def _numbers(people: Sequence[Line]) -> dict[tuple[str, str], str]:
 class _Reader:
     """Rows of people, one after the other."""
 
-    def __init__(self, tree: Tree, top: Key, today: date, term: words.Term | None, *, founding: bool) -> None:
-        self.tree, self.top, self.today, self.term, self.founding = tree, top, today, term, founding
+    def __init__(self, tree: Tree, top: Key, today: date, term: str, *, founding: bool) -> None:
+        self.tree, self.top, self.today, self.founding = tree, top, today, founding
         self.offices: list[Office] = []
         self.members: list[Member] = []
         self.faults: list[Remark] = []
@@ -117,9 +122,14 @@ class _Reader:
         self._seen: dict[object, int] = {}
         self._from_today: list[Remark] = []
         self._assumed: words.Term | None = None
+        self._beside = Line("", 0, {"term": term})
+        """What was said beside the file, for rows without a term."""
 
     def _fault(self, row: Line, why: str, **facts: object) -> None:
-        self.faults.append(Remark(row.sheet, row.line, why, facts))
+        if row is not self._beside:
+            self.faults.append(Remark(row.sheet, row.line, why, facts))
+        elif (once := Remark("", 0, BESIDE[why], facts)) not in self.faults:
+            self.faults.append(once)
 
     def _human(self, row: Line) -> Human:
         name, number, phone = (row.cells.get(key, "") for key in ("name", "national_id", "phone"))
@@ -137,6 +147,9 @@ class _Reader:
             self._fault(row, found.why, **found.facts)
             return None
         return found
+
+    def _says_term(self, row: Line) -> Line:
+        return row if _first(row) or row.cells.get("until") else self._beside
 
     def _term(self, row: Line) -> words.Term | None:
         """The row's term; a fault when it is written wrongly."""
@@ -163,12 +176,13 @@ class _Reader:
             self._fault(row, _ROLE, role=title[:40], known=known)
         elif role in _ELSEWHERE:
             self._fault(row, _ELSEWHERE[role], role=title[:40])
-        term = self._term(row) or self.term
+        says = self._says_term(row)
+        term = self._term(says)
         if term is None:
             self._fault(row, NO_TERM)
         if place is None or role is None or term is None:
             return
-        dated = not words.is_open(_first(row))
+        dated = not words.is_open(_first(says))
         if self.founding and role == "admin" and place == self.top and term.from_on > self.today:
             self._from_today.append(Remark(row.sheet, row.line, FROM_TODAY, {"name": who.name}))
             term, dated = term._replace(from_on=self.today), False
@@ -184,7 +198,8 @@ class _Reader:
         number = words.seat_number(cells.get("seat", ""))
         if number is None:
             self._fault(row, _NUMBER, seat=cells.get("seat", "")[:40])
-        written = self._term(row) or self.term
+        says = self._says_term(row)
+        written = self._term(says)
         term = written or self._usual(place)
         if term is None:
             self._fault(row, NO_TERM)
@@ -200,7 +215,7 @@ class _Reader:
         grid = self._grid(row, place, name)
         kind = "grid" if grid else words.seat_kind(name)
         named = grid[-1] if grid else name or EVERYBODY
-        dated = not words.is_open(_first(row)) if written else self._is_written(term)
+        dated = not words.is_open(_first(says)) if written else self._is_written(term)
         self.members.append(Member(who, place, number, kind, named, grid, "elected", *term, dated))
 
     def _is_written(self, term: words.Term) -> bool:

@@ -17,7 +17,7 @@ from micro_projects.founding import template as form_to_fill
 from micro_projects.founding.blueprint import bp
 from micro_projects.founding.forms import Add, Bring, Found, Open, Typed
 from micro_projects.founding.plan import NO_DISTRICT, Plan
-from micro_projects.founding.reading import NO_TERM
+from micro_projects.founding.reading import BESIDE, NO_TERM
 from micro_projects.founding.sheets import COLUMNS, LISTS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.tables import read_workbook
@@ -184,7 +184,7 @@ def _previewed(form: Bring, data: bytes, typed: Typed | None = None) -> Any:
     return _preview(plan, there, Found(None, token=token, **options), said)
 
 
-_MISSING = {NO_DISTRICT: "district", NO_TERM: "term"}
+_MISSING = {NO_DISTRICT: "district", NO_TERM: "term", **dict.fromkeys(BESIDE.values(), "term")}
 """What can be said beside the file, when it is all that the file lacks."""
 
 

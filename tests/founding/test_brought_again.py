@@ -14,7 +14,7 @@ from makers.council import Council
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
-from support.first_day import workbook
+from support.first_day import staff, workbook
 
 pytestmark = pytest.mark.founded
 
@@ -146,3 +146,16 @@ def test_a_number_that_is_known_under_another_name_is_pointed_out(inside, clock,
     bring(visits, "长期")
     assert "另一个姓名" not in bring(visits, "长期")
     assert said in seating(visits, "第30席", "长期", 证件号码=counter.NUMBER)
+
+
+@pytest.mark.parametrize(
+    ("term", "said"), [("2029.1.1-2027.12.31", "早于开始日期"), ("三年", "没有认出任期“三年”")]
+)
+def test_a_wrong_term_beside_the_file_is_named_and_asked_for_again(inside, clock, founded, term, said):
+    visits = Visits(inside, clock)
+    file = workbook({"人员": [row[:6] for row in staff([("财务", "福田坊街道")])]})
+    page = visits.sends("admin", "/people/add", 422, file=(BytesIO(file), "a.xlsx"), term=term)
+    assert said in page
+    assert "没有写任期的人，任期是" in page
+    token = re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
+    assert "/people/add/confirm" in visits.sends("admin", "/people/add", 200, token=token, term="长期")
