@@ -10,6 +10,7 @@ from micro_projects.founding.plan import Line, Remark
 from micro_projects.founding.rules import NOT_FILLED
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Column, Read, Sheet, Table, Workbook, kinds, read
+from micro_projects.tables.columns import plain
 
 PLACES = Table(
     (
@@ -85,6 +86,10 @@ NO_LIST = Refusal(
     422,
 )
 NOT_READ = N_("没有读“%(sheet)s”这个工作表：它的列名不是辖区、工作人员或者议事会成员的。")
+OF_PEOPLE = N_(
+    "有“姓名”一列，像是人员名单：只读了里面的辖区，人员、地址和电话都没有登记。"
+    "工作人员要有职务、所在单位两列；议事会成员要有席位一列。"
+)
 
 
 class Listed(NamedTuple):
@@ -130,7 +135,11 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
         name, lines = known
         lists.append(Listed(at, name, lines))
         unread += lines.unread
-        found[name] += [Line(at, row.line, row.cells) for row in lines.rows]
+        own: dict[str, str] = {}
+        if name == "places" and "姓名" in map(plain, lines.unread):  # zh only
+            own = {"address": "", "phone": ""}  # a community's are public; these may be somebody's own
+            left_out.append(Remark(at, 0, OF_PEOPLE))
+        found[name] += [Line(at, row.line, {**row.cells, **own}) for row in lines.rows]
         left_out += [Remark(at, 0, note.why, note.facts) for note in lines.notes]
         faults += [Remark(at, fault.line, fault.why, fault.facts) for fault in lines.faults]
     require(any(found.values()) or faults, NOT_FILLED if empty else NO_LIST, headings=unread)
