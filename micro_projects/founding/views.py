@@ -176,7 +176,10 @@ def _previewed(form: Bring, data: bytes, typed: Typed | None = None) -> Any:
     except Refused as refused:
         form.file.errors = lines(refused)
         return _choose(form, typed, asked=asked(COLUMNS, refused, said)), refused.refusal.status
-    if plan.faults:
+    nobody = not (plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date()))
+    if nobody:
+        form.file.errors = lines(Refused(rules.NO_ADMINISTRATOR))
+    if plan.faults or nobody:
         return _choose(form, typed, plan, asked(COLUMNS, plan, said)), 422
     token = form.token.data or pending_files.keep(data.decode("latin-1"), _KEPT)
     if queries.is_founded():

@@ -177,6 +177,12 @@ class TestPages:
         again = client.post("/start/check", data={"token": self.token(page), "term": "2026.1.1-2028.12.31"})
         assert "将要建立" in again.get_data(as_text=True)
 
+    def test_without_an_administrator_no_password_is_asked_for(self, client: Client, app: Flask) -> None:
+        self.opened(client, app)
+        page = self.bring(client, workbook({"辖区": PLACES}))
+        assert "没有写现在谁是这个区的管理员" in page
+        assert "/start/found" not in page
+
     def test_typed_in(self, client: Client, app: Flask) -> None:
         self.opened(client, app)
         said = {
