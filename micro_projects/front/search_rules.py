@@ -2,18 +2,24 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.text import bigrams
+import re
+
+from micro_projects.kernel.text import CJK, bigrams
 
 MOST_INDEXED = 2_000
 """Characters of a text that are indexed."""
 MOST_ASKED = 8
 """Terms of a question; more would find nothing that these do not."""
+_SIGN = "[0-9A-Za-z０-９Ａ-Ｚａ-ｚ]"
+_BESIDE_SIGN = re.compile(f"(?<={_SIGN})[{CJK}]|[{CJK}](?={_SIGN})")
+"""A character that a question has alone, as in 3栋 and 第2网格."""  # zh only
 
 
 def indexed(title: str, body: str) -> list[str]:
-    """Every term of an entry, once: pairs and words of all of it, and each single character of its title."""
-    singles = [term for character in title for term in bigrams(character)]
-    return sorted({*bigrams(title), *singles, *bigrams(body[:MOST_INDEXED])})
+    """Every term of an entry, once: pairs and words, and alone each character of its title or beside a number."""
+    body = body[:MOST_INDEXED]
+    singles = [term for character in (*title, *_BESIDE_SIGN.findall(body)) for term in bigrams(character)]
+    return sorted({*bigrams(title), *singles, *bigrams(body)})
 
 
 SAME = tuple(

@@ -148,3 +148,10 @@ def test_what_stood_first_on_the_first_page_is_on_no_later_one(filled, client, c
     second = client.get(html.unescape(re.search(r'href="([^"]*after=[^"]*)"', first)[1])).text
     assert 'href="/notices/N-1"' in second
     assert (first.count('href="/proposals/A-1"'), second.count('href="/proposals/A-1"')) == (1, 0)
+
+
+@pytest.mark.parametrize("typed", ["3栋", "第2网格", "Ｂ区", "3栋 台阶"])
+def test_a_house_or_a_grid_is_found_in_the_middle_of_a_sentence(filled, clock, typed):
+    put(filled, clock, ("proposal", "X-9", "修台阶", "就在第2网格的B区东边，３栋楼下。"))
+    assert found(filled, typed) == ["X-9"]
+    assert found(filled, "3号") == []
