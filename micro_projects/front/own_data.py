@@ -7,7 +7,7 @@ from datetime import date, datetime
 from typing import Any
 
 from flask_babel import gettext as _
-from sqlalchemy import ScalarSelect, Table, func, select
+from sqlalchemy import ScalarSelect, Table, func, select, union
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
@@ -22,6 +22,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange import queries as exchange
 from micro_projects.neighbourhood.exchange.models import Need
+from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft
 from micro_projects.supervision.audits.acts.words import WORDS
 
@@ -99,6 +100,7 @@ def whole(who: Actor, now: datetime) -> dict[str, Any]:
             {_("时间"): at.isoformat(), _("事项"): act, _("编号"): code} for at, act, code in _acts(who.id)
         ],
         _("草稿"): _drafts(who.id),
+        _("反映时写的话"): _reported(who.id),
     } | {_(name): _rows(table, column, who.id) for table, (column, name) in WRITTEN.items()}
 
 
@@ -130,6 +132,18 @@ def _drafts(person_id: int) -> list[dict[str, Any]]:
     query = select(ProposalDraft).join(Proposal, Proposal.id == ProposalDraft.proposal_id)
     rows = db.session.scalars(query.where(Proposal.author_id == person_id).order_by(Proposal.id))
     return [_plain({**row.words.columns(), "saved_at": row.saved_at}) for row in rows]
+
+
+def _reported(person_id: int) -> list[dict[str, Any]]:
+    """Their words on their own matters, and on those that these went on as."""
+    keys = (Matter.id, Matter.joined_id, Matter.signal_id)
+    matters = union(*(select(key).where(Matter.reporter_id == person_id) for key in keys))
+    query = (
+        select(SubjectRow.code, MatterTurn.at, MatterTurn.text)
+        .join(SubjectRow, SubjectRow.id == MatterTurn.matter_id)
+        .where(MatterTurn.matter_id.in_(matters), MatterTurn.by_id == person_id, MatterTurn.text != "")
+    )
+    return [_plain(dict(row)) for row in db.session.execute(query.order_by(MatterTurn.id)).mappings()]
 
 
 def _table(name: str) -> Table:

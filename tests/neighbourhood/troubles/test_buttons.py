@@ -221,3 +221,14 @@ def test_the_phone_leads_who_is_asked_to_help_to_their_part(here: Neighbourhood,
     page = visits.opens("worker1", f"/supervise{at}")
     assert "不由您办理" not in page.text
     assert f'href="{at}"' in page.html
+
+
+def test_what_somebody_reported_is_in_their_own_data_in_their_words(
+    here: Neighbourhood, visits: Visits
+) -> None:
+    matter = here.says(here.answer(here.trouble("楼下半夜太吵"), "worker1"), solved=False)
+    told = visits.browser("resident05").get("/account/data.json").json["反映时写的话"]
+    assert [(one["code"], one["text"]) for one in told] == [
+        (matter.code, "楼下半夜太吵"),
+        (matter.code, "还是老样子"),
+    ]
