@@ -14,7 +14,7 @@ from micro_projects.web.acting import me_or_none
 from micro_projects.web.language import language
 
 SERVING = frozenset({"worker"})
-"""Roles whose own work the counter is; everybody else reads how to be helped."""
+"""Roles whose own work the counter is, unless held in a grid; everybody else reads how to be helped."""
 SIZE_COOKIE = "size"
 _COMMUNITY_DEPTH = 3
 """District, sub-district, community: how deep a community's path is."""
@@ -61,7 +61,9 @@ def _navigation(who: Actor | None) -> list[dict[str, Any]]:
             items.append((_("审计"), audit))
     if search := link("front.search"):
         items.append((_("查找"), search))
-    serves = who is not None and who.roles & SERVING
+    serves = who is not None and any(
+        held.role in SERVING and held.path.count("/") <= _COMMUNITY_DEPTH for held in who.holdings
+    )
     items.append((_("代办"), url_for("counter.start" if serves else "front.help_page")))
     return [{"label": label, "url": url, "current": request.path == url} for label, url in items]
 

@@ -83,3 +83,9 @@ def test_the_counter_does_not_tell_what_somebody_sent_themselves(here: Neighbour
         "worker2", f"/matters/{matter.code}"
     )
     visits.sends("worker2", f"/matters/{matter.code}/reply", 403, solved="yes", resident=entry.code)
+
+
+def test_a_grids_own_worker_is_not_led_to_an_empty_choice_of_counters(here: Neighbourhood) -> None:
+    visits = Visits(here.app, here.clock)
+    led = ['href="/counter"' in visits.opens(who, "/").html for who in ("resident40", "worker1")]
+    assert led == [False, True]
