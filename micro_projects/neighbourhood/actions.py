@@ -25,6 +25,7 @@ from micro_projects.neighbourhood import disclosing, letters, queries, rules
 from micro_projects.neighbourhood.dispatching import assign, note, pack_of
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import MACHINE
+from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.access import permit
 from micro_projects.web.show import ZONE
 
@@ -113,11 +114,21 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
     """Residents judged that a project did not solve it: whoever proposed it will say when it is. One at a time."""
     if queries.has_open(project.id, "unsolved"):
         return
-    made = _register(project, "unsolved", "other", project.author_id, None, now)
+    made = _register(project, "unsolved", "other", _wanted_by(project), None, now)
     note(made, "report", CLOCK_ACTOR, now)
     journal.write(by, "matter.report", made.ref, now, kind=made.kind)
     _dispatch(made, now)
     letters.to([made.reporter_id], letters.UNSOLVED, made, now)
+
+
+def _wanted_by(project: Project) -> int:
+    """Its author; of an urgent one, which a worker only carries, the first with an account who reported it."""
+    proposal = proposals.by_id(project.proposal_id)
+    if proposal.state == "approved" or proposal.copied_from_id is None:
+        return project.author_id
+    origin = db.session.get_one(Matter, proposal.copied_from_id)
+    reporters = (origin.reporter_id, *sorted(queries.reporters(origin)))
+    return next(filter(queries.has_account, reporters), project.author_id)
 
 
 def fit(text: str) -> str:

@@ -9,7 +9,12 @@ from neighbourhood.troubles.test_urgent import WHY, on_notice, ordered, ratify
 from makers.objecting import newest
 from makers.troubles import Neighbourhood
 from micro_projects.execution.acceptance import rules as acceptance
+from micro_projects.execution.project import queries as projects
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.calls import calls
+from micro_projects.neighbourhood import queries
 from micro_projects.supervision.oversight.rules import CHECKS
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 CODE = "FT-LH-2026-001"
@@ -61,3 +66,12 @@ def test_nothing_about_its_project_says_that_residents_voted(born, here: Neighbo
     told = [text(client.get(f"/c/FT-LH/2026/{page}")) for page in ("projects", "money")]
     told += [*CHECKS.values(), *(look.text for look in acceptance.listed("works", ()))]
     assert [one for one in told if "居民表决" in one or "居民选出" in one] == []
+
+
+def test_judged_unsolved_it_is_asked_of_who_reported_it_and_not_of_its_worker(
+    born, here: Neighbourhood
+) -> None:
+    with act() as now:
+        calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
+    again = here.answer(queries.matter(f"{CODE}-M1"), "worker1")
+    assert here.says(again, solved=True).state == "solved"
