@@ -85,6 +85,8 @@ def life(proposal: Any) -> list[dict[str, Any]]:
 
 def state_words(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
     """What its state is called on its page."""
+    if any(row.get("act") == "proposal.stop" for row in life):
+        return STEPS["proposal.stop"]
     return _as_resolved(STATES[proposal.state], life)
 
 

@@ -75,3 +75,9 @@ def test_judged_unsolved_it_is_asked_of_who_reported_it_and_not_of_its_worker(
         calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
     again = here.answer(queries.matter(f"{CODE}-M1"), "worker1")
     assert here.says(again, solved=True).state == "solved"
+
+
+def test_a_stopped_order_is_not_called_withdrawn(here: Neighbourhood, client) -> None:
+    _, proposal, visits = on_notice(here, client)
+    visits.decides(visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), CODE)))
+    assert "已撤回" not in visits.sees("", f"/proposals/{CODE}")
