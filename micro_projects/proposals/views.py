@@ -74,7 +74,7 @@ def listing(place: str, year: int) -> Any:
         ),
         parts=_parts(community.code, year, group, kind, counts),
         sorts=_sorts(community.code, year, group, kind),
-        total=sum(counts.values()),
+        total=sum(n for state, n in counts.items() if state not in GROUPS["urgent"][1]),
         group=group,
         kind=kind,
         typed=typed,

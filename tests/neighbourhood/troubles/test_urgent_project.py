@@ -81,3 +81,9 @@ def test_a_stopped_order_is_not_called_withdrawn(here: Neighbourhood, client) ->
     _, proposal, visits = on_notice(here, client)
     visits.decides(visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), CODE)))
     assert "已撤回" not in visits.sees("", f"/proposals/{CODE}")
+
+
+def test_the_list_does_not_count_it_as_received_and_the_figure_says_that_it_does(born, client) -> None:
+    page = text(client.get("/c/FT-LH/2026/proposals"))
+    assert ("一共收到 0 件提案" in page, "应急立项（1）" in page) == (True, True)
+    assert "按应急立的项也算在内" in text(client.get("/c/FT-LH/2026/indicators"))
