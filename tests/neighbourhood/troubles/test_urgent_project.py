@@ -87,3 +87,9 @@ def test_the_list_does_not_count_it_as_received_and_the_figure_says_that_it_does
     page = text(client.get("/c/FT-LH/2026/proposals"))
     assert ("一共收到 0 件提案" in page, "应急立项（1）" in page) == (True, True)
     assert "按应急立的项也算在内" in text(client.get("/c/FT-LH/2026/indicators"))
+
+
+def test_an_empty_list_of_projects_names_no_only_way_to_become_one(here: Neighbourhood, client) -> None:
+    here.begin()
+    page = text(client.get("/c/FT-LH/2026/projects"))
+    assert ("还没有项目" in page, "居民表决" in page) == (True, False)
