@@ -94,6 +94,14 @@
   )
 }
 
+// In a column of a given width: a word that is wider may break anywhere, so that it covers no other cell.
+#let long-word = regex("[!-~¡-ɏ]{6,}")
+#let fitted(value) = if not value.contains(long-word) { words(value) } else {
+  layout(room => words(value.replace(long-word, word => {
+    if measure(word.text).width > room.width { word.text.clusters().join("\u{200b}") } else { word.text }
+  })))
+}
+
 // One table: columns (label, kind), rows of texts. Numbers and money stand right.
 // In large print a row is a little list of its own, since six columns do not fit.
 #let listing(t, level: 2) = {
@@ -120,7 +128,7 @@
       align: (x, y) => if y > 0 and t.columns.at(x).at(1) in ("money", "number") { right + horizon } else { left + horizon },
       fill: (x, y) => if headed and y == 0 { luma(236) },
       ..if headed { (table.header(..t.columns.map(c => heavy(weight: 0.25pt, c.at(0)))),) } else { () },
-      ..t.rows.flatten().map(words)
+      ..t.rows.map(row => row.zip(t.columns).map(((cell, c)) => if c.at(2) == "auto" { words(cell) } else { fitted(cell) })).flatten()
     )
   }
 }

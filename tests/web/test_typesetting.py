@@ -12,6 +12,7 @@ from io import BytesIO
 from typing import Any
 
 import pypdf
+import pypdfium2
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -166,6 +167,21 @@ def test_a_very_long_word_stays_on_the_page() -> None:
 
     reader.pages[0].extract_text(visitor_text=note)
     assert max(rights) < float(reader.pages[0].mediabox.width)
+
+
+def test_a_code_too_wide_for_its_column_covers_no_amount_and_stays_in_order() -> None:
+    firm, receipt, salt = "91440300DEM000003A", "5TYZ-8ZFM-DRA1-CGKT-W1EP-EJ2H-2PNR-EE0R", "1b2666aa" * 4
+    row = ["福田坊适老改造有限公司", firm, "¥24,924.00", 35, "含全部材料、人工、运输和一年质保。", receipt, salt]
+    columns = [(label, "text") for label in ("名称", "承接单位", "金额", "工期（天）", "包含什么", "回执", "盐")]
+    pdf = typeset("document", document(paper.table("报价", columns, [row])), dated=AT)
+    page = pypdfium2.PdfDocument(pdf)[0]
+    letters = page.get_textpage()
+    boxes = [letters.get_charbox(n) for n in range(letters.count_chars())]
+    shown = [letters.get_text_range(n, 1) for n in range(len(boxes))]
+    amount = shown.index("¥")
+    assert max(box[2] for box in boxes[shown.index("9") : shown.index("A") + 1]) < boxes[amount][0]
+    assert max(box[2] for box in boxes) < page.get_width() - 50
+    assert all(code in read(pdf) for code in (firm, receipt, salt))
 
 
 @settings(max_examples=40)
