@@ -21,6 +21,8 @@ from micro_projects.web.typesetting import typeset
 
 NARROW = 8.5
 """A column whose longest text is at most so many Chinese characters wide is never broken."""
+LEAST = 2.0
+"""So many need room in any other column; else the rows are printed one by one, each value with its label."""
 Data = dict[str, Any]
 
 
@@ -118,12 +120,13 @@ def signatures(labels: Sequence[str]) -> Data:
 
 def listing(title: str, columns: Sequence[tuple[Any, str]], rows: Sequence[Sequence[str]]) -> Data:
     """A table of texts with the share of the width that each column gets; `columns` are (label, kind)."""
+    texts = [[str(label), *(row[n] for row in rows)] for n, (label, _kind) in enumerate(columns)]
+    shares = [_share(kind, texts[n]) for n, (_label, kind) in enumerate(columns)]
+    least = [max(map(width, texts[n])) if share == "auto" else LEAST for n, share in enumerate(shares)]
     return {
         "title": str(title),
-        "columns": [
-            [str(label), kind, _share(kind, [str(label), *(row[n] for row in rows)])]
-            for n, (label, kind) in enumerate(columns)
-        ],
+        "columns": [[str(label), kind, shares[n]] for n, (label, kind) in enumerate(columns)],
+        "least": sum(least) + len(least) if set(shares) != {"auto"} else 0,  # with the cells' margins
         "rows": [list(row) for row in rows],
     }
 

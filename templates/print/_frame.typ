@@ -104,6 +104,7 @@
 
 // One table: columns (label, kind), rows of texts. Numbers and money stand right.
 // In large print a row is a little list of its own, since six columns do not fit.
+// So it is, run on, where the narrow columns leave the others no room.
 #let listing(t, level: 2) = {
   if t.title != "" { heading(level: level, titled(t.title)) }
   set text(size: tight)
@@ -120,6 +121,14 @@
         }
         line(length: 100%, stroke: 0.5pt + line-ink)
       })
+    }
+  } else if paper != "large" and t.least * tight > 172mm * scale and not t.at("by_hand", default: false) {
+    for row in t.rows {
+      let cells = row.zip(t.columns).filter(((cell, c)) => cell != "")
+      block(width: 100%, above: 0.8em, inset: (bottom: 0.7em), stroke: (bottom: 0.5pt + line-ink), cells.map(((cell, c)) => {
+        let said = [#text(fill: soft, c.at(0))：#words(cell)]
+        if c.at(2) == "auto" { box(said) } else { said }
+      }).join(h(1.2em, weak: true)))
     }
   } else {
     let headed = t.columns.any(c => c.at(0) != "")

@@ -171,8 +171,18 @@ def test_a_very_long_word_stays_on_the_page() -> None:
 
 def test_a_code_too_wide_for_its_column_covers_no_amount_and_stays_in_order() -> None:
     firm, receipt, salt = "91440300DEM000003A", "5TYZ-8ZFM-DRA1-CGKT-W1EP-EJ2H-2PNR-EE0R", "1b2666aa" * 4
-    row = ["福田坊适老改造有限公司", firm, "¥24,924.00", 35, "含全部材料、人工、运输和一年质保。", receipt, salt]
-    columns = [(label, "text") for label in ("名称", "承接单位", "金额", "工期（天）", "包含什么", "回执", "盐")]
+    row = [
+        "福田坊适老改造有限公司",
+        firm,
+        "¥24,924.00",
+        35,
+        "含全部材料、人工、运输和一年质保。",
+        receipt,
+        salt,
+    ]
+    columns = [
+        (label, "text") for label in ("名称", "承接单位", "金额", "工期（天）", "包含什么", "回执", "盐")
+    ]
     pdf = typeset("document", document(paper.table("报价", columns, [row])), dated=AT)
     page = pypdfium2.PdfDocument(pdf)[0]
     letters = page.get_textpage()
@@ -182,6 +192,17 @@ def test_a_code_too_wide_for_its_column_covers_no_amount_and_stays_in_order() ->
     assert max(box[2] for box in boxes[shown.index("9") : shown.index("A") + 1]) < boxes[amount][0]
     assert max(box[2] for box in boxes) < page.get_width() - 50
     assert all(code in read(pdf) for code in (firm, receipt, salt))
+
+
+def test_a_table_with_too_many_columns_for_the_page_says_each_value_with_its_label() -> None:
+    said = {"表决的事情": "同意提案《三号楼前坡道加装扶手和防滑条》交付居民表决。"}
+    said |= {f"第{n}种表决人数": str(n) for n in range(1, 10)}
+    table = paper.table("表决结果", [(label, "text") for label in said], [list(said.values())] * 7)
+    table_of_few = paper.table("", [(label, "text") for label in list(said)[:3]], [list(said.values())[:3]])
+    pdf = typeset("document", document(table), dated=AT)
+    assert pages(pdf) == 1
+    assert read(pdf).count("".join(f"{label}：{value}" for label, value in said.items())) == 7
+    assert "：" not in read(typeset("document", document(table_of_few), dated=AT))
 
 
 @settings(max_examples=40)
