@@ -52,7 +52,7 @@ def edition(notice_id: int) -> int:
 
 def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, str, bool]]:
     """Notices after an id that lack a sheet, or with `now` one that names the end that holds: id, code, and whether
-    there is a signed head for them (`newest_head`); oldest first."""
+    it can be made (a signed head, `newest_head`; anew only while nothing of it is withheld); oldest first."""
     longer = (
         select(func.count())
         .select_from(NoticeExtension)
@@ -73,7 +73,8 @@ def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, s
         .correlate(Notice)
         .scalar_subquery()
     )
-    ready = (head > Notice.log_index) | (Notice.log_id < _current())
+    waits = _withheld() & exists().where(NoticeSheet.notice_id == Notice.id)  # an appeal may bring it back
+    ready = ((head > Notice.log_index) | (Notice.log_id < _current())) & ~waits
     query = (
         select(Notice.id, Notice.code, func.coalesce(ready, False))
         .where(Notice.id > after, made < len(FORMS))

@@ -19,6 +19,8 @@ from micro_projects.disclosure.checking import printed as checking
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.disclosure.notices import actions, page_queries
+from micro_projects.disclosure.periods import actions as period_actions
+from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.disclosure.sheets import actions as sheet_actions
 from micro_projects.disclosure.sheets import queries as sheet_queries
 from micro_projects.disclosure.sheets.making import make_due
@@ -444,3 +446,23 @@ def test_every_sheet_of_a_played_year_is_small(inside) -> None:
     assert {(row[0], row[1]) for row in rows} == {(code, form) for code in codes for form in FORMS}
     assert len(codes) > 20
     assert max(len(row[2]) for row in rows) < 150_000
+
+
+@pytest.mark.each_database
+def test_a_period_made_longer_while_a_part_is_withheld_is_printed_whole_once_it_is_back(
+    story, client
+) -> None:
+    code = story.post("D1", story.subjects(1), **facts(1))
+    print_all(story)
+    posted = page_queries.posted(code)
+    asked = (posted.entry, posted.log, ["text"], "personal", "个人信息保护法第四十七条")
+    row = story.do(redactions.request, "officer", *asked)
+    story.do(redactions.confirm, "district", row, posted.log)
+    story.clock.forward(timedelta(days=3))
+    story.do(period_actions.posted, "worker1", story.notice(code))
+    print_all(story)
+    story.do(redactions.appeal, "resident01", row, "应当公开。")
+    story.do(redactions.decide_appeal, "officer2", row, True)
+    print_all(story)
+    sheet = read(client.get(ADDRESS["a4"].format(code)).data)
+    assert ("测试公示" in sheet, "遮盖" in sheet, "已经顺延" in sheet) == (True, False, True)
