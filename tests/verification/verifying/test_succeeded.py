@@ -10,9 +10,10 @@ from typing import Any
 import pytest
 from verification.verifying.bench import SIGNER, Bench, Edit, with_manifest, zipped
 from verification.verifying.conftest import Ask, found
-from verification.verifying.story import CYCLE, story
+from verification.verifying.story import CYCLE, SUBJECT, story
 from verification.verifying.test_tampered import put
 
+from micro_projects.kernel import lot as lots
 from micro_projects.kernel.tlog import note
 from micro_projects.verification.verifying.command import lines, verify
 
@@ -157,6 +158,20 @@ def test_a_log_lacks_its_checkpoint_unless_the_next_names_all_its_entries(ask: A
     first = story()
     report = ask(headless(first, going_on(first), kept="logs/QH/tile/"))[1]
     assert ("consistency", "missing") in found(report)
+
+
+@pytest.mark.parametrize(("later", "faults"), [(0, set()), (1, {("lot", "lot_root")})])
+def test_a_lot_drawn_in_the_next_log_is_bound_to_the_root_of_the_one_before(
+    ask: Ask, later: int, faults: set[tuple[str, str]]
+) -> None:
+    first = story(without=frozenset({"lot.drawn"}))
+    index = [json.loads(raw)["kind"] for raw in first.entries].index("lot.prepared")
+    facts, root = json.loads(first.told[index]["parts"]["facts"]["text"]), first.tree.root(index + 1 + later)
+    drawn, second = lots.draw(facts["codes"], root, "042"), going_on(first)
+    said = {"log_root": root.hex(), "number": "042", "order": list(drawn.order), "seed": drawn.seed.hex()}
+    second.add("lot.drawn", {key: facts[key] for key in ("lot", "population", "purpose")} | said, SUBJECT, AT)
+    report = ask(together(first, second))[1]
+    assert {line for line in found(report) | found(report, "cannot") if line[0] == "lot"} == faults
 
 
 def test_the_tenth_log_comes_after_the_ninth(ask: Ask) -> None:

@@ -11,6 +11,8 @@ from verification.verifying.bench import Edit, with_manifest
 from verification.verifying.conftest import Ask, found
 from verification.verifying.story import HANDS, story
 
+from micro_projects.kernel import lot as lots
+
 D3, OPEN, MONTH, PAY = ("notice.D3", 0), ("money.open", 0), ("money.month", 0), ("money.pay", 0)
 E5 = ("notice.E5", 0)
 
@@ -41,6 +43,13 @@ def drop(*path: str | int) -> Edit:
 
 def both(*edits: Edit) -> Edit:
     return lambda facts: [edit(facts) for edit in edits] and None
+
+
+def among_others(facts: dict[str, Any]) -> None:
+    """A lot that is right in itself, with one code left out."""
+    codes = facts["order"][1:]
+    drawn = lots.draw(codes, bytes.fromhex(facts["log_root"]), facts["number"])
+    facts.update(order=list(drawn.order), seed=drawn.seed.hex(), population=lots.population_hash(codes).hex())
 
 
 WRONG: dict[str, tuple[tuple[str, int], Edit, set[tuple[str, str]]]] = {
@@ -123,6 +132,11 @@ WRONG: dict[str, tuple[tuple[str, int], Edit, set[tuple[str, str]]]] = {
     ),
     "another number": (("lot.drawn", 0), put("043", "number"), {("lot", "redrawn")}),
     "another root": (("lot.drawn", 0), put("ab" * 32, "log_root"), {("lot", "redrawn"), ("lot", "lot_root")}),
+    "drawn among others than were disclosed": (
+        ("lot.drawn", 0),
+        among_others,
+        {("lot", "redrawn")},
+    ),
     "others were asked": (
         ("evaluation.asked", 0),
         lambda f: f["drawn"].reverse(),

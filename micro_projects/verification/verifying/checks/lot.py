@@ -19,26 +19,26 @@ def lot(case: Case) -> Iterator[Line]:
     drawn: set[str] = set()
 
     def look(entry: Entry) -> Iterator[Line]:
-        population = shape.text(entry.facts, "population")
+        code = shape.text(entry.facts, "lot")
         if entry.kind == "lot.prepared":
-            yield from _prepared(entry, population)
-            prepared[population] = entry
+            yield from _prepared(entry)
+            prepared[code] = entry
         elif entry.kind == "lot.drawn":
-            drawn.add(population)
-            yield from _drawn(case, entry, prepared.get(population))
+            drawn.add(code)
+            yield from _drawn(case, entry, prepared.get(code))
 
     yield from each(case, look, "lot.")
-    for population in sorted(prepared.keys() - drawn):
-        yield cannot(prepared[population].where, "not_drawn")
+    for code in sorted(prepared.keys() - drawn):
+        yield cannot(prepared[code].where, "not_drawn")
 
 
-def _prepared(entry: Entry, population: str) -> Iterator[Line]:
+def _prepared(entry: Entry) -> Iterator[Line]:
     codes = _codes(entry, "codes")
     try:
         right = hash_of(codes).hex()
     except ValueError:
         raise shape.Malformed("codes") from None
-    if population != right:
+    if shape.text(entry.facts, "population") != right:
         yield fault(entry.where, "population")
 
 
@@ -51,7 +51,7 @@ def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[Line]:
         shape.digest(facts, "seed"),
         tuple(_codes(entry, "order")),
     )
-    if prepared is None or prepared.log != entry.log or prepared.index >= entry.index:
+    if prepared is None:
         yield cannot(entry.where, "not_prepared")
     else:
         yield from _bound(case, entry, prepared, disclosed)
@@ -63,7 +63,7 @@ def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[Line]:
 
 def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterator[Line]:
     """The root is the log's just after the population was fixed, and the number came after that."""
-    tree = case.logs[entry.log].tree
+    tree = case.logs[prepared.log].tree
     if tree is None:
         yield cannot(entry.where, "no_leaves")
     elif tree.root(prepared.index + 1) != disclosed.log_root:
