@@ -22,26 +22,33 @@ def corrected_each(notice: Notice, subject_ids: Sequence[int]) -> dict[int, Noti
     """The same for those of several subjects that have one: one statement, two where a later log has some.
 
     No entry points into another log: there a correction is known by the instant at which its objection was upheld.
+    That one may be against a notice which `notice` corrects, so the earlier ones are read too.
     """
     query = (
         select(NoticeSubject.subject_id, Notice, LogEntry.supersedes)
         .select_from(Notice)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-        .where(Notice.kind == notice.kind, NoticeSubject.subject_id.in_(subject_ids), Notice.id > notice.id)
+        .where(Notice.kind == notice.kind, NoticeSubject.subject_id.in_(subject_ids))
         .order_by(Notice.id)
     )
     rows = db.session.execute(query).all()
     every = {notice, *(row[1] for row in rows)}
     decided = _upheld_at(every) if any(one.log_id != notice.log_id for one in every) else set()
-    chains = {one: [notice] for one in subject_ids}
+    chains: dict[int, list[list[Notice]]] = {one: [] for one in subject_ids}
     for subject_id, later, corrects in rows:
-        if any(
-            one.log_index == corrects if one.log_id == later.log_id else (one.id, later.posted_at) in decided
-            for one in chains[subject_id]
-        ):
-            chains[subject_id].append(later)
-    return {one: chain[-1] for one, chain in chains.items() if chain[1:]}
+        for chain in reversed(chains[subject_id]):
+            if any(
+                (one.id, later.posted_at) in decided
+                if one.log_id != later.log_id
+                else one.log_index == corrects
+                for one in chain
+            ):
+                chain.append(later)
+                break
+        else:
+            chains[subject_id].append([later])
+    return {one: chain[-1] for one, its in chains.items() for chain in its if notice in chain[:-1]}
 
 
 def _upheld_at(notices: Iterable[Notice]) -> set[tuple[int, datetime | None]]:

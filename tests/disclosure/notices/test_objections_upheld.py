@@ -25,6 +25,7 @@ from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.objections import actions as objection_actions
+from micro_projects.disclosure.objections import corrections
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import handling as objection_handling
 from micro_projects.disclosure.objections import queries as objection_queries
@@ -192,6 +193,30 @@ def test_an_award_corrected_in_the_next_log_still_falls_to_an_objection_to_its_f
     for code, outcome in zip(codes, ("fact", "substance"), strict=True):
         decide(works, objection_queries.find(code).objection, outcome)
     assert projects.award(works.project.id) is None
+
+
+@pytest.mark.each_database
+def test_an_award_corrected_again_in_the_next_log_is_still_what_its_first_correction_tells_of(works):
+    """So an objection to that one still bears on the award."""
+    subject = on_e1(works)
+    with act() as now:
+        first, said = newest(subject, "E1"), Said(subject, "这里不对")
+        made = [
+            objection_actions.file_objection(works.as_(f"resident{n}"), first, said, now) for n in (25, 26)
+        ]
+    decide(works, made[0], "fact")
+    second = newest(subject, "E1")
+    with act() as now:
+        log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", None, "example.org", now)
+    works.clock.forward(timedelta(minutes=1))
+    decide(works, made[1], "fact", OTHER)
+    third = newest(subject, "E1")
+    assert third.number == 3
+    assert [corrections.corrected_by(one, subject.id) for one in (first, second, third)] == [
+        third,
+        third,
+        None,
+    ]
 
 
 def decide_by_whoever_may(story: Proposing, code: str, answer: str) -> None:
@@ -381,12 +406,12 @@ def test_e3_procedure_is_accepted_again(works):
     assert works.project.state == "acceptance"  # the old notice opens nothing
 
 
-def decide(works: Works, made: Objection, outcome: str) -> None:
+def decide(works: Works, made: Objection, outcome: str, answer: str = ANSWER) -> None:
     login = next(n for n in ("officer", "officer2", "district") if works.as_(n).person_id == made.handler_id)
     with act() as now:
         objection_deciding.acknowledge(works.as_(login), made, now)
     with act() as now:
-        objection_deciding.decide(works.as_(login), made, outcome, ANSWER, now)
+        objection_deciding.decide(works.as_(login), made, outcome, answer, now)
 
 
 @pytest.mark.parametrize("outcome", ["substance", "procedure"])
