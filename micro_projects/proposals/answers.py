@@ -136,9 +136,12 @@ def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> 
 
 
 def unfinished(cycle_id: int) -> bool:
-    """Whether a proposal of the cycle is not final (C3)."""
+    """Whether a proposal of the cycle is not final (C3); what goes on in a later cycle does not hold this one."""
+    states = queries.states(cycle_id)
+    if "deferred" in states and not due_queries.has_deferred(cycle_id):
+        states.remove("deferred")
     return rules.unfinished(
-        queries.states(cycle_id),
+        states,
         disclosed=queries.first_notice(cycle_id, "D1") is not None,
         appeals_closed=str(cycle_id) in queries.done_keys(rules.APPEALS_CLOSED),
         appeal_open=queries.appeal_open(cycle_id),

@@ -25,7 +25,7 @@ from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
-from micro_projects.proposals.listing.models import ProposalCount
+from micro_projects.proposals.listing.models import ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
 from micro_projects.statements import another
@@ -128,9 +128,25 @@ def _result(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     return exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D3", ~void.correlate(Notice))
 
 
+def has_deferred(cycle_id: int) -> bool:
+    """Whether a deferred proposal of a cycle does not go on in a later one."""
+    return bool(db.session.scalar(select(_not_carried(literal(cycle_id)))))
+
+
+def _not_carried(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    """Asked of the cycle's own list, not of all that is deferred in the district."""
+    one = ProposalNumber.proposal_id
+    state = select(Proposal.state).where(Proposal.id == one).correlate(ProposalNumber).scalar_subquery()
+    carried = exists().where(Proposal.carried_from_id == one).correlate(ProposalNumber)
+    query = select(one).where(ProposalNumber.cycle_id == cycle_id, state == "deferred", ~carried)
+    return query.correlate_except(ProposalNumber).exists()
+
+
 def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
     """That a cycle's proposals, as `rules.unfinished` reads their states, still hold it."""
-    before = _some(cycle_id, rules.BEFORE_BALLOT) & ~round_over(cycle_id)
+    others = [state for state in rules.BEFORE_BALLOT if state != "deferred"]
+    deferred = _some(cycle_id, ("deferred",)) & _not_carried(cycle_id)
+    before = ~round_over(cycle_id) & (_some(cycle_id, others) | deferred)
     undisclosed = ~exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D1")
     return undisclosed | _some(cycle_id, rules.UNFINISHED) | before
 

@@ -240,11 +240,13 @@ def _in(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
 
 
 def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    """Back to deliberation. Once the vote is counted none can follow: what is deferred stays so, for the next cycle."""
+    """Back to deliberation. What is deferred stays so once the vote is counted, or it goes on in the next cycle."""
     staying = _in(proposals, "deferred")
-    if staying and due_queries.is_counted(queries.cycle_of(staying[0]).id):
+    if staying and not due_queries.is_counted(queries.cycle_of(staying[0]).id):
+        staying = [one for one in staying if queries.carried_to(one.id)]
+    if staying:
         calls.emit("decisions_void", "proposal", staying, by, now)
-        proposals = _in(proposals, "advanced")
+        proposals = [one for one in proposals if one not in staying]
     take_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
 
 

@@ -30,6 +30,7 @@ from micro_projects.proposals.proposal.life import (
     APPROVAL_DUE,
     APPROVAL_LATE,
     BY_COUNCIL,
+    CARRIED_ON,
     HELD,
     MAY_BE_CARRIED,
     OWED,
@@ -221,6 +222,8 @@ def first_sentence(
         text = SCREENING_LATE
     elif sheet.proposal.state == "selected" and until is not None:
         text = APPROVAL_LATE if until <= now else APPROVAL_DUE
+    elif sheet.carried_to:
+        text = CARRIED_ON
     elif sheet.proposal.state == "lapsed" and queries.may_yet_be_carried(sheet.proposal, now):
         text = MAY_BE_CARRIED
     elif sheet.proposal.state == "screened_out" and sheet.appeal:

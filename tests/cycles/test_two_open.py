@@ -1,0 +1,88 @@
+"""The turn of the year: opening the next cycle takes nothing from the one that still runs."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from flask import Flask
+
+from makers.cycles import dates, opened
+from makers.objecting import Objecting, newest
+from makers.proposals import OTHER, Story
+from micro_projects.cycles import actions
+from micro_projects.cycles.pack import Pack
+from micro_projects.demo.founding import Founded
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.proposals.proposal import actions as proposal_actions
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.moving import take
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def story(inside: Flask, clock: ManualClock, founded: Founded) -> Story:
+    """A community whose cycle of 2026 asks for ideas."""
+    return Story(inside, clock, founded).begin()
+
+
+def opened_early(story: Story) -> None:
+    """The cycle of 2027 is open, long before it asks for ideas."""
+    later = dates(story.now + timedelta(days=200))
+    with act() as now:
+        cycle = actions.plan(story.as_("moderator"), story.founded.place(), 2027, Pack(), later, now)
+        actions.decided(cycle.id, True, story.as_("moderator"), now)
+        actions.open_cycle(story.as_("officer"), cycle, now)
+
+
+def defer(story: Story, proposal: Proposal) -> None:
+    """The council defers it."""
+    with act() as now:
+        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+
+
+def carry(story: Story, proposal: Proposal) -> None:
+    """The next cycle opens, and its author takes it there."""
+    later = opened(story.founded, story.now, year=2027)
+    story.pass_days(14)
+    with act() as now:
+        proposal_actions.carry(story.as_("resident01"), proposal, later, now)
+    story.pass_days(1)
+
+
+def test_a_cycle_ends_when_all_that_was_left_is_carried_into_the_next(story: Story) -> None:
+    proposal = story.deliberating()
+    defer(story, proposal)
+    carry(story, proposal)
+    assert (story.cycle.state, proposal.state) == ("ended", "lapsed")
+
+
+def test_but_waits_for_what_its_council_may_still_vote_on(story: Story) -> None:
+    other = story.screened(True, OTHER, "resident02")
+    proposal = story.deliberating()
+    defer(story, proposal)
+    defer(story, other)
+    carry(story, proposal)
+    assert story.cycle.state == "open"
+    promised = [
+        "下次会议再议" in Objecting(story).sees("", f"/proposals/{p.code}") for p in (proposal, other)
+    ]
+    assert promised == [False, True]
+
+
+def test_an_objection_brings_nothing_back_that_goes_on_in_the_next_cycle(story: Story) -> None:
+    proposal, visits = story.advanced(), Objecting(story)
+    later = opened(story.founded, story.now, year=2027)
+    story.pass_days(5)
+    objection = visits.takes_up(visits.objects("resident05", newest(proposal, "D2"), proposal.code))
+    story.pass_days(9)
+    with act() as now:
+        take(proposal, "defer", by=CLOCK_ACTOR, at=now)
+    with act() as now:
+        proposal_actions.carry(story.as_("resident01"), proposal, later, now)
+    visits.decides(objection, "procedure")
+    assert proposal.state == "deferred"
