@@ -116,6 +116,17 @@ def pack_for(subject: IsSubject) -> Pack:
     return own.pack if own is not None and own.pack_hash is not None else pack_of(subject.place_id)
 
 
+def of_subjects(ids: Sequence[int]) -> dict[int, Cycle]:
+    """The cycle of each of these subjects that has one which was opened."""
+    return {row[0]: row[1] for row in db.session.execute(*_of_subjects(ids))} if ids else {}
+
+
+@built_once
+def _of_subjects(ids: Sequence[int]) -> Executable:
+    query = select(SubjectRow.id, Cycle).select_from(SubjectRow).join(Cycle, Cycle.id == SubjectRow.cycle_id)
+    return query.where(SubjectRow.id.in_(ids), Cycle.pack_hash.is_not(None))
+
+
 def without_one(place_ids: Sequence[int]) -> Sequence[Place]:
     """Those communities in which no cycle is planned, moved or open."""
     return db.session.scalars(*_without_one(place_ids)).all()

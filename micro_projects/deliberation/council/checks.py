@@ -9,6 +9,8 @@ from sqlalchemy import ColumnElement, and_, case, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council.live import checks as live_checks
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.seats import checks as seat_checks
@@ -43,22 +45,27 @@ BY_MOTION = (
 
 
 def results() -> Iterator[Finding]:
-    """Every declared result is what its votes, its head count and the majority say."""
+    """Every declared result is what its votes, its head count and the majority say: the session's or its subject's."""
     cast = [
         case((Motion.form == "secret", _count_of(SecretBallot, choice)), else_=_count_of(CouncilVote, choice))
         for choice in rules.VOTES
     ]
+    about = aliased(SubjectRow)
+    own = select(Cycle.pack_json).select_from(AgendaItem).join(about, about.id == AgendaItem.subject_id)
+    own = own.join(Cycle, Cycle.id == about.cycle_id).where(AgendaItem.id == Motion.item_id)
     query = (
-        select(Motion, CouncilSession, SubjectRow.code, *cast)
+        select(Motion, CouncilSession, SubjectRow.code, own.correlate(Motion).scalar_subquery(), *cast)
         .join(CouncilSession, CouncilSession.id == Motion.session_id)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .where(or_(Motion.declared_at.is_not(None), Motion.state.in_(("carried", "lost"))))
     )
-    for motion, session, code, yes, no, abstain in db.session.execute(query):
+    for motion, session, code, pack, yes, no, abstain in db.session.execute(query):
         where = f"motion {motion.number} of session {code}"
         if (motion.ayes, motion.noes, motion.abstentions) != (yes, no, abstain):
             yield Finding(CHECK, f"{where}: its result does not count its votes")
         needed = rules.yes_needed(motion.entitled or 0, session.majority_share)
+        if pack and motion.needed != needed:
+            needed = rules.yes_needed(motion.entitled or 0, rules.share(Pack.thawed(pack.encode()).majority))
         carried = (motion.ayes or 0) >= needed
         if motion.needed != needed or (
             motion.state in ("carried", "lost") and carried != (motion.state == "carried")

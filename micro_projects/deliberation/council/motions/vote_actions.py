@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from datetime import datetime
+from fractions import Fraction
 
 from sqlalchemy import update
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.live.now import in_session
@@ -207,14 +209,15 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     if replaced or not count.met or count.base < rules.SMALLEST_BASE:
         actions.leave_item(by, hall, item, now)
         return "put_off"
-    _require_heard(hall, motion, now)
+    majority = _majority(session, item)
+    _require_heard(hall, motion, majority, now)
     cast = _counted(hall, motion)
     actions.note_count(session, "declaration", count, now, motion.id)
     motion.base, motion.quorum, motion.entitled = count.base, count.needed, count.present
-    motion.needed = rules.yes_needed(count.present, session.majority_share)
+    motion.needed = rules.yes_needed(count.present, majority)
     motion.ayes, motion.noes, motion.abstentions = cast["yes"], cast["no"], cast["abstain"]
     motion.declared_at, motion.declared_by = now, by.id
-    carried = rules.carried(cast["yes"], count.present, session.majority_share)
+    carried = rules.carried(cast["yes"], count.present, majority)
     figures = {"yes": cast["yes"], "no": cast["no"], "abstain": cast["abstain"], "entitled": count.present}
     act = "carry" if carried else "lose"
     journal.move(motion, rules.MOTION, act, by=by, at=now, session=session.code, **figures)
@@ -222,7 +225,13 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     return "carried" if carried else "lost"
 
 
-def _require_heard(hall: Hall, motion: Motion, now: datetime) -> None:
+def _majority(session: CouncilSession, item: AgendaItem) -> Fraction:
+    """That of the cycle which the item's subject belongs to; of any other item, the session's."""
+    own = cycles.of_subjects([item.subject_id]).get(item.subject_id) if item.subject_id else None
+    return rules.share(own.pack.majority) if own else session.majority_share
+
+
+def _require_heard(hall: Hall, motion: Motion, majority: Fraction, now: datetime) -> None:
     """Nobody's vote is cut off: who has not voted is waited for, unless it is settled or their time is over.
 
     A roll call has its own order: everybody is called.
@@ -234,7 +243,7 @@ def _require_heard(hall: Hall, motion: Motion, now: datetime) -> None:
     if not silent or now >= until:
         return
     yes = sum(v.choice == "yes" for v in hall.votes[motion.id])
-    needed = rules.yes_needed(len(voters), hall.session.majority_share)
+    needed = rules.yes_needed(len(voters), majority)
     settled = motion.form != "secret" and vote_rules.is_settled(
         yes, len(voters) - len(silent), len(voters), needed
     )

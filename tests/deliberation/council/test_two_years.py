@@ -1,0 +1,45 @@
+"""Two cycles are open: what the council does about a subject follows that subject's own year."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers import conditions, cycles
+from makers.council import Council
+from makers.proposals import Story
+from micro_projects.cycles.pack import Pack
+from micro_projects.deliberation.council import checks
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def voted(council: Council, yes: int, item: int = 1) -> str:
+    """Sixteen vote on an item."""
+    council.open_item(item)
+    council.call(item)
+    council.vote(item, yes=range(1, yes + 1), no=range(yes + 1, 17))
+    return council.declare(item)
+
+
+@pytest.mark.parametrize(
+    ("own", "later", "results"), [(6667, 5000, "lost carried"), (5000, 6667, "carried lost")]
+)
+def test_a_motion_needs_the_majority_of_its_subjects_year(
+    council: Council, own: int, later: int, results: str
+) -> None:
+    story = Story(council.app, council.clock, council.founded).begin(Pack(majority=own))
+    proposal = story.deliberating()
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    cycles.opened(council.founded, council.now, Pack(majority=later), 2027)
+    council.convene("楼道堆物")
+    council.open()
+    first = voted(council, 9)
+    council.open_item(2)
+    council.move("main", "请物业每周清理。", item=2)
+    council.second(2)
+    council.call(2)
+    council.vote(2, yes=range(1, 10), no=range(10, 17))
+    assert [first, council.declare(2)] == results.split()
+    assert list(checks.results()) == []
