@@ -6,9 +6,16 @@ import pytest
 
 from makers import conditions, cycles
 from makers.council import Council
+from makers.objecting import Objecting
 from makers.proposals import Story
+from makers.resolving import priced
+from micro_projects.community.places import map_queries
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council import checks
+from micro_projects.deliberation.council.recusals import interest_actions
+from micro_projects.deliberation.council.recusals.rules import At
+from micro_projects.proposals.points.actions import set_point
+from micro_projects.proposals.points.rules import Where
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -43,3 +50,20 @@ def test_a_motion_needs_the_majority_of_its_subjects_year(
     council.vote(2, yes=range(1, 10), no=range(10, 17))
     assert [first, council.declare(2)] == results.split()
     assert list(checks.results()) == []
+
+
+def test_who_lives_near_stands_aside_by_the_distance_of_the_proposals_year(council: Council) -> None:
+    story, proposal = priced(council, "residents")
+    place, member = council.founded.place(), council.member(7)
+    map_ = map_queries.in_force(place.id)
+    assert map_ is not None
+    extent = map_.map.extent
+    there = At((extent.west + extent.east) // 2, (extent.south + extent.north) // 2)
+    with act() as now:
+        set_point(story.as_("worker1"), proposal, Where(at=there), now)
+        home = interest_actions.declare(member, place, "property", "", now)
+        interest_actions.put_on_map(member, place, home.id, At(there.lon, there.lat + 200), now)
+    cycles.opened(council.founded, council.now, Pack(recusal_metres=10), 2027)
+    council.convene()
+    assert council.hall.recused(council.item()) == {member.id}
+    assert "不超过30米" in Objecting(story).sees("", f"/sessions/{council.code}/recusals")

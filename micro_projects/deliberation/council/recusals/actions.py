@@ -107,10 +107,18 @@ def _asked(session: CouncilSession, items: Sequence[AgendaItem]) -> dict[AgendaI
         and item.subject_id is not None
         and item.purpose not in rules.NO_RECUSAL
     }
-    within = cycles.pack_of(session.place_id).recusal_metres if about else 0
+    within = distances(session, [subject_id for _, subject_id in about.values()])
     return {
-        item: recusal_finding.Asked(*subject, session.place_id, within) for item, subject in about.items()
+        item: recusal_finding.Asked(kind, subject_id, session.place_id, within[subject_id])
+        for item, (kind, subject_id) in about.items()
     }
+
+
+def distances(session: CouncilSession, subject_ids: Sequence[int]) -> dict[int, int]:
+    """Within how many metres of each subject a member stands aside: by its own cycle's pack, else the community's."""
+    own = {one: cycle.pack.recusal_metres for one, cycle in cycles.of_subjects(subject_ids).items()}
+    others = set(subject_ids) - own.keys()
+    return own | (dict.fromkeys(others, cycles.pack_of(session.place_id).recusal_metres) if others else {})
 
 
 def aside(

@@ -47,6 +47,8 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
         ),
     ]
     form.member.choices = [SelectChoice("", _("请选择")), *(SelectChoice(m.token, m.name) for m in members)]
+    about = [i.subject_id for i in items if i.subject_id and i.purpose not in rules.NO_RECUSAL]
+    within = set(recusal_actions.distances(session, about).values())
     inside = bool(
         who
         and (
@@ -70,7 +72,7 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
         shown=wording.shown,
         inside=inside,
         own=who.person_id if who else None,
-        metres=cycles.pack_of(session.place_id).recusal_metres,
+        metres=sorted(within) or [cycles.pack_of(session.place_id).recusal_metres],
         may_challenge=session.state in queries.LIVE
         and bool(open_items)
         and may(who, "session.challenge", session.place_id, session.path),
