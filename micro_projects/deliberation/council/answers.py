@@ -9,7 +9,7 @@ from typing import Any
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import rules as committee_rules
@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -64,6 +64,17 @@ def being_voted_on(ids: Sequence[int]) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
+def minuted_elsewhere(subject: IsSubject) -> bool:
+    """Whether the session that has it before it just now belongs to another cycle."""
+    query = select(AgendaItem.id).join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
+    query = query.join(SubjectRow, SubjectRow.id == CouncilSession.id).where(
+        AgendaItem.subject_id == subject.id,
+        CouncilSession.state == "open",
+        SubjectRow.cycle_id.is_distinct_from(subject.cycle_id),
+    )
+    return db.session.scalar(query.limit(1)) is not None
+
+
 def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
     """The procedure of a session was objected to, rightly: its results are void, its items due again."""
     if outcome == "procedure":
@@ -100,6 +111,7 @@ ANSWERS = {
     ("interested", "session"): interested,
     ("panel_members", "place"): panel_members,
     ("being_voted_on", "proposal"): being_voted_on,
+    ("minuted_elsewhere", "proposal"): minuted_elsewhere,
     ("objection_upheld", "session"): objection_upheld,
     ("desk", "council"): desk,
     ("desk", "council_seats"): seat_desk.desk,

@@ -9,7 +9,6 @@ from typing import Any
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
-from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log.disclosing import disclose_about, many
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -57,12 +56,12 @@ TOLD_BY = {
 """Steps that are disclosed otherwise, and by which kind."""
 QUIET = (("draft", "withdraw"), ("draft", "lapse"), ("refused", "lapse"), ("deliberating", "defer"))
 """A draft is nobody's business; the last two are told as ``proposal.refused_finally`` and in the minutes."""
-OF_OLDER_CYCLE = {
+MINUTED_ELSEWHERE = {
     "not_advance": N_("议事会没有同意提案%(code)s《%(title)s》交付表决。"),
     "refer": N_("提案%(code)s《%(title)s》经议事会表决，转为诉求办理。"),
     "defer": STEPPED["defer"],
 }
-"""Told all the same while a newer cycle is open: the minutes are filed under that one."""
+"""Told all the same where the session, and so its minutes, belong to another cycle."""
 
 
 def take(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
@@ -77,8 +76,8 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
     for proposal in proposals:
         if act in STEPPED and (before, act) not in QUIET:
             _disclose(proposal, STEPPED[act], before, at)
-        elif act in OF_OLDER_CYCLE and _of_older_cycle(proposal):
-            _disclose(proposal, OF_OLDER_CYCLE[act], before, at)
+        elif act in MINUTED_ELSEWHERE and calls("minuted_elsewhere", "proposal", proposal):
+            _disclose(proposal, MINUTED_ELSEWHERE[act], before, at)
         calls.emit("proposal_moved", "proposal", proposal, act, at)
     calls.emit("proposals_moved", "proposal", proposals, act, by, at)
 
@@ -93,11 +92,6 @@ def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetim
     with many(), together(), followers_of([one.id for one in proposals]):
         for alike in by_state.values():
             take_all(alike, act, by=by, at=at, **facts)
-
-
-def _of_older_cycle(proposal: Proposal) -> bool:
-    current = cycles.current(proposal.place_id)
-    return current is not None and current.id != proposal.cycle_id
 
 
 def _disclose(proposal: Proposal, words: str, before: str, at: datetime) -> None:

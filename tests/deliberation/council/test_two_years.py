@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from makers import conditions, cycles
 from makers.council import Council
 from makers.objecting import Objecting
 from makers.proposals import Story
-from makers.resolving import priced
+from makers.resolving import faults, minuted, priced, table
 from micro_projects.community.places import map_queries
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council import checks
+from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.recusals import interest_actions
 from micro_projects.deliberation.council.recusals.rules import At
 from micro_projects.proposals.points.actions import set_point
@@ -27,6 +30,32 @@ def voted(council: Council, yes: int, item: int = 1) -> str:
     council.call(item)
     council.vote(item, yes=range(1, yes + 1), no=range(yes + 1, 17))
     return council.declare(item)
+
+
+@pytest.mark.parametrize("ends", [False, True])
+def test_open_data_knows_what_a_session_of_another_year_made_of_a_proposal(
+    council: Council, tmp_path: Path, ends: bool
+) -> None:
+    story = Story(council.app, council.clock, council.founded).begin()
+    proposal = story.deliberating()
+    later = cycles.opened(council.founded, council.now, year=2027)
+    council.convene("别的事", days=60 if ends else 5)
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    with act() as now:
+        due = convening_actions.due_motions(proposal.place_id, now)
+        convening_actions.add_items(council.session, due, [], now, after=1)
+    story.pass_days(59 if ends else 0)
+    assert later.state == ("ended" if ends else "open")
+    council.open()
+    council.put_off(1)
+    council.open_item(2)
+    council.call()
+    council.vote(no=range(1, 17))
+    council.declare()
+    minuted(council)
+    assert faults(council, "FT-LH/2026", tmp_path) == []
+    assert [row["stage"] for row in table("proposals.csv")] == ["not_advanced"]
 
 
 @pytest.mark.parametrize(
