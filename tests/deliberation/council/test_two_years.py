@@ -10,7 +10,7 @@ from makers import conditions, cycles
 from makers.council import Council
 from makers.objecting import Objecting
 from makers.proposals import Story
-from makers.resolving import faults, minuted, priced, table
+from makers.resolving import carries, faults, minuted, priced, table
 from micro_projects.community.places import map_queries
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council import checks
@@ -30,6 +30,16 @@ def voted(council: Council, yes: int, item: int = 1) -> str:
     council.call(item)
     council.vote(item, yes=range(1, yes + 1), no=range(yes + 1, 17))
     return council.declare(item)
+
+
+def test_a_session_about_last_year_alone_is_in_last_years_files(council: Council, tmp_path: Path) -> None:
+    _, proposal = priced(council, "residents")
+    cycles.opened(council.founded, council.now, year=2027)
+    code = carries(council)
+    for of in ("FT-LH/2026", "FT-LH/2027", proposal.code):
+        assert faults(council, of, tmp_path) == []
+    assert [(row["session"], row["about"]) for row in table("decisions.csv")] == [(code, proposal.code)]
+    assert table("sessions.csv", 2027) == []
 
 
 @pytest.mark.parametrize("ends", [False, True])

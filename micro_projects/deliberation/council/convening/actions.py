@@ -106,6 +106,7 @@ def convene(
         by,
         place,
         pack,
+        due,
         now,
         kind="third" if third else "ordinary",
         form=form,
@@ -126,11 +127,19 @@ def convene(
     return session
 
 
-def _new_session(by: Actor, place: Place, pack: Pack, now: datetime, **called: Any) -> CouncilSession:
-    """The row, with the pack's numbers copied; its code is the community's next of the year."""
+def _new_session(
+    by: Actor, place: Place, pack: Pack, due: Sequence[DueMotion], now: datetime, **called: Any
+) -> CouncilSession:
+    """The row, with the pack's numbers copied; its code is the community's next of the year.
+
+    It belongs to the newest open cycle that has something on its agenda, else to the current one.
+    """
     year = called["starts_at"].astimezone(ZONE).year
     code = f"{place.code}-{year}-S{queries.next_number(place.code, year):02d}"
-    cycle = cycles.current(place.id)
+    about = [
+        one for one in cycles.of_subjects([d.due.subject.id for d in due]).values() if one.state == "open"
+    ]
+    cycle = max(about, key=lambda one: one.year) if about else cycles.current(place.id)
     subject = journal.new_subject("session", code, place.id, place.path, cycle.id if cycle else None)
     session = CouncilSession(
         id=subject.id,
