@@ -12,7 +12,9 @@ from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, Story
 from micro_projects.cycles import actions
 from micro_projects.cycles.pack import Pack
+from micro_projects.deliberation.forums import actions as forums
 from micro_projects.demo.founding import Founded
+from micro_projects.disclosure.open_data import producing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import ManualClock
@@ -86,3 +88,19 @@ def test_an_objection_brings_nothing_back_that_goes_on_in_the_next_cycle(story: 
         proposal_actions.carry(story.as_("resident01"), proposal, later, now)
     visits.decides(objection, "procedure")
     assert proposal.state == "deferred"
+
+
+def test_a_hearing_belongs_to_the_year_of_its_proposal(story: Story) -> None:
+    proposal = story.submitted()
+    opened(story.founded, story.now, Pack(feedback_days=20), 2027)
+    parts = (("moderator", "林主持"), ("notes", "周记录"))
+    at = story.now + timedelta(days=5)
+    plan = forums.Plan(
+        "hearing", "吵不吵", at, "二楼", "逐个说。", "open", 20, "officer", parts, "", proposal.code
+    )
+    with act() as now:
+        forum = forums.call(story.as_("worker1"), story.founded.place(), plan, now)
+    assert forum.feedback_days == 10
+    assert forum.code in producing.files("FT-LH", 2026)["disclosures.csv"].decode()
+    form = f"/c/FT-LH/forums/new?about={proposal.code}"
+    assert "会后10个工作日" in Objecting(story).sees("worker1", form)

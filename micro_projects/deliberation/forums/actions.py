@@ -13,6 +13,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.forums import letters, queries, refusals, rules
 from micro_projects.deliberation.forums.models import Forum, ForumPart, ForumParticipant
@@ -22,6 +23,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 from micro_projects.web.show import ZONE
@@ -62,10 +64,12 @@ def url(forum: Forum) -> str:
 def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     """Announce a forum, in time; disclosed, the proposal's authors told."""
     permit(by, "forum.call", place.id, place.path)
-    cycle, pack = cycles.current(place.id), cycles.pack_of(place.id)
+    pack = cycles.pack_of(place.id)
     _require_whole(plan, now, pack)
     about = queries.proposal_of(place.id, plan.about) if plan.about else None
     require(about is not None or not plan.about, refusals.NO_SUBJECT, code=plan.about)
+    own = open_cycle_of(about)
+    cycle = own or cycles.current(place.id)
     year = plan.starts_at.astimezone(ZONE).year
     code = f"{place.code}-{year}-T{queries.next_number(place.code, year):02d}"
     subject = journal.new_subject(Forum.KIND, code, place.id, place.path, cycle.id if cycle else None)
@@ -84,7 +88,7 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
         places=len(plan.invited) if plan.chosen == "invited" else plan.places,
         dimensions=" ".join(d for d in rules.DIMENSIONS if by_lot and d in plan.dimensions),
         responsible=plan.responsible,
-        feedback_days=pack.feedback_days,
+        feedback_days=(own.pack if own else pack).feedback_days,
         called_by=by.id,
         called_at=now,
         cancelled_reason="",
@@ -101,6 +105,12 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     journal.write(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
     _tell_called(forum, plan, now)
     return forum
+
+
+def open_cycle_of(about: Proposal | None) -> Cycle | None:
+    """A forum about a proposal belongs to that one's cycle, while it is open."""
+    own = cycles.by_id(about.cycle_id) if about and about.cycle_id else None
+    return own if own and own.state == "open" else None
 
 
 def _require_whole(plan: Plan, now: datetime, pack: Pack) -> None:

@@ -49,8 +49,12 @@ def call(place: str) -> Any:
 
 def _call(community: Place, form: Call, extra: list[str] | None = None) -> str:
     pack = cycles.pack_of(community.id)
+    own = (
+        actions.open_cycle_of(queries.proposal_of(community.id, form.about.data)) if form.about.data else None
+    )
+    feedback = (own.pack if own else pack).feedback_days
     return render_template(
-        "deliberation/forums/call.html", place=community, form=form, extra=extra, pack=pack
+        "deliberation/forums/call.html", place=community, form=form, extra=extra, pack=pack, feedback=feedback
     )
 
 
