@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from flask_babel import gettext as _
@@ -10,7 +11,7 @@ from flask_babel import ngettext
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.front.links import link
-from micro_projects.front.queries import AtHand
+from micro_projects.front.queries import AtHand, by_state
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 
 
@@ -22,24 +23,38 @@ class Desk(NamedTuple):
     url: str
 
 
-def desks(place: Place, cycle: Cycle | None, at_hand: AtHand, running: int) -> list[Desk]:
-    """All that have a page; `running` notices are open to objections."""
-    year = {"place": place.code, "year": cycle.year} if cycle else {}
-    deciding = sum(n for state, n in at_hand.proposals.items() if state not in PROPOSAL.finals)
+def desks(
+    place: Place,
+    cycle: Cycle | None,
+    at_hand: AtHand,
+    running: int,
+    *,
+    earlier: Sequence[Cycle] = (),
+    decided: Collection[int | None] = (),
+) -> list[Desk]:
+    """All that have a page; `running` notices are open to objections.
+
+    Until the cycle has proposals, and is `decided`, the `earlier` ones that are still open stand in for it.
+    """
+    talks, deciding = cycle, _deciding(at_hand.proposals)
+    for one in earlier:
+        if not deciding and one.id not in decided and (deciding := _deciding(by_state(one.id))):
+            talks = one
+    builds = next((one for one in (cycle, *earlier) if one and one.id in decided), cycle)
     every = (
         Desk(
             _("议事决策"),
             ngettext("%(num)d件提案在议", "%(num)d件提案在议", deciding)
             if deciding
             else _("现在没有在议的提案"),
-            link("proposals.listing", **year) if cycle else "",
+            link("proposals.listing", place=place.code, year=talks.year) if talks else "",
         ),
         Desk(
             _("服务执行"),
             ngettext("%(num)d个项目在办", "%(num)d个项目在办", at_hand.projects)
             if at_hand.projects
             else _("现在没有在办的，看办过的"),
-            link("projects.projects", **year) if cycle else "",
+            link("projects.projects", place=place.code, year=builds.year) if builds else "",
         ),
         Desk(
             _("评议监督"),
@@ -62,3 +77,7 @@ def desks(place: Place, cycle: Cycle | None, at_hand: AtHand, running: int) -> l
         ),
     )
     return [desk for desk in every if desk.url]
+
+
+def _deciding(counts: Mapping[str, int]) -> int:
+    return sum(n for state, n in counts.items() if state not in PROPOSAL.finals)

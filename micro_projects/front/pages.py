@@ -40,6 +40,7 @@ from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as voting
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.rules import RUNNING
 from micro_projects.web.access import may
 from micro_projects.web.language import language
 from micro_projects.web.paging import SIZE, after_id, page
@@ -180,8 +181,11 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
     line = progress(place, current, shown, rounds, now) if current else None
     at_hand = queries.at_hand(current.cycle.id if current else 0, place.id)
     listed = _running(shown, {place.id: place}, now)
+    earlier = [y.cycle for y in going[1:] if y.cycle.state == "open"]
+    decided = {r.cycle_id for r in rounds if r.state == "adopted"}
+    own = current.cycle if current else None
     return {
-        "desks": five.desks(place, current.cycle if current else None, at_hand, len(listed)),
+        "desks": five.desks(place, own, at_hand, len(listed), earlier=earlier, decided=decided),
         "place": place,
         "line": line,
         "open_now": _open_now(who, place, line, sessions),
@@ -189,7 +193,9 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
         "done": library.newly_done(place.id, DONE),
         "sessions": [_session_line(s) for s in sessions],
         "forums": [_forum_line(f) for f in forums.coming(place.path)],
-        "rounds": [_round_line(r, now) for r in rounds if line is not None and r.cycle_id == line.cycle.id],
+        "rounds": [
+            _round_line(r, now) for r in rounds if own and (r.cycle_id == own.id or r.state in RUNNING)
+        ],
         "holders": _holders(place, now),
         "roll": at_hand.roll,
         "cycles": [
