@@ -13,6 +13,7 @@ from micro_projects.community.people.activation import queries as slips
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.cycles.queries import asks
 from micro_projects.disclosure.log.models import Log, Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
@@ -33,14 +34,14 @@ class Year(NamedTuple):
     proposing: Phase
 
 
-def open_year(place_id: int) -> Year | None:
-    """A community's open cycle, if there is one."""
+def open_year(place_id: int, now: datetime) -> Year | None:
+    """A community's open cycle, if there is one; of two, that which asks for ideas."""
     query = (
         select(Cycle, Phase)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
         .where(SubjectRow.place_id == place_id, Cycle.state == "open")
-        .order_by(Cycle.year.desc())
+        .order_by(asks(now).desc(), Cycle.year.desc())
     )
     row = db.session.execute(query.limit(1)).first()
     return Year(row[0], row[1]) if row else None
@@ -53,12 +54,12 @@ class Open(NamedTuple):
     seconded: bool
 
 
-def proposals(cycle: Cycle, entry: RollEntry) -> list[Open]:
+def proposals(entry: RollEntry) -> list[Open]:
     """Those that can be seconded, the nearest to enough first; and the drafts that this resident began."""
     query = (
         select(Proposal, proposal_queries.seconded_by(entry.id))
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SubjectRow.cycle_id == cycle.id)
+        .where(SubjectRow.place_id == entry.place_id, SubjectRow.kind == Proposal.KIND)
         .where(
             or_(
                 and_(Proposal.state == "submitted", Proposal.author_id != entry.person_id),
@@ -71,11 +72,11 @@ def proposals(cycle: Cycle, entry: RollEntry) -> list[Open]:
     return [Open(row[0], bool(row[1])) for row in db.session.execute(query)]
 
 
-def seeking_seconds(cycle_id: int) -> Sequence[Proposal]:
-    """The proposals of a cycle whose sheets may come in."""
+def seeking_seconds(place_id: int) -> Sequence[Proposal]:
+    """The proposals of a community whose sheets may come in."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
-    query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.state == "submitted")
-    return db.session.scalars(query.order_by(Proposal.number)).all()
+    query = query.where(SubjectRow.place_id == place_id, SubjectRow.kind == Proposal.KIND)
+    return db.session.scalars(query.where(Proposal.state == "submitted").order_by(Proposal.number)).all()
 
 
 def offices(person_id: int, now: datetime) -> tuple[str, ...]:

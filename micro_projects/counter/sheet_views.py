@@ -43,8 +43,7 @@ class Line:
 def sheets(place: str) -> Any:
     """Which proposal the sheet is for."""
     community = _worked_in(place)
-    year = queries.open_year(community.id)
-    open_ = queries.seeking_seconds(year.cycle.id) if year else []
+    open_ = queries.seeking_seconds(community.id)
     return render_template("counter/sheets.html", place=community, proposals=open_)
 
 

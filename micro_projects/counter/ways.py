@@ -112,12 +112,12 @@ def _needing(place: Place, who: Hit) -> Group:
 
 
 def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
-    year = queries.open_year(place.id)
+    year = queries.open_year(place.id, now)
     if year is None:
         yield Group(_("提案和附议"), [], _("现在没有开放的周期。"))
         return
     cycle, window = year
-    there = queries.proposals(cycle, who.entry)
+    there = queries.proposals(who.entry)
     drafts = [
         Way(_("继续写：%(title)s", title=one.proposal.title), f"/proposals/{one.proposal.code}/edit")
         for one in there

@@ -61,6 +61,18 @@ def current(place_id: int) -> Cycle | None:
     return db.session.scalar(query.limit(1))
 
 
+def asking(place_id: int, now: datetime) -> Cycle | None:
+    """Where a new proposal belongs: the open cycle that asks for ideas now, else the `current` one."""
+    query = _of(place_id).join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
+    query = query.order_by((Cycle.state == "open").desc(), asks(now).desc(), Cycle.year.desc())
+    return db.session.scalar(query.limit(1))
+
+
+def asks(now: datetime) -> ColumnElement[bool]:
+    """That the window of a proposing `Phase` is open."""
+    return (Phase.starts_at <= now) & (Phase.ends_at > now)
+
+
 def binding(place_id: int) -> Cycle | None:
     """The cycle whose rules bind a community: the open one, else the last that was.
 

@@ -10,7 +10,9 @@ from flask import Flask
 from makers.cycles import dates, opened
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, Story
-from micro_projects.cycles import actions
+from makers.troubles import Neighbourhood
+from micro_projects.community.people import queries as people
+from micro_projects.cycles import actions, queries
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.demo.founding import Founded
@@ -18,6 +20,7 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.neighbourhood.troubles import proposing_actions
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
@@ -104,3 +107,26 @@ def test_a_hearing_belongs_to_the_year_of_its_proposal(story: Story) -> None:
     assert forum.code in producing.files("FT-LH", 2026)["disclosures.csv"].decode()
     form = f"/c/FT-LH/forums/new?about={proposal.code}"
     assert "会后10个工作日" in Objecting(story).sees("worker1", form)
+
+
+def test_the_counter_takes_proposals_and_seconds_for_the_year_that_asks_for_them(story: Story) -> None:
+    proposal, visits = story.submitted(), Objecting(story)
+    opened_early(story)
+    counter = f"/c/FT-LH/counter/{people.roll(proposal.place_id)[45].code}"
+    assert "/c/FT-LH/2026/proposals/new" in visits.opens("worker1", counter).html
+    story.pass_days(8)  # seconds are still taken
+    for page in (counter, "/c/FT-LH/counter/seconds"):
+        assert proposal.title in visits.sees("worker1", page)
+
+
+def test_a_matter_becomes_a_proposal_of_the_year_that_asks_for_them(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    near = Neighbourhood(inside, clock, founded)
+    near.begin()
+    matter = near.listed().trouble()
+    opened_early(near)
+    with act() as now:
+        proposing_actions.price(near.as_("officer"), matter, "要换整条线路。", now)
+        draft = proposing_actions.propose(near.as_("resident05"), matter, now)
+    assert draft.cycle_id == queries.cycle("FT-LH", 2026).id

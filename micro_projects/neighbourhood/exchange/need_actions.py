@@ -164,7 +164,7 @@ def propose(by: Actor, need: Need, now: datetime) -> Proposal:
     permit(by, "need.propose", need.place_id, need.path)
     behalf = _speaks_for(by, need)
     NEED.target(need.state, "propose")
-    cycle = found(cycles.current(need.place_id), rules.NO_CYCLE)
+    cycle = found(cycles.asking(need.place_id, now), rules.NO_CYCLE)
     proposal_actions.require_time_left(cycle, now)
     entry = found(entry_of(need.person_id, need.place_id), rules.LEFT_THE_ROLL)
     made = proposal_actions.draft(by, cycle, _text(need), now, entry=entry if behalf else None)

@@ -55,7 +55,7 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
     """
     permit(by, "matter.propose", matter.place_id, matter.path)
     MACHINE.target(matter.state, "propose")
-    cycle = found(cycles.current(matter.place_id), rules.NO_CYCLE)
+    cycle = found(cycles.asking(matter.place_id, now), rules.NO_CYCLE)
     proposal_actions.require_time_left(cycle, now)
     entry = None
     if by.roll_entry(matter.place_id) is None and is_worker(by, matter.home):
