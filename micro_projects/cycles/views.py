@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import count
 from typing import Any
 
 from flask import redirect, render_template, url_for
@@ -27,7 +28,7 @@ room = bp
 @bp.get("/c/<place>/cycles/new")
 @allow("cycle.plan")
 def plan(place: str) -> Any:
-    """The form for next year's cycle, or this year's when there is none: last year's rules, else the default."""
+    """The form for the first year from this one on that has no cycle: last year's rules, else the default."""
     community = places.community(place)
     require(may(me(), "cycle.plan", community.id, community.path), NOT_ALLOWED)
     return _form(_begun(community), community)
@@ -37,7 +38,7 @@ def _begun(community: Place) -> PlanCycle:
     """The form with what it begins with (what the council refused, else last year's), and over that what was typed."""
     today = now().astimezone(ZONE).date()
     taken = {c.year for c in queries.of_place(community.id) if c.state != "dropped"}
-    year = today.year + (today.year in taken)
+    year = next(one for one in count(today.year) if one not in taken)
     last = queries.find(community.code, year) or queries.before(community.id, year)
     return PlanCycle(data=starting(year, today, last.pack if last else None))
 

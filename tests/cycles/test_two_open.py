@@ -130,3 +130,8 @@ def test_a_matter_becomes_a_proposal_of_the_year_that_asks_for_them(
         proposing_actions.price(near.as_("officer"), matter, "要换整条线路。", now)
         draft = proposing_actions.propose(near.as_("resident05"), matter, now)
     assert draft.cycle_id == queries.cycle("FT-LH", 2026).id
+
+
+def test_the_plan_is_offered_for_a_year_that_has_none(story: Story) -> None:
+    opened_early(story)
+    assert Objecting(story).opens("moderator", "/c/FT-LH/cycles/new").form("new").values["year"] == "2028"
