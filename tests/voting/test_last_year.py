@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from makers.cycles import opened
+from micro_projects.voting import answers
+from micro_projects.web.acting import act
 from support import voids
 from support.voting import Story
 
@@ -16,3 +18,15 @@ def test_the_communitys_page_leads_to_last_years_vote_proposals_and_projects(vot
     page = client.get("/c/FT-LH").text
     assert f'href="/rounds/{voting.round.code}"' not in page
     assert 'href="/c/FT-LH/2026/projects"' in page
+
+
+def test_a_void_round_of_the_council_is_no_void_ballot(story: Story, sees) -> None:
+    story.open_cycle(resolve_by="council")
+    one, _other = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
+    story.freeze()
+    with act() as now:
+        answers.proposal_decided(one.id, "carry", story.actor("moderator"), now)
+    voids.void(story)
+    page = sees("resident02", f"/proposals/{one.code}")
+    assert ("表决作废" in page, "投票作废" in page) == (True, False)
+    assert "表决作废，预算" in sees("resident02", "/log/QH/entries")

@@ -25,6 +25,7 @@ from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.subject import Subject
+from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 
@@ -35,6 +36,10 @@ RESERVED = N_("居民投票的预算%(amount)s已从资金池冻结。")
 RESERVED_FOR_COUNCIL = N_("议事会逐项表决的预算%(amount)s已从资金池冻结。")
 VOIDED = N_("投票作废，预算%(amount)s退回资金池。")
 VOIDED_IN_PART = N_("投票作废，预算中的%(amount)s退回资金池；%(kept)s留给还可能经复议立项的提案。")
+WITHOUT_VOTE = {
+    VOIDED: N_("表决作废，预算%(amount)s退回资金池。"),
+    VOIDED_IN_PART: N_("表决作废，预算中的%(amount)s退回资金池；%(kept)s留给还可能经复议立项的提案。"),
+}
 OVER_KEPT = N_("还可能经复议立项的提案超出投票预算%(amount)s，按冻结的规则从应急预备金留出。")
 REST = N_("投票预算没有用完的%(amount)s已退回资金池。")
 
@@ -196,7 +201,9 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
     reserved = queries.balance(subject.cycle_id, "reserved")
     kept = min(reserved, queries.under_review(subject.cycle_id))
     amount = reserved - kept
-    words = say(VOIDED_IN_PART, amount=amount, kept=kept) if kept else say(VOIDED, amount=amount)
+    text, round_ = VOIDED_IN_PART if kept else VOIDED, db.session.get(Round, subject.id)
+    text = WITHOUT_VOTE[text] if round_ and round_.without_vote else text
+    words = say(text, amount=amount, kept=kept) if kept else say(text, amount=amount)
     post(by, "release", subject, [("reserved", "pool", amount)], words, now)
 
 

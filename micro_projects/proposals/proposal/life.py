@@ -133,6 +133,8 @@ BY_COUNCIL = {
     STEPS["proposal.ballot"]: N_("交付议事会表决"),
     STEPS["proposal.select"]: N_("议事会表决入选"),
     STEPS["proposal.not_fund"]: N_("议事会表决未入选"),
+    STEPS["proposal.void"]: N_("表决作废，回到待表决"),
+    AFTER["on_ballot", "proposal.void"]: N_("上一轮表决作废，这件提案重新交付表决。"),
     ANSWERS_NOW["on_ballot"]: N_("由居民议事会逐项表决。"),
     ANSWERS_NOW["selected"]: N_("议事会表决入选，等待决议公开期满和街道审定。"),
     ANSWERS_NOW["not_funded"]: N_("议事会表决没有入选；为什么，见结果页的说明。"),

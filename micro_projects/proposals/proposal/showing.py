@@ -215,7 +215,7 @@ def first_sentence(
         "ends": sheet.window_ends,
     }
     came = (AFTER.get((sheet.proposal.state, row.get("act", ""))) for row in life)
-    text = next(filter(None, came), "") or _as_resolved(ANSWERS_NOW[sheet.proposal.state], life)
+    text = _as_resolved(next(filter(None, came), ANSWERS_NOW[sheet.proposal.state]), life)
     if unsent(sheet, now):
         text = UNSENT
     elif sheet.proposal.state == "seconded" and until is not None and until <= now:
