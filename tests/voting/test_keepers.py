@@ -282,6 +282,22 @@ def test_the_third_keeper_is_asked_for_nothing_once_two_shares_are_back(
     assert asked == [(True, 1), (False, 0)]
 
 
+def test_the_third_share_stands_in_for_one_that_the_key_folder_lost(
+    kept: Story, shares: dict[str, Share], sees
+) -> None:
+    kept.cast_many([[kept.codes[0]]] * 16)
+    code = kept.close().code
+    give_back(kept, "affairs", spelled(shares["affairs"]))
+    round_keys.path(code, "affairs.returned").unlink()  # no back-up holds it
+    give_back(kept, "auditor", spelled(shares["auditor"]))
+    kept.to(kept.clock.now())
+    page = sees("moderator", f"/rounds/{code}/key")
+    assert ("已交回 1 份" in page, "请交回您保管的份额" in page) == (True, True)
+    give_back(kept, "moderator", spelled(shares["moderator"]))
+    kept.to(kept.clock.now())
+    assert (kept.round.state, kept.round.ballots, in_folder(kept)) == ("counted", 16, set())
+
+
 def test_the_database_takes_no_share_back_before_the_roots(kept: Story, shares: dict[str, Share]) -> None:
     statements = (
         (

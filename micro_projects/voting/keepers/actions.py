@@ -225,7 +225,7 @@ def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
     lacking = len(missing) if step == "take" else keeper_words.NEEDED - (keeper_words.SHARES - len(missing))
     machine: dict[str, Any] = {"keepers": [{"role": seat} for seat in missing], "step": step}
     text = LATE_TAKING if step == "take" else LATE_RETURNING
-    disclose_step(round_, "round.keepers_late", text, now, machine, missing=lacking)
+    disclose_step(round_, "round.keepers_late", text, now, machine, missing=max(1, lacking))
 
 
 def _missing(round_: Round, step: str, now: datetime) -> dict[str, list[int]]:

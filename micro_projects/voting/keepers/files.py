@@ -8,7 +8,7 @@ from __future__ import annotations
 from nacl.public import PrivateKey
 
 from micro_projects.kernel import kept_file
-from micro_projects.kernel.refusal import N_, Refusal, Refused
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.voting.keepers import words as keeper_words
 from micro_projects.voting.keepers.rules import SEATS
 from micro_projects.voting.keepers.words import Share
@@ -50,10 +50,16 @@ def keep_returned(code: str, seat: str, share: Share) -> None:
     _keep(code, seat, RETURNED, share)
 
 
+def is_back(code: str, seat: str) -> bool:
+    """Whether a share that was given back is there."""
+    return round_keys.path(code, f"{seat}.{RETURNED}").exists()
+
+
 def restore(code: str, seats: list[str], public_key: bytes) -> None:
     """Make the key again from the shares of `seats`; the shares' files go. ValueError when it is not the round's."""
     if not round_keys.is_kept(code):
-        shares = [_read(code, seat, RETURNED) for seat in seats]
+        shares = [_read(code, seat, RETURNED) for seat in seats if is_back(code, seat)]
+        require(len(shares) >= keeper_words.NEEDED, GONE)
         key = PrivateKey(keeper_words.combine(shares[: keeper_words.NEEDED]))
         if bytes(key.public_key) != public_key:
             raise ValueError("the shares make another round's key")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -14,6 +15,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.voting.keepers import actions as keeper_actions
+from micro_projects.voting.keepers import files as keeper_files
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers import rules as keeper_rules
 from micro_projects.voting.keepers import words as keeper_words
@@ -57,7 +59,7 @@ def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
         rows=[_row(seat) for seat in seats],
         split=keeper_queries.split_of(round_.id) if shares else None,
         confirmed=sum(share.confirmed_at is not None for share in shares),
-        returned=sum(share.returned_at is not None for share in shares),
+        returned=len(_back(round_, shares)),
         return_by=keeper_actions.return_by(round_),
         mine=mine,
         may_take=_may_take(round_, actor, seats) if mine is None else [],
@@ -87,6 +89,14 @@ def _may_take(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tup
     return [(seat, _(keeper_rules.SEATS[seat])) for seat in free if seen <= {seat}]
 
 
+def _back(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
+    """Those given back; of two, without one that the key folder lost while it waited: the third then stands in."""
+    back = [share for share in shares if share.returned_at]
+    if len(back) != keeper_words.NEEDED:
+        return back
+    return [share for share in back if keeper_files.is_back(round_.code, share.seat)] or back
+
+
 def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> bool:
     if actor is None or round_.state not in keeper_queries.AFTER or round_.resolve_by != "residents":
         return False
@@ -94,7 +104,7 @@ def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> b
         s for s in shares if s.person_id == actor.person_id or actor.holds(frozenset({s.seat}), round_.path)
     ]
     gave = any(share.returned_by == actor.person_id for share in shares)
-    needed = not keeper_rules.enough([share for share in shares if share.returned_at])
+    needed = not keeper_rules.enough(_back(round_, shares))
     return needed and not gave and any(s.returned_at is None for s in theirs)
 
 
@@ -165,7 +175,7 @@ def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
             round=round_,
             split=split,
             confirmed=sum(share.confirmed_at is not None for share in shares),
-            returned=sum(share.returned_at is not None for share in shares),
+            returned=len(_back(round_, shares)),
             needed=keeper_words.NEEDED,
         )
     )
