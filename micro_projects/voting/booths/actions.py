@@ -61,6 +61,7 @@ def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> N
     """Close one before its time, or take it back before it began. No code is typed any more; who is at it finishes."""
     permit(by, "booth.close", round_.place_id, round_.path)
     db.session.refresh(shift)
+    require(not shift.taken_back, code_rules.BOOTH_TAKEN_BACK)
     require(shift.closed_at is None and now < shift.ends_at, code_rules.BOOTH_NOT_OPEN, **hours(shift))
     shift.closed_at = now
     journal.write(by, "booth.close", round_.ref, now, shift=shift.number)
@@ -86,7 +87,7 @@ def _disclose(kind: str, msgid: str, round_: Round, shift: BoothShift, now: date
 
 def hours(shift: BoothShift) -> dict[str, datetime]:
     """When it is open, as refusals say it."""
-    return {"starts": shift.starts_at, "ends": shift.closed_at or shift.ends_at}
+    return {"starts": shift.starts_at, "ends": shift.until}
 
 
 class CheckedIn(NamedTuple):
@@ -100,6 +101,7 @@ def check_in(by: Actor, round_: Round, shift: BoothShift, entry_id: int, now: da
     """A voter whose identity the worker saw gets a code for this booth's tablet; an earlier unused one ends."""
     permit(by, "booth.check_in", round_.place_id, round_.path)
     db.session.refresh(shift)
+    require(not shift.taken_back, code_rules.BOOTH_TAKEN_BACK)
     staffed = shift.round_id == round_.id and code_rules.staffed(shift, now)
     require(staffed, code_rules.BOOTH_NOT_OPEN, **hours(shift))
     require(queries.mine(round_.id, entry_id).channel != "paper", code_rules.HAS_PAPER)

@@ -114,6 +114,9 @@ BOOTH_NOT_OPEN = Refusal(
     N_("这个投票点现在没有开放。"),
     N_("开放时间：%(starts)s到%(ends)s。"),
 )
+BOOTH_TAKEN_BACK = Refusal(
+    "booth_taken_back", N_("这个投票点已取消，不再开放。"), N_("还要开的，请另外公布一个投票点。")
+)
 NO_VOTER = Refusal(
     "no_voter",
     N_("本轮名册上没有查到。"),

@@ -13,6 +13,7 @@ from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute
 from support.client import Client
+from support.papers import entry_of
 from support.voting import Story
 
 
@@ -54,3 +55,11 @@ def test_a_booth_taken_back_does_not_close_before_it_opens(client: Client, votin
     for address in (here, f"{here}/booths", f"{here}/booths/1", f"/booth/{shift.token}"):
         page = sees("worker1", address)
         assert ("已取消" in page, last_minute(voting.clock.now()) in page) == (True, False), address
+    entry = entry_of(voting, "resident01").code
+    for stale in ("close", "check-in"):
+        answer = client.post(f"{here}/booths/1/{stale}", data={"entry": entry})
+        assert (answer.status_code, "已取消" in answer.text, "开放时间：" in answer.text) == (
+            409,
+            True,
+            False,
+        )
