@@ -16,6 +16,7 @@ from micro_projects.kernel.refusal import Refused, found
 from micro_projects.voting.opening import import_actions, import_chain, recounting
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import queries, rules
+from micro_projects.web.access import permit
 from micro_projects.web.acting import now
 
 UNREADABLE, REFUSED = 2, 1
@@ -37,7 +38,12 @@ def round_group() -> None:
 def import_command(ctx: click.Context, path: Path, community: str, login: str) -> None:
     """Bring a published round (.pb, or a round's .json) in as counted, with its ballots."""
     try:
-        by, counted = _actor(login), import_actions.read(path)
+        by, place = _actor(login), places.named(community)
+        permit(by, "round.import", place.id, place.path)
+        counted = import_actions.read(path)
+        for there in queries.imported(place.id):
+            if there.frozen_hash.hex() == counted.file.digest:
+                click.echo(f"This file is here already, as {there.code}; it becomes another round.", err=True)
         for odd in counted.notes:
             click.echo(odd.say(), err=True)
         label, many = "Counted; finding out why each project was funded or not", len(counted.file.published)
@@ -46,7 +52,6 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
             found = import_actions.ahead(counted, lambda done, of: bar.update(done - bar.pos))
         label, many = "Ballots stored; seen when all are", counted.count.data.cast
         with click.progressbar(length=many, label=label, file=sys.stderr) as bar:
-            place = places.named(community)
             round_ = import_chain.bring_in(
                 by, place, counted, found, lambda done, of: bar.update(done - bar.pos)
             )

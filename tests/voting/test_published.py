@@ -189,6 +189,20 @@ def imported(story: Story, tmp_path: Path, text: str) -> Result:
     return story.app.test_cli_runner().invoke(commands.round_group, asked)
 
 
+def test_a_file_brought_in_again_is_said_to_be_there(story: Story, tmp_path: Path) -> None:
+    said = [imported(story, tmp_path, text).stderr for text in (SMALL, SMALL + "5;c\n", SMALL)]
+    assert ["here already" in one for one in said] == [False, False, True]
+    assert "as FT-LH-I1;" in said[2]
+
+
+def test_a_wrong_community_or_account_is_refused_before_counting(story: Story, tmp_path: Path) -> None:
+    (tmp_path / "round.pb").write_text(SMALL)
+    for wrong in (["FT-XX"], ["FT-LH", "--by", "resident01"]):
+        asked = ["import", str(tmp_path / "round.pb"), "--community", *wrong]
+        done = story.app.test_cli_runner().invoke(commands.round_group, asked)
+        assert (done.exit_code, "Counted" in done.stderr) == (1, False)
+
+
 def test_an_odd_file_is_brought_in_or_refused_in_words(story: Story, tmp_path: Path) -> None:
     apart = "Cafe\u0301"  # as a Mac may save it
     odd = f"description;{apart}\ndate_begin;0000\nmax_length;{10**20}\nrule;"
