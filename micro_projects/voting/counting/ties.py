@@ -60,7 +60,8 @@ class Tie:
     `funded` and `other_funded` are those of `order` funded with either. `decided_by` is the tie rule
     (for a round ``cost`` or ``lot``). `undrawn`: the lot is needed and not drawn, the order provisional.
     Under equal shares `score` is what is equal there: their effective votes 1/ρ; and `funded` and
-    `other_funded` also name others whose fate the order changes.
+    `other_funded` also name others whose fate the order changes. Where it takes several ties, one
+    after the other, to change anything, `order` holds the projects of all and `score` is the first one's.
     """
 
     score: Number

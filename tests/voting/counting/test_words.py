@@ -203,3 +203,15 @@ def test_with_raised_starts_a_cost_is_told_as_found_and_nothing_of_those_below_i
 def test_with_raised_starts_a_cost_that_was_not_found_is_not_said_to_be_none() -> None:
     said = said_of({"a": 20, "b": 5}, "a", 20, Rule("mes_add1"))["b"]
     assert ("没有找到能让它入选的更低费用" in said, "降到多少都" in said) == (True, False)
+
+
+def test_two_ties_in_one_report_do_not_make_all_their_projects_equal() -> None:
+    """Here a and e are in one report, and never equal."""
+    costs, votes = {"a": 8, "e": 4, "d": 4, "c": 12, "b": 7}, "bda a ea ceb cb"
+    said = said_of(costs, votes, 23, Rule("mes_add1"))
+    assert "它和“e”、“b”、“c”中的一个或几个并列" in said["a"]
+    projects = tuple(Project(*one) for one in costs.items())
+    data = RoundData(projects, distinct(Ballot(tuple(one)) for one in votes.split()), 23)
+    both, one = (tie_sentence(tie, None, Voice()) for tie in count(data, Rule("mes_add1"), Ties("lot")).ties)
+    assert both.startswith("“e”、“b”、“a”、“c” 之间有一处或几处并列")
+    assert one.startswith("“e”、“c” 并列")

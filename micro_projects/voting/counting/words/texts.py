@@ -57,6 +57,11 @@ OUTCOME = {
 TIED = N_("它和%(others)s并列；先后按规则定：%(tie_rule)s。换一个先后，入选的项目也一样。")
 TIE_DECIDED = N_("它和%(others)s并列；先后按规则定：%(tie_rule)s。换一个先后，入选的项目会不同。")
 TIE_OPEN = N_("它和%(others)s并列，要由公开抽签定先后；还没有抽签，以上只是暂定结果。")
+SOME_DECIDED = N_(
+    "它和%(others)s中的一个或几个并列；先后按规则定：%(tie_rule)s。换一个先后，入选的项目会不同。"
+)
+SOME_OPEN = N_("它和%(others)s中的一个或几个并列，要由公开抽签定先后；还没有抽签，以上只是暂定结果。")
+"""Under equal shares one report may hold several ties, of which one led to the next."""
 ABOVE = N_("排在它前面入选的有：%(projects)s。")
 STILL = N_("其他都不变，它的费用最高到 %(highest)s 都会入选。")
 OTHERWISE = {
@@ -92,6 +97,9 @@ TIE_REPORT = N_(
     "%(order)s 得分相同（%(score)s）：按这个次序入选的是 %(funded)s；换成 %(other_order)s，入选的是 %(other)s。"
 )
 TIE_ALIKE = N_("%(order)s 并列：按这个次序入选的是 %(funded)s；换成 %(other_order)s，入选的是 %(other)s。")
+TIES_AMONG = N_(
+    "%(order)s 之间有一处或几处并列：按这个次序入选的是 %(funded)s；换成 %(other_order)s，入选的是 %(other)s。"
+)
 Winners = Mapping[int, Explanation]
 """Under equal shares: by round, who was bought."""
 
@@ -143,6 +151,8 @@ def _tie(plain: Explanation, voice: Voice) -> list[str]:
     if not plain.tied_with:
         return []
     words = TIE_OPEN if plain.tie_open else TIE_DECIDED if plain.tie_decided else TIED
+    if plain.shares and len(plain.tied_with) > 1:
+        words = SOME_OPEN if plain.tie_open else SOME_DECIDED
     rule = voice.translate(TIE_RULE[plain.tie_rule])
     return [voice.say(words, others=voice.list(plain.tied_with), tie_rule=rule)]
 
@@ -179,7 +189,7 @@ def _otherwise(plain: Explanation, voice: Voice) -> list[str]:
 def tie_sentence(tie: Tie, form: str | None, voice: Voice) -> str:
     """A tie that mattered, with both orders and what each leads to. `form` None: without what they had alike."""
     return voice.say(
-        TIE_REPORT if form else TIE_ALIKE,
+        TIE_REPORT if form else TIES_AMONG if tie.order[2:] else TIE_ALIKE,
         order=voice.list(tie.order),
         score=voice.figure(tie.score, form or "points"),
         funded=voice.list(tie.funded),
