@@ -147,13 +147,14 @@ def test_pages_count_households(client: Client, voting: Story, sign_in: Callable
     voting.close()
     assert (voting.round.state, voting.round.ballots) == ("counted", 12)
     assert db.session.scalar(select(func.count()).select_from(RollMark)) == 12
-    assert "投票户数：12 户" in client.get(f"{address}/result").get_data(as_text=True)
+    page = client.get(f"{address}/result").get_data(as_text=True)
+    assert ("投票户数：12 户" in page, "都是指户" in page) == (True, True)
     assert list(checks.one_ballot()) == []
     voting.adopt()
     said = db.session.scalars(
         text("SELECT sentence FROM log_entry WHERE kind LIKE 'round.%' OR kind = 'notice.D3'")
     )
-    assert all("%(roll)d人" not in one for one in said)
+    assert all(")d人" not in one for one in said)
 
 
 def test_the_ballot_of_a_letter_is_called_the_households(client: Client, voting: Story) -> None:
@@ -166,3 +167,8 @@ def test_the_ballot_of_a_letter_is_called_the_households(client: Client, voting:
     page = client.get("/vote/ballot").text
     assert "投票信上的居民" not in page
     assert "一家的选票" in page
+
+
+def test_letters_to_print_are_counted_in_households(voting: Story, sees) -> None:
+    page = sees("worker1", f"/rounds/{voting.round.code}/letters")
+    assert ("名册户数" in page, "名册人数" in page) == (True, False)

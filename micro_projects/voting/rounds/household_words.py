@@ -15,6 +15,10 @@ _COUNTED = (
     N_(
         "%(round)s延长后有%(voted)d户投票，仍不到名册%(roll)d户的规定比例：选票不开启，由居民议事会逐项表决。"
     ),
+    N_("%(round)s选票核对完毕：名册登记%(marks)d户，选票%(ballots)d张。"),
+    N_(
+        "%(round)s选票核对完毕：名册登记%(marks)d户，选票%(ballots)d张；有差异，已书面说明，计票后再证明能不能改变结果。"
+    ),
     N_(
         "居民投票选出%(winners)d个项目，共%(spent)s，预算%(budget)s；收到选票%(ballots)d张，名册%(roll)d户，投票编号%(round)s。"
         "对结果有异议的，可以在公示期内提出。"

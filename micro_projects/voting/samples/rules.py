@@ -24,8 +24,8 @@ NOT_CLOSED = Refusal(
 )
 WRONG_SIZE = Refusal(
     "sample_size",
-    N_("抽查人数要在1到%(most)s之间。"),
-    N_("登记投过票的一共%(most)s人，请改成不超过这个数的整数。"),
+    N_("抽查的数目要在1到%(most)s之间。"),
+    N_("名册上一共有%(most)s个投票登记，请改成不超过这个数的整数。"),
     422,
 )
 NO_SAMPLE = Refusal("no_mark_sample", N_("没有这次抽查。"), N_("请从这一轮的抽查页面查找。"), 404)
@@ -36,7 +36,7 @@ ANSWERED = Refusal("mark_answered", N_("已经回答过，不能再改。"), N_(
 UNKNOWN_ANSWER = Refusal("unknown_mark_answer", N_("请选一个回答。"), N_("是本人投的，或者没有投过。"), 422)
 NOT_ALL_ASKED = Refusal(
     "marks_not_all_asked",
-    N_("还有%(left)s人没有问到，不能公布结果。"),
+    N_("抽到的还有%(left)s个没有问到，不能公布结果。"),
     N_("问不到的，请记为没有联系上。"),
 )
 REPORTED = Refusal("sample_reported", N_("这次抽查的结果已经公布。"), N_("要再查，请另抽一次。"))

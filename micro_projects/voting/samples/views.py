@@ -51,6 +51,8 @@ def samples(code: str) -> Any:
 
 
 def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> Any:
+    if round_.unit == "household":
+        form.size.label.text = _("问多少户")
     audits = may(me_or_none(), "sample.draw", round_.place_id, round_.path)
     page = render_template(
         "voting/sample.html",
