@@ -172,3 +172,11 @@ def test_the_ballot_of_a_letter_is_called_the_households(client: Client, voting:
 def test_letters_to_print_are_counted_in_households(voting: Story, sees) -> None:
     page = sees("worker1", f"/rounds/{voting.round.code}/letters")
     assert ("名册户数" in page, "名册人数" in page) == (True, False)
+
+
+def test_a_ballot_of_another_of_the_household_is_not_taken_for_fraud(voting: Story, sees) -> None:
+    for n in range(2, 25):
+        voting.cast(f"resident{n:02d}", voting.codes[0])
+    assert "有，您或者家里人投的" in sees("resident01", "/rounds/mine")
+    voting.close()
+    assert "家里别的人后来投过" in sees("resident03", f"/rounds/{voting.round.code}/find")

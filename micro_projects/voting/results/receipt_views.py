@@ -108,14 +108,21 @@ def mine() -> Any:
             "closes": closing(recorded.round, acting.now()),
             "cast": bool(recorded.channel),
             "state": pages.state_of(recorded.round),
-            "recorded": _("有，%(channel)s", channel=_(rules.CHANNELS[recorded.channel]))
-            if recorded.channel
-            else _("没有"),
+            "recorded": _recorded(recorded),
         }
         for recorded in every
     ]
     paper = any(one.round.on_paper and one.round.state == "open" for one in every)
     return _unkept(render_template("voting/results/mine.html", rows=rows, paper=paper))
+
+
+def _recorded(one: receipt_queries.Recorded) -> str:
+    if not one.channel:
+        return str(_("没有"))
+    channel = _(rules.CHANNELS[one.channel])
+    if one.round.unit == "household":
+        return str(_("有，您或者家里人投的，%(channel)s", channel=channel))
+    return str(_("有，%(channel)s", channel=channel))
 
 
 def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:
