@@ -86,6 +86,11 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
     assert "1人" not in figures + auditor.get(drawn).text
     assert "请问家里有没有人投过" in auditor.get(drawn).text
     assert "是本人或者家里人投的" in auditor.get(drawn).text
+    assert "请两边都问" not in auditor.get(drawn).text
+    home = papers.entry_of(story, "resident02").household
+    with act():
+        papers.entry_of(story, "resident01").household = "9栋909"
+    assert f"现在户号不同了（{home}）" in auditor.get(drawn).text
     voter = as_("resident01")
     page = voter.submit("/letters", "/open")
     assert "是您或者家里人投的吗" in page.text

@@ -16,7 +16,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import another
 from micro_projects.voting.rounds.households import row_of
-from micro_projects.voting.rounds.models import RollMark
+from micro_projects.voting.rounds.models import RollMark, RoundMember
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
 from micro_projects.voting.samples.rules import NO_SAMPLE
 
@@ -102,6 +102,25 @@ def drawn(sample: MarkSample) -> list[Drawn]:
         .order_by(MarkAsked.rank)
     )
     return [Drawn(*row) for row in db.session.execute(query)]
+
+
+def living_apart(sample: MarkSample) -> dict[int, list[tuple[str, str]]]:
+    """By rank: name and household of who shares a drawn ballot, and no longer the household of who is listed."""
+    listed = another(RollEntry, "listed")
+    shares = (RoundMember.round_id == sample.round_id) & (RoundMember.voter_id == MarkAsked.entry_id)
+    query = (
+        select(MarkAsked.rank, Person.public_name, RollEntry.household)
+        .join(listed, listed.id == MarkAsked.entry_id)
+        .join(RoundMember, shares)
+        .join(RollEntry, RollEntry.id == RoundMember.entry_id)
+        .join(Person, Person.id == RollEntry.person_id)
+        .where(MarkAsked.sample_id == sample.id, RollEntry.household != listed.household)
+        .order_by(RollEntry.id)
+    )
+    apart: dict[int, list[tuple[str, str]]] = {}
+    for rank, name, household in db.session.execute(query):
+        apart.setdefault(rank, []).append((name, household))
+    return apart
 
 
 def person_of(entry_ids: Sequence[int]) -> dict[int, int]:

@@ -101,6 +101,7 @@ def _drawn(round_: Round, number: int, refused: Refused | None = None) -> Respon
         crumbs=pages.breadcrumbs(round_),
         sample=sample_,
         rows=sample_queries.drawn(sample_),
+        apart=sample_queries.living_apart(sample_) if round_.unit == "household" else {},
         channels=rules.CHANNELS,
         answers=sample_rules.answers(round_.unit),
         refused=words(refused.refusal, refused.facts) if refused else (),
