@@ -351,6 +351,10 @@ def test_an_accounts_number_is_no_day_of_a_quiet_month() -> None:
         ("往账,-25,975 往账,25,1000 来账,5,1005", [-25, 25, 5]),
         ("借,-25,975 贷,5,980", [-25, 5]),
         ("借,25,975 借,-25,1000 贷,5,1005 贷,-5,1000", [-25, 25, 5, -5]),
+        ("借,25,975 贷,-5,980", [-25, 5]),
+        ("贷,-5,1005 借,25,980", [5, -25]),
+        ("往账,25,975 来账,+5,980", [-25, 5]),
+        ("付息,+5,1005", [5]),
         ("转出,25,975 转入,5,980", [-25, 5]),
         ("支出（转账）,25,975 收入（利息）,5,980", [-25, 5]),
     ],
@@ -364,3 +368,13 @@ def test_a_sign_beside_a_mark_or_a_kind_of_business(lines: str, yuan: list[int])
 
 def test_a_kind_of_business_without_a_sign_says_no_way() -> None:
     assert faults("交易日期,交易类型,交易金额,余额\n2026-03-05,转账,25,975") == {2: csv_statement.NO_WAY}
+
+
+def test_a_payee_headed_with_the_payer_in_brackets_is_named() -> None:
+    read = only(PLAIN.replace("对方户名,对方账号", "收(付)款人名称,收(付)款人账号"))
+    assert (read.lines[0].name, read.lines[0].number) == ("青禾1号工程有限公司", "755900000000011111")
+
+
+@pytest.mark.parametrize(("out", "text"), [("####", "期末余额"), ("", "上期电费")])
+def test_a_last_line_that_lost_its_amount_is_no_carried_balance(out: str, text: str) -> None:
+    assert list(faults(f"{PLAIN}2026-03-07,{out},,96000.00,,,{text},,A3\n")) == [4]

@@ -60,7 +60,7 @@ TEXTS = _WORDS.split()
 SAMPLE = "交易日期,借方金额,贷方金额,余额,对方户名,对方账号,摘要,流水号\r\n"  # zh only
 """An empty statement, for whoever copies it from paper."""
 _KNOWN = {*TEXTS, *(name for names in COLUMNS.values() for name in names)}
-_OR_PAYER = re.compile("(?<=收)[(（](付)[)）]")  # zh only
+_OR_PAYER = re.compile("(?<=收)[(（](付)[)）](?=方)")  # zh only
 HEADED_WITHIN = 40
 """Lines that may stand above the headings."""
 MOST = 50_000

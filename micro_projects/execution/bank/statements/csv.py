@@ -60,7 +60,7 @@ BREAKS = N_("余额与上一笔对不上，这中间可能少了一行或改动�
 _FOOT = re.compile(
     "[合总小累共]计|笔数|总额|本页|期初|期末|上期|承前|打印|制表|说明|提示|[Tt]otal"  # zh only
 )
-_CARRIED = re.compile("期初|期末|上期|承前")  # zh only
+_CARRIED = re.compile("(?:期初|期末|上期|承前)(?:余额|结[余转存]|页|(?!\\w))")  # zh only
 _OWN = re.compile(
     r"(?:账号|帐号|卡号|账户)\s*(?:\[[^\]]*\]\s*)?[:：]?\s*((?:[0-9]{2}-)?[0-9*][0-9* ]{9,39})"  # zh only
 )
@@ -107,7 +107,7 @@ def read(
 
 
 def _read(found: columns.Found, today: date, opening: Money | None, closing: Money | None) -> Read:
-    rows = _plain_out(_by_mark([*_without_feet(_rows(found), found.day)]))
+    rows = _unsigned(_by_mark([*_without_feet(_rows(found), found.day)]), "out")
     lines, faults = [], [Fault(rows[0].line, NO_WAY)] if _says_no_way(rows) else []
     zero = [row.line for row in rows if _is_zero(row.cells)]
     for row in rows:
@@ -203,7 +203,7 @@ def _without_feet(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
 def _is_foot(row: _Row, day: str) -> bool:
     """A sum, a remark, the headings of the next page: it says what it is. With a day, only a balance carried over."""
     if _DAY.fullmatch(row.cells["on"]):
-        moved = any(re.search("[0-9]", row.cells.get(column, "")) for column in ("out", "in", "amount"))
+        moved = any(row.cells.get(column, "").strip("-—") for column in ("out", "in", "amount"))
         return not moved and _CARRIED.search(row.text) is not None
     return _FOOT.search(row.cells["first"]) is not None or plain(row.cells["on"]) == day
 
@@ -213,24 +213,26 @@ def _by_mark(rows: list[_Row]) -> list[_Row]:
     if not rows or "way" not in rows[0].cells or {"out", "in"} <= rows[0].cells.keys():
         return rows
     ways = [row.cells["way"].upper() for row in rows]
-    if any(row.cells["amount"].startswith(("-", "+")) for row in rows) and not all(
-        map(_MARK.fullmatch, ways)
-    ):
+    signs = {row.cells["amount"][0] for row in rows if re.search("[1-9]", row.cells["amount"])}
+    if ("-" in signs or signs == {"+"}) and not all(map(_MARK.fullmatch, ways)):
         return [replace(row, cells={k: v for k, v in row.cells.items() if k != "way"}) for row in rows]
     sides = ["out" if way.startswith(_OUT) else "in" if way.startswith(_IN) else "" for way in ways]
-    return [
+    parted = [
         replace(row, cells=row.cells | {"out": "", "in": "", side: row.cells["amount"]}) if side else row
         for row, side in zip(rows, sides, strict=True)
     ]
+    return _unsigned(parted, "in")
 
 
-def _plain_out(rows: list[_Row]) -> list[_Row]:
-    """Some banks write what went out below zero although its column says so; then every such figure is."""
-    out = [row.cells.get("out", "") for row in rows]
-    if not all(cell.startswith("-") for cell in out if re.search("[1-9]", cell)):
+def _unsigned(rows: list[_Row], side: str) -> list[_Row]:
+    """Some banks write one side below zero although its column or mark says which it is; then every such figure is."""
+    if not all(
+        row.cells[side].startswith("-") for row in rows if re.search("[1-9]", row.cells.get(side, ""))
+    ):
         return rows
     return [
-        replace(row, cells=row.cells | {"out": cell.lstrip("-")}) for row, cell in zip(rows, out, strict=True)
+        replace(row, cells=row.cells | {side: row.cells[side].lstrip("-")}) if side in row.cells else row
+        for row in rows
     ]
 
 
