@@ -282,3 +282,24 @@ def test_an_account_entered_again_is_whole_with_the_statement_of_the_day_it_was_
     assert lacks() == (True, True)
     brought(OPENING - Money(500))
     assert lacks() == (False, False)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(
+    ("first", "told"),
+    [("账号", {"收(付)方名称": ""}), ("本方账号", {"收(付)方名称": ""}), ("账号", {})],
+)
+def test_a_line_that_came_in_without_its_other_side_is_not_doubled(
+    bank: Bank, first: str, told: dict[str, str]
+) -> None:
+    bank.paid_advance()
+    day = bank.today()
+    one = f"{first},交易日,借方金额,贷方金额,余额,收(付)方名称,收(付)方账号\n{OWN},{day},25,,975,供电局,75590001\n"
+    read = statement_file.read(one.encode(), day, None, None, {"收(付)方账号": "", **told})
+    ready = statement_file.ready(bank.account, one.encode(), read.statements)
+    with act() as now:
+        statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
+    both = f"{one}{OWN},{day},25,,950,供电局,75590001\n".encode()
+    assert statement_file.known(bank.account, statement_file.read(both, day, None, None).statements) == 1
+    assert bank.imported(both).repeated == Money.yuan(-25)
+    assert undecided(bank) == [Money.yuan(-25)] * 2

@@ -96,6 +96,8 @@ class Found:
     """What heads the days."""
     unread: Sequence[str]
     """Headings that nobody knows, with something written below them."""
+    either_side: bool = False
+    """Whether the other side is headed as payee with the payer in brackets."""
 
 
 def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
@@ -154,7 +156,8 @@ def _on(sheet: Sheet, said: Mapping[str, str]) -> Found | None:
         filled = {place for _, row in rows for place, cell in enumerate(row) if cell}
         known = {*places.values(), *texts, *(set(range(len(heading))) - filled)}
         unread = _unknown([str(cell) for cell in heading], known, said)
-        return Found(above, rows, places, texts, width, plain(heading[places["on"]]), unread)
+        either_side = any(_OR_PAYER.search(str(cell)) for cell in heading)
+        return Found(above, rows, places, texts, width, plain(heading[places["on"]]), unread, either_side)
     return None
 
 

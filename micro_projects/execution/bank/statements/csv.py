@@ -132,7 +132,7 @@ def _read(found: columns.Found, today: date, opening: Money | None, closing: Mon
     ordered, broken = _in_order(lines, _looks_turned(rows, lines[0], lines[-1], opening, closing))
     if broken:
         return Read(faults=(Fault(broken, BREAKS),))
-    made = _between(ordered, opening, closing, account)
+    made = replace(_between(ordered, opening, closing, account), either_side=found.either_side)
     add_up(made)
     return Read((made,), notes=notes)
 

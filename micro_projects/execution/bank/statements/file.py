@@ -16,7 +16,7 @@ from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.statements import csv as csv_statement
 from micro_projects.execution.bank.statements import known_queries, ledger_queries, queries
 from micro_projects.execution.bank.statements import xml as xml_statement
-from micro_projects.execution.bank.statements.rules import Line, Read, Statement, is_of, marks
+from micro_projects.execution.bank.statements.rules import Line, Read, Statement, former_marks, is_of, marks
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.tables import marked_up
@@ -59,7 +59,7 @@ def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> li
         digest = hashlib.sha256(hashlib.sha256(data).digest() + bytes([n % 256, n // 256]) + day).digest()
         lines = [
             _columns(wrapped, line, mark, number)
-            for number, (line, mark) in enumerate(zip(one.lines, marks(one.lines), strict=True), 1)
+            for number, (line, mark) in enumerate(zip(one.lines, _marks(account, one), strict=True), 1)
         ]
         made.append(Ready(one, digest, wrapped, lines))
     return made
@@ -67,8 +67,25 @@ def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> li
 
 def known(account: PayingAccount, found: Sequence[Statement]) -> int:
     """How many of the lines were brought in before."""
-    every = [people.vault().index(seals.LINE, mark) for one in found for mark in marks(one.lines)]
-    return len(queries.known_marks(account.id, every))
+    return len(queries.known_marks(account.id, [mark for one in found for mark in _marks(account, one)]))
+
+
+def _marks(account: PayingAccount, one: Statement) -> list[bytes]:
+    """Each line's keyed mark; of one that is kept under a former mark, that."""
+    index = people.vault().index
+    own, *former = [
+        [index(seals.LINE, mark) for mark in way] for way in (marks(one.lines), *former_marks(one))
+    ]
+    if not former:
+        return own
+    there = known_queries.marks(account.id, one.since, one.until)
+    taken = there.intersection(own)
+    for way in former:
+        for at, mark in enumerate(way):
+            if own[at] not in there and mark in there and mark not in taken:
+                own[at] = mark
+                taken.add(mark)
+    return own
 
 
 def account_of(accounts: Sequence[PayingAccount], found: Sequence[Statement], chosen: str) -> PayingAccount:
@@ -92,11 +109,11 @@ def is_own(account: PayingAccount, found: Sequence[Statement]) -> None:
         require(is_of(one.account, own.number), refusals.OTHER_ACCOUNT, tail=theirs, ours=account.tail)
 
 
-def _columns(wrapped: bytes, line: Line, mark: str, number: int) -> dict[str, Any]:
+def _columns(wrapped: bytes, line: Line, mark: bytes, number: int) -> dict[str, Any]:
     words = Words(line.name, line.number, line.text, line.serial)
     return {
         "number": number,
-        "mark": people.vault().index(seals.LINE, mark),
+        "mark": mark,
         "booked_on": line.on,
         "amount": line.amount,
         "sealed": seals.seal(wrapped, seals.LINE, words),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 
 from micro_projects.execution.bank.rules import digits, plain_name
@@ -51,6 +51,8 @@ class Statement:
     until: date
     account: str = ""
     """The account's number as the file gives it; stars may hide a part."""
+    either_side: bool = False
+    """Whether its columns of the other side are such as were not always read: see `former_marks`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,6 +109,15 @@ def marks(lines: Sequence[Line]) -> list[str]:
         seen[key] = seen.get(key, 0) + 1
         found.append(f"{key}|{seen[key]}")
     return found
+
+
+def former_marks(of: Statement) -> list[list[str]]:
+    """Other marks that its lines may be kept under: without the other side, a part of it, or the own account as it."""
+    if not of.either_side or all(line.serial for line in of.lines):
+        return []
+    nameless = [replace(line, name="") for line in of.lines]
+    others = [(nameless, ""), (nameless, of.account), (of.lines, "")]
+    return [marks(nameless), *(marks([replace(one, number=said) for one in lines]) for lines, said in others)]
 
 
 @dataclass(frozen=True, slots=True)
