@@ -166,3 +166,9 @@ def test_a_placeholder_for_its_first_day_says_nothing(day: str) -> None:
     none = f"<FrToDt><FrDtTm>{day}T00:00:00</FrDtTm></FrToDt><Acct>".encode()
     read = only(camt(entry()).replace(b"<Acct>", none))
     assert (read.since, read.until) == (date(2026, 3, 5), date(2026, 3, 31))
+
+
+def test_an_entry_of_nothing_is_left_out_and_named() -> None:
+    read = xml_statement.read(camt(entry(), entry("0.00")))
+    assert [line.amount for line in read.statements[0].lines] == [Money.yuan(-4_000)]
+    assert [note.facts for note in read.notes] == [{"rows": "5"}]

@@ -12,12 +12,14 @@ from decimal import Decimal
 
 from micro_projects.execution.bank.rules import digits, says_sent_back
 from micro_projects.execution.bank.statements.columns import MOST
+from micro_projects.execution.bank.statements.csv import ZERO_LINES
 from micro_projects.execution.bank.statements.rules import Line, Read, Statement, add_up
 from micro_projects.execution.bank.statements.xml_reading import Element, parse
 from micro_projects.kernel import text
 from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.tables import Note
 from micro_projects.tables.reading import TOO_MANY_ROWS
 from micro_projects.tables.workbook import LARGEST, TOO_BIG
 
@@ -64,7 +66,7 @@ def read(data: bytes) -> Read:
     namespace, root = parse(data)
     require("camt.052" not in namespace, INTRADAY)
     require(namespace.removeprefix(NAMESPACE) in VERSIONS, NOT_CAMT)
-    found, faults = [], []
+    found, faults, zero = [], [], []
     for statement in root.all("BkToCstmrStmt/Stmt"):
         lines: list[Line] = []
         for entry in statement.all("Ntry"):
@@ -72,8 +74,9 @@ def read(data: bytes) -> Read:
                 lines += _lines(entry)
             except _Wrong as wrong:
                 faults.append(wrong.fault)
+        zero += [str(line.line) for line in lines if not line.amount]
         try:
-            found.append(_statement(statement, lines))
+            found.append(_statement(statement, [line for line in lines if line.amount]))
         except _Wrong as wrong:
             faults.append(wrong.fault)
     if faults:
@@ -82,7 +85,8 @@ def read(data: bytes) -> Read:
     for one in found:
         require(re.search("[0-9]{4}", one.account), NO_ACCOUNT)
         add_up(one)
-    return Read(tuple(sorted(found, key=lambda one: (one.since, one.until))))
+    notes = (Note(ZERO_LINES, {"rows": "、".join(zero)}),) if zero else ()
+    return Read(tuple(sorted(found, key=lambda one: (one.since, one.until))), notes=notes)
 
 
 def _statement(of: Element, lines: list[Line]) -> Statement:
