@@ -18,7 +18,7 @@ from micro_projects.execution.bank.differences import queries as difference_quer
 from micro_projects.execution.bank.models import BankLine
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders import payment_queries as order_payments
-from micro_projects.execution.bank.statements import line_words, match_actions
+from micro_projects.execution.bank.statements import explain_actions, line_words, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.pledges import actions as pledge_actions
 from micro_projects.execution.funds.pledges import queries as pledge_queries
@@ -207,3 +207,22 @@ def test_what_went_out_and_came_back_is_no_red_flag(owing: Bank, client: Client)
     said = {"what": f"{match_actions.CAME_BACK}{line.code}", "reason": "账号有误"}
     People(client).as_("finance").post("/c/FT-LH/bank/statements/1/2", **said)
     assert money_queries.money([owing.place.path], owing.now).lines == []
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("who", "text"), [("", "转账退汇"), (PHARMACY, "转账")])
+def test_no_rule_explains_what_came_back_without_its_code(owing: Bank, who: str, text: str) -> None:
+    (line,) = queries.to_order(owing.place.path)
+    today, sum_ = owing.today(), Money.yuan(400)
+    owing.imported(csv_of([Entry(today, Money.yuan(7), "租户", text="转账")], Money.yuan(8_993)))
+    with act() as now:
+        explain_actions.remember(
+            owing.as_("finance"), owing.place, ["1-1"], ("", "转账"), "other_money", "房租", now
+        )
+    entries = [
+        Entry(today, -sum_, text=line.code),
+        Entry(today, sum_, who, text=text),
+        Entry(today, sum_, "租户", text="转账"),
+    ]
+    owing.imported(csv_of(entries, Money.yuan(9_000)))
+    assert [row.line.number for row in statement_queries.undecided(owing.account.id)] == [2]

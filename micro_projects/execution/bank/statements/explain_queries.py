@@ -17,8 +17,10 @@ from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule, 
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found
 
 MOST_NAMED = 2000
@@ -54,7 +56,7 @@ def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
     sums = {movement.amount for movement in single + whole}
     firms = _firms(place.path)
     read = {wrapped: seals.reader(wrapped) for wrapped in {row.wrapped for row in rows}}
-    return [
+    found_ = [
         Foreign(row.line, row.statement, read[row.wrapped](row.line.sealed))
         for row in rows
         if not row.line.codes
@@ -62,6 +64,27 @@ def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
         and row.line.amount not in sums
         and not firms & {row.line.name_index, row.line.number_index}
     ]
+    refunds = _refunds(place.path) if any(one.line.amount > ZERO for one in found_) else {}
+    return [one for one in found_ if not _came_back(one.words, refunds.get(one.line.amount, []))]
+
+
+def _refunds(path: str) -> dict[Money, list[str]]:
+    """To whom each sum went back, of what was contributed in a place and below it."""
+    query = (
+        select(PledgeMove.amount, Pledge.name)
+        .join(Pledge, Pledge.id == PledgeMove.pledge_id)
+        .join(SubjectRow, SubjectRow.id == Pledge.project_id)
+        .where(SubjectRow.path.startswith(path, autoescape=True), PledgeMove.act != "contribute")
+    )
+    names: dict[Money, list[str]] = {}
+    for amount, name in db.session.execute(query):
+        names.setdefault(amount, []).append(name)
+    return names
+
+
+def _came_back(words: Words, refunded: Sequence[str]) -> bool:
+    """Whether a line may be the return of what went to one of these: it says so, or names them."""
+    return any(rules.says_sent_back(words.text) or rules.same_name(name, words.name) for name in refunded)
 
 
 def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[bool]:
