@@ -210,6 +210,7 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
 def release_rest(by: Actor, cycle: Cycle, now: datetime) -> None:
     """X1: what no proposal can claim any more returns after D3."""
     permit(by, "funds.release_rest", cycle.place_id, cycle.path)
-    require(queries.has_rest(cycle.id), WRONG_STATE)  # another round may have frozen since the clock looked
     amount = queries.balance(cycle.id, "reserved")
+    # another round may have frozen since the clock looked
+    require(not amount or queries.has_rest(cycle.id), WRONG_STATE)
     post(by, "release", cycle.subject, [("reserved", "pool", amount)], say(REST, amount=amount), now)

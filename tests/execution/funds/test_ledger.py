@@ -261,3 +261,9 @@ def test_the_clock_takes_no_budget_that_was_reserved_since_it_looked(works: Work
     with pytest.raises(Refused, match="wrong_state"), act() as now:
         jobs.release_rest(due, now)
     assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
+
+
+def test_with_nothing_reserved_giving_the_rest_back_does_nothing(works: Works) -> None:
+    with act() as now:
+        jobs.release_rest(Due(f"{works.cycle_id}:0", works.now), now)
+    assert queries.balance(works.cycle_id, "reserved") == Money(0)
