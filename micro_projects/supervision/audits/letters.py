@@ -6,7 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.community.letters.actions import send
-from micro_projects.community.people.queries import holders
+from micro_projects.community.people.queries import actor, holders
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits import queries
@@ -31,8 +31,9 @@ def to_audited(audit: Audit, msgid: str, now: datetime, *, by: Actor, **facts: A
 
 
 def to_auditors(audit: Audit, msgid: str, now: datetime) -> None:
-    """To who opened it, and whoever else audits there."""
-    people = {h.person_id for h in holders(audit.path, now, ("auditor",))} | {audit.opened_by}
+    """To whoever audits there now and does not handle the place: nobody else can take the next step."""
+    auditors = {h.person_id for h in holders(audit.path, now, ("auditor",))}
+    people = {one for one in auditors if queries.audits(actor(one, now), audit)}
     send(people, say(msgid, code=audit.code), url(audit), now)
 
 

@@ -135,3 +135,19 @@ def test_who_came_to_handle_the_place_is_not_asked_to_look_again(works: Watched)
     with act() as now:
         hold(works.as_("admin"), works.founded.community, who.id, "worker", works.today(), None, now)
     assert "该做后续检查" not in visits.sees("auditor", "/desk")
+
+
+@pytest.mark.parametrize("handles", [False, True])
+def test_only_who_may_look_again_is_reminded(works: Watched, handles: bool) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+    who = works.as_("auditor")
+    with act() as now:
+        one = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
+        findings.answer(works.as_("worker1"), one, "已补", now)
+        findings.close(who, one, "", now)
+    visits.presses("auditor", at, f"/follow-ups/{one.code}", due=day(works, 1))
+    if handles:
+        with act() as now:
+            hold(works.as_("admin"), works.founded.community, who.id, "worker", works.today(), None, now)
+    visits.days(1)
+    assert ("到了后续检查的日期" in visits.sees("auditor", "/letters")) != handles
