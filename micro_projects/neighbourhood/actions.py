@@ -11,6 +11,7 @@ from micro_projects.community.journal.actions import move
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.conduct import actions as conduct_actions
@@ -122,13 +123,14 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
 
 
 def _wanted_by(project: Project) -> int:
-    """Its author; of an urgent one, which a worker only carries, the first with an account who reported it."""
+    """Its author; of an urgent one, which a worker only carries, the first who reported it and can sign in."""
     proposal = proposals.by_id(project.proposal_id)
     if proposal.state == "approved" or proposal.copied_from_id is None:
         return project.author_id
     origin = db.session.get_one(Matter, proposal.copied_from_id)
     reporters = (origin.reporter_id, *sorted(queries.reporters(origin)))
-    return next(filter(queries.has_account, reporters), project.author_id)
+    able = logins(reporters)
+    return next((one for one in reporters if one in able), project.author_id)
 
 
 def fit(text: str) -> str:

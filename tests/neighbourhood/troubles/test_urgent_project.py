@@ -8,11 +8,14 @@ from neighbourhood.troubles.test_urgent import WHY, on_notice, ordered, ratify
 
 from makers.objecting import newest
 from makers.troubles import Neighbourhood
+from makers.visits import Visits
+from micro_projects.community.people.own_data import actions as own_data
 from micro_projects.execution.acceptance import rules as acceptance
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.neighbourhood import queries
+from micro_projects.neighbourhood.troubles import actions
 from micro_projects.supervision.oversight.rules import CHECKS
 from micro_projects.web.acting import act
 
@@ -93,3 +96,20 @@ def test_an_empty_list_of_projects_names_no_only_way_to_become_one(here: Neighbo
     here.begin()
     page = text(client.get("/c/FT-LH/2026/projects"))
     assert ("还没有项目" in page, "居民表决" in page) == (True, False)
+
+
+@pytest.mark.parametrize(("neighbour", "asked"), [("resident06", "resident06"), ("", "worker1")])
+def test_judged_unsolved_it_is_not_asked_of_who_closed_their_account(
+    here: Neighbourhood, client, neighbour: str, asked: str
+) -> None:
+    here.begin()
+    matter = here.trouble("井盖没了", grid="FT-LH-G2")
+    if neighbour:
+        with act() as now:
+            actions.join_in(here.as_(neighbour), matter, now)
+    Visits(here.app, here.clock).sends("officer", f"/matters/{matter.code}/urgent", **WHY)
+    here.pass_days(8)
+    with act() as now:
+        own_data.close_account(here.as_("resident05"), now)
+        calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
+    assert queries.matter(f"{CODE}-M1").reporter_id == here.as_(asked).id
