@@ -119,9 +119,10 @@ def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Matter
     themselves no worker is told of; money and honesty only who wrote it down.
     """
     own = another(Matter, "own")
+    authored = select(Project.id).where(Project.id == own.about_id, Project.author_id == person_id).exists()
     theirs = select(func.coalesce(own.joined_id, own.id)).where(
         own.reporter_id == person_id,
-        or_(own.helper_id.is_not(None), own.kind == "unsolved"),
+        or_(own.helper_id.is_not(None), and_(own.kind == "unsolved", authored)),
         or_(own.topic != "honesty", own.helper_id == worker_id),
     )
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)

@@ -9,6 +9,7 @@ from neighbourhood.troubles.test_urgent import WHY, on_notice, ordered, ratify
 from makers.objecting import newest
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
+from micro_projects.community.people import queries as people
 from micro_projects.community.people.own_data import actions as own_data
 from micro_projects.execution.acceptance import rules as acceptance
 from micro_projects.execution.project import queries as projects
@@ -113,3 +114,11 @@ def test_judged_unsolved_it_is_not_asked_of_who_closed_their_account(
         own_data.close_account(here.as_("resident05"), now)
         calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
     assert queries.matter(f"{CODE}-M1").reporter_id == here.as_(asked).id
+
+
+@pytest.mark.each_database
+def test_judged_unsolved_it_does_not_tell_the_counter_who_reported_it(born, here: Neighbourhood) -> None:
+    with act() as now:
+        calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
+    entry = people.entry_of(born.reporter_id)
+    assert f"{CODE}-M1" not in Visits(here.app, here.clock).sees("worker2", f"/c/FT-LH/counter/{entry.code}")
