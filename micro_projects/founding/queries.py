@@ -130,7 +130,7 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
                 named.append(Remark("", 0, reading.SOONER, facts))
             return False
         # the founding begins an administrator's term early: one that lies ahead may be the one that was ended
-        begun_early = role == "admin" and one.from_on > today and one.from_on != until
+        begun_early = role == "admin" and until <= today < one.from_on
         if one.dated and not begun_early and all(term.from_on != one.from_on for term in held):
             return True
         named.append(Remark("", 0, reading.ENDED, facts))

@@ -159,3 +159,9 @@ def test_a_wrong_term_beside_the_file_is_named_and_asked_for_again(inside, clock
     assert "没有写任期的人，任期是" in page
     token = re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
     assert "/people/add/confirm" in visits.sends("admin", "/people/add", 200, token=token, term="长期")
+
+
+def test_an_administrator_in_office_is_renewed_after_a_pause_too(inside, clock, founded):
+    visits = Visits(inside, clock)
+    bring(visits, "2026.1.1-2026.12.30", "管理员", "青禾区")
+    assert "/people/add/confirm" in bring(visits, "2027.1.1-2029.12.31", "管理员", "青禾区")
