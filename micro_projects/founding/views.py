@@ -195,6 +195,9 @@ def _choose(
     form: Bring, typed: Typed | None = None, plan: Plan | None = None, asked: Asked | None = None
 ) -> str:
     wrong = plan.faults if plan and form.token.data else ()
+    missing = {_MISSING[one.why] for one in wrong if one.why in _MISSING}
+    if plan and not plan.faults and form.term.data:  # it may be why nobody administers
+        missing.add("term")
     faults = telling.faults(plan.faults if plan else ())
     return render_template(
         "founding/bring.html",
@@ -202,7 +205,7 @@ def _choose(
         typed=typed or Typed(None, prefix="typed"),
         faults=faults[: telling.MOST],
         more=len(faults) - telling.MOST,
-        missing=sorted({_MISSING[one.why] for one in wrong if one.why in _MISSING}),
+        missing=sorted(missing),
         left_out=telling.remarks(plan.left_out if plan else ()),
         asked=asked,
         founded=queries.is_founded(),

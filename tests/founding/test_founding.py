@@ -183,6 +183,15 @@ class TestPages:
         assert "没有写现在谁是这个区的管理员" in page
         assert "/start/found" not in page
 
+    def test_a_term_beside_the_file_that_leaves_no_administrator_is_asked_for_again(
+        self, client: Client, app: Flask
+    ) -> None:
+        self.opened(client, app)
+        file = workbook({"辖区": PLACES, "工作人员": [row[:6] for row in staff()]})
+        sent = {"token": self.token(self.bring(client, file)), "term": "2016.1.1-2018.12.31"}
+        page = client.post("/start/check", data=sent).get_data(as_text=True)
+        assert ("没有写现在谁是这个区的管理员" in page, "没有写任期的人，任期是" in page) == (True, True)
+
     def test_typed_in(self, client: Client, app: Flask) -> None:
         self.opened(client, app)
         said = {
