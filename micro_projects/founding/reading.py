@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 
 from micro_projects.community.people.rules import ROLES
-from micro_projects.community.places.naming import Key
+from micro_projects.community.places.naming import Key, bare
 from micro_projects.founding import words
 from micro_projects.founding.plan import NO_DISTRICT, Human, Line, Member, Office, Plan, Remark
 from micro_projects.founding.sheets import Rows
@@ -38,6 +38,7 @@ _NOT_COMMUNITY = N_("“%(place)s”不是社区。")
 
 AS_ROLE = N_("“%(title)s”算作“%(role)s”，共%(count)d人。")
 AS_TERM = N_("议事会成员没有写任期，按工作人员的任期算：%(from_on)s至%(last_on)s。")
+AS_DISTRICT = N_("表格的“区”一列写有“%(other)s”；那些辖区也都算在%(district)s里，不是的请从表格里删掉。")
 AS_SEATS = N_("没有写明代表谁的席位，算作代表全体居民，由居民选举产生。")
 FROM_TODAY = N_("管理员%(name)s的任期从今天开始算，否则没有人能进来办事。")
 NOT_YET = N_("%(count)d人的任期从%(from_on)s或更晚开始；在那以前可以登录，还不能办事。")
@@ -80,7 +81,7 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
         tree.new,
         reader.offices,
         reader.members,
-        reader.understood(),
+        [*_other_districts(rows, top[0], tree.codes[top]), *reader.understood()],
         [*reader.left_out(rows), *rows.left_out, *tree.odd],
         sorted(faults, key=lambda one: (order.get(one.sheet, 0), one.line)),
         rows.lists,
@@ -98,6 +99,16 @@ def _district(rows: Rows, given: str) -> Key | None:
     fits = (name for name in named if re.fullmatch(r"\w{1,12}(?<!社)区|\w{1,12}[县市]", name))  # zh only
     name = next(fits, rows.title)
     return (name,) if name else None
+
+
+def _other_districts(rows: Rows, name: str, code: str) -> list[Remark]:
+    """There is only one district here, and a place that is made in it stays."""
+    named = dict.fromkeys(row.cells.get("district", "") for row in rows.places)
+    return [
+        Remark("", 0, AS_DISTRICT, {"other": other[:40], "district": name})
+        for other in named
+        if other.upper() not in ("", code) and bare("district", name) not in other
+    ]
 
 
 def _numbers(people: Sequence[Line]) -> dict[tuple[str, str], str]:

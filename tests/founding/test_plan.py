@@ -341,3 +341,13 @@ def test_a_list_of_people_gives_no_community_its_public_address_or_telephone() -
     found = plan(workbook({"通讯录": rows}), {("青禾区",): "QH"})
     assert [(place.address, place.phone) for place in found.of_level("community")] == [("", "")]
     assert any("像是人员名单" in one.why for one in found.left_out)
+
+
+@pytest.mark.parametrize(
+    ("named", "said"), [("临江区", ["临江区"]), ("青禾", []), ("海州市青禾区", []), ("QH", [])]
+)
+def test_rows_of_another_district_are_pointed_out(named: str, said: list[str]) -> None:
+    rows = [("区", "街道", "社区"), (named, "望江街道", "柳荫社区"), (named, "望江街道", "芦苇社区")]
+    found = plan(workbook({"辖区": rows}), {("青禾区",): "QH"})
+    assert not found.faults
+    assert [one.facts["other"] for one in found.taken_as if "“区”一列" in one.why] == said
