@@ -351,3 +351,14 @@ def test_rows_of_another_district_are_pointed_out(named: str, said: list[str]) -
     found = plan(workbook({"辖区": rows}), {("青禾区",): "QH"})
     assert not found.faults
     assert [one.facts["other"] for one in found.taken_as if "“区”一列" in one.why] == said
+
+
+@pytest.mark.parametrize(("until", "said"), [(2028.10, ["2028.1"]), (2028.11, []), ("2028.1.31", [])])
+def test_a_month_that_may_have_lost_its_nought_is_pointed_out(until: object, said: list[str]) -> None:
+    rows = [
+        ("姓名", "手机", "职务", "所在单位", "任期开始", "任期结束"),
+        ("王秀兰", "13800138000", "管理员", "青禾区", "2026.1.1", until),
+    ]
+    found = of(people=rows)
+    assert not found.faults
+    assert [one.facts["day"] for one in found.taken_as if "算作1月" in one.why] == said
