@@ -43,6 +43,7 @@ AS_JANUARY = N_("任期里的“%(day)s”算作1月；表格软件会把10月�
 AS_SEATS = N_("没有写明代表谁的席位，算作代表全体居民，由居民选举产生。")
 FROM_TODAY = N_("管理员%(name)s的任期从今天开始算，否则没有人能进来办事。")
 NOT_YET = N_("%(count)d人的任期从%(from_on)s或更晚开始；在那以前可以登录，还不能办事。")
+OVER = N_("%(count)d人的任期在今天以前已经结束，不能凭它办事；请核对日期。")
 ENDED = N_(
     "%(name)s在%(place)s担任“%(role)s”的任期已经结束，不照这份表格重新登记；要再任职，请管理员另行登记。"
 )
@@ -269,10 +270,10 @@ class _Reader:
             said.append(Remark("", 0, AS_TERM, _days(self._assumed)))
         if any(member.name == EVERYBODY for member in self.members):
             said.append(Remark("", 0, AS_SEATS))
-        later = [(o.from_on, o.who.same) for o in self.offices] + [
-            (m.from_on, m.who.same) for m in self.members
-        ]
-        later = [(from_on, who) for from_on, who in later if from_on > self.today]
+        every: list[Office | Member] = [*self.offices, *self.members]
+        if over := {one.who.same for one in every if (one.until_on or date.max) <= self.today}:
+            said.append(Remark("", 0, OVER, {"count": len(over)}))
+        later = [(one.from_on, one.who.same) for one in every if one.from_on > self.today]
         if later:
             first = min(from_on for from_on, _ in later).isoformat()
             count = len({who for _, who in later})

@@ -362,3 +362,10 @@ def test_a_month_that_may_have_lost_its_nought_is_pointed_out(until: object, sai
     found = of(people=rows)
     assert not found.faults
     assert [one.facts["day"] for one in found.taken_as if "算作1月" in one.why] == said
+
+
+@pytest.mark.parametrize(("last", "said"), [("2026.3.1", [1]), ("2026.3.2", [])])
+def test_a_term_that_has_ended_is_pointed_out(last: str, said: list[int]) -> None:
+    rows = staff()
+    rows[4][6] = f"2023.1.1-{last}"
+    assert [one.facts["count"] for one in of(people=rows).taken_as if "已经结束" in one.why] == said
