@@ -13,6 +13,7 @@ from flask_babel import gettext as _
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.notices import page_queries as notice_pages
 from micro_projects.disclosure.notices import showing as notice_showing
+from micro_projects.disclosure.objections import holds
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.proposals.proposal import page_queries as proposal_pages
@@ -51,7 +52,8 @@ def _proposal(code: str, now: datetime) -> PassedOn:
     one = sheet.proposal
     require(one.number is not None, proposal_rules.NO_PROPOSAL)
     until, life = proposal_showing.deadline(sheet), proposal_showing.life(one)
-    said = proposal_showing.first_sentence(sheet, until, now, life)
+    held = proposal_showing.held_sentence(sheet, holds.of_subject(one.id))
+    said = held or proposal_showing.first_sentence(sheet, until, now, life)
     if sheet.version:
         said = f"{_in_short(sheet.version.problem)}\n{said}"
     return _made(one.title, sheet.place, said, url_for("proposals.proposal", code=code), one.state_since)

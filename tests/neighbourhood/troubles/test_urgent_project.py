@@ -122,3 +122,9 @@ def test_judged_unsolved_it_does_not_tell_the_counter_who_reported_it(born, here
         calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
     entry = people.entry_of(born.reporter_id)
     assert f"{CODE}-M1" not in Visits(here.app, here.clock).sees("worker2", f"/c/FT-LH/counter/{entry.code}")
+
+
+def test_what_is_passed_on_says_that_an_objection_holds_it(here: Neighbourhood, client) -> None:
+    _, proposal, visits = on_notice(here, client)
+    visits.objects("resident02", newest(proposal, "E8"), CODE)
+    assert "有异议没有办结，暂时不能开工" in visits.sees("", f"/pass-on/proposal/{CODE}")
