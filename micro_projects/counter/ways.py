@@ -153,6 +153,7 @@ def _voting(place: Place, who: Hit, now: datetime) -> Group:
             none = _("已经交过纸质选票。")
         else:
             ways += _casting(round_, who, booths)
+            none = _("正在投票，但现在不能在窗口投；请居民登录以后自己投，没有账号的先开通。")
     return Group(_("投票"), ways, none)
 
 

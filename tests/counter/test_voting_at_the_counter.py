@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.kernel import base32
 from micro_projects.voting.codes import actions as code_actions
@@ -53,3 +54,14 @@ def test_every_way_to_vote_brings_the_voter_along(client, voting):
     assert people.names([entry.person_id])[entry.person_id] in ballot
     wrong = client.post(COUNTER, data={"q": base32.drawn(18)})
     assert "没有这个码" in wrong.get_data(as_text=True)
+
+
+@pytest.mark.parametrize("channels", ["web", "web booth"])
+def test_a_vote_that_is_cast_elsewhere_is_not_denied(inside, clock, founded, channels):
+    story = Story(inside, clock, founded)
+    story.open_cycle(channels=channels)
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    page = Visits(inside, clock).sees("worker1", f"{COUNTER}/{people.roll(founded.community)[200].code}")
+    assert ("现在没有投票" in page, "正在投票，但现在不能在窗口投" in page) == (False, True)
