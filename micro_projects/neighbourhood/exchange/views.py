@@ -36,6 +36,7 @@ def exchange(place: str) -> Any:
     here = url_for("neighbourhood.exchange", place=place)
     standings, who = queries.partners(community.id), me_or_none()
     topic, deputy = _assembly(standings, at)
+    listed = who is not None and who.roll_entry(community.id) is not None
     return render_template(
         "neighbourhood/exchange/exchange.html",
         place=community,
@@ -52,6 +53,7 @@ def exchange(place: str) -> Any:
         topics=f"{topic}\n轮值副主席：{deputy}" if deputy else topic,  # zh only
         session=queries.assembly(community.id, topic) if standings else None,
         may_convene=bool(standings) and may(who, "session.convene", community.id, community.path),
+        helps=not listed and may(who, "need.help", community.id, community.path),
         may_draft=may(who, "partner.draft", community.id, community.path),
     )
 

@@ -372,3 +372,10 @@ def test_work_and_resources_go_on_however_the_renewed_agreement_ends(visits: Vis
     lists = visits.sees("", "/c/FT-LH/exchange")
     assert (lists.count("免费磨刀"), lists.count("代取快递")) == (1, 1)
     visits.sends("contractor1", f"{at}/finish", text="理好了")
+
+
+def test_a_worker_who_is_not_on_the_roll_is_led_to_the_counter(visits: Visits) -> None:
+    visits.sends("worker1", "/c/FT-LH/needs/new", 403, category="care", text=WORDS)
+    pages = [visits.opens(who, "/c/FT-LH/exchange").html for who in ("worker1", "resident05", "")]
+    assert ['href="/c/FT-LH/needs/new"' in page for page in pages] == [False, True, True]
+    assert ['href="/c/FT-LH/counter"' in page for page in pages] == [True, False, False]
