@@ -74,6 +74,8 @@ LISTS = {
 COLUMNS = Table(tuple({c.key: c for name in reversed(LISTS) for c in LISTS[name][1].columns}.values()))
 """Every column that any of the lists has, each once: what a person may say that a heading is."""
 
+_NAME = _PERSON[0].heading
+
 GUIDE = "填写说明"  # zh only
 """The sheet of the template that says how to fill in the others."""
 
@@ -136,7 +138,7 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
         lists.append(Listed(at, name, lines))
         unread += lines.unread
         own: dict[str, str] = {}
-        if name == "places" and "姓名" in map(plain, lines.unread):  # zh only
+        if name == "places" and _NAME in map(plain, lines.unread):
             own = {"address": "", "phone": ""}  # a community's are public; these may be somebody's own
             left_out.append(Remark(at, 0, OF_PEOPLE))
         found[name] += [Line(at, row.line, {**row.cells, **own}) for row in lines.rows]
@@ -169,8 +171,11 @@ def _known(book: Workbook, told: Mapping[str, str]) -> tuple[str, Read] | str | 
     """
     strange: list[list[str]] = []
     for name, (_, table) in LISTS.items():
+        said = {h: key for h, key in told.items() if key in ("", *table.by_key)}
+        if name == "places":  # "not read" is what the form has chosen: the rows are of people all the same
+            said = {h: key for h, key in said.items() if key or plain(h) != _NAME}
         try:
-            return name, read(book, table, {h: key for h, key in told.items() if key in ("", *table.by_key)})
+            return name, read(book, table, said)
         except Refused as refused:
             if refused.refusal.code == "no_lines":
                 return name

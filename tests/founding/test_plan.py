@@ -333,12 +333,15 @@ def test_a_sub_district_is_not_made_again_for_a_community_of_its_short_name() ->
     assert _places([("莲花", "莲花社区", "第1网格")], "莲花") == [("莲花街道", "莲花", "第1网格")]
 
 
-def test_a_list_of_people_gives_no_community_its_public_address_or_telephone() -> None:
+@pytest.mark.parametrize("told", [{}, {"姓 名": "", "职务": ""}])
+def test_a_list_of_people_gives_no_community_its_public_address_or_telephone(told: dict[str, str]) -> None:
     rows = [
         ("街道", "社区", "姓 名", "职务", "联系电话", "地址"),
         ("河湾街道", "柳荫社区", "王秀兰", "书记", "13800000004", "柳荫苑3栋201"),
     ]
-    found = plan(workbook({"通讯录": rows}), {("青禾区",): "QH"})
+    found = reading.read(
+        sheets.rows(read_workbook(workbook({"通讯录": rows})), told), {("青禾区",): "QH"}, TODAY
+    )
     assert [(place.address, place.phone) for place in found.of_level("community")] == [("", "")]
     assert any("像是人员名单" in one.why for one in found.left_out)
 
