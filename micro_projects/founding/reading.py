@@ -39,7 +39,7 @@ _NOT_COMMUNITY = N_("“%(place)s”不是社区。")
 AS_ROLE = N_("“%(title)s”算作“%(role)s”，共%(count)d人。")
 AS_TERM = N_("议事会成员没有写任期，按工作人员的任期算：%(from_on)s至%(last_on)s。")
 AS_DISTRICT = N_("表格的“区”一列写有“%(other)s”；那些辖区也都算在%(district)s里，不是的请从表格里删掉。")
-AS_JANUARY = N_("任期里的“%(day)s”算作1月；表格软件会把10月也存成这样，是10月的请写成“%(year)s年10月”。")
+AS_JANUARY = N_("任期里的“%(day)s”算作1月；表格软件会把10月也存成这样，是10月的请连日子一起写。")
 AS_SEATS = N_("没有写明代表谁的席位，算作代表全体居民，由居民选举产生。")
 FROM_TODAY = N_("管理员%(name)s的任期从今天开始算，否则没有人能进来办事。")
 NOT_YET = N_("%(count)d人的任期从%(from_on)s或更晚开始；在那以前可以登录，还不能办事。")
@@ -117,7 +117,7 @@ def _januaries(rows: Rows) -> list[Remark]:
     """As a number 2026.10 is 2026.1: nobody can tell which was typed."""
     days = (day for row in (*rows.staff, *rows.members) for day in (_first(row), row.cells.get("until", "")))
     return [
-        Remark("", 0, AS_JANUARY, {"day": day, "year": day[:4]})
+        Remark("", 0, AS_JANUARY, {"day": day})
         for day in dict.fromkeys(days)
         if re.fullmatch(r"\d{4}\.1", day)
     ]
