@@ -31,7 +31,7 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> Non
 
 def mended(person_id: int, now: datetime) -> None:
     """Somebody else changed what the roll says of them."""
-    actions.send([person_id], say(MENDED), url_for("people.roll_check"), now)
+    actions.send([person_id], say(MENDED), url_for("people.roll_check"), now, at_once=True)
 
 
 def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:

@@ -96,7 +96,8 @@ def activate(by: Actor, slip_id: int, login: str, password_hash: str, now: datet
     if account is not None and account.password_hash:
         place = db.session.get_one(Place, slip.place_id)
         actions.set_anew(by, place, account, password_hash, now)
-        calls.emit("letter", "person", [slip.person_id], say(RENEWED), url_for("people.account"), now)
+        url = url_for("people.account")
+        calls.emit("letter", "person", [slip.person_id], say(RENEWED), url, now, at_once=True)
         return account
     journal.write(by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id)
     return choose(slip.person_id, login, password_hash, now)

@@ -52,7 +52,8 @@ def get_in(
     act = "people.renew_password" if known else "people.register"
     journal.write(by, act, None, now, on_behalf_of=person_id, origin=origin)
     if known:
-        calls.emit("letter", "person", [person_id], say(RENEWED), url_for("people.account"), now)
+        url = url_for("people.account")
+        calls.emit("letter", "person", [person_id], say(RENEWED), url, now, at_once=True)
     return account
 
 

@@ -1,0 +1,66 @@
+"""Who never signs in hears of what waits for them: whole, in time, and not after it is over."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from micro_projects.clockwork import tick
+from micro_projects.community.delivery import adapters, sending
+from micro_projects.community.people import actions as people
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation import actions as activating
+from micro_projects.community.people.identity import Newcomer
+from micro_projects.community.people.requests import actions as asking
+from micro_projects.community.people.roll import resident_actions
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
+from support.voting import Story
+
+pytestmark = pytest.mark.founded
+PHONE, NUMBER = "13900000001", "11010519491231002X"
+ANSWER = "请在%(until)s以前答复。"
+
+
+@pytest.fixture
+def story(inside, clock, founded):
+    return Story(inside, clock, founded)
+
+
+@pytest.fixture
+def person(story):
+    """On the roll with a telephone, and without an account."""
+    with act() as at:
+        one = people.add_person(CLOCK_ACTOR, "周一", at, phone=PHONE, national_id=NUMBER)
+        people.enrol(story.founded.community, None, one.id, "9-901", at)
+    return one.id
+
+
+def heard(story, provider, after=timedelta(), phone=PHONE):
+    """All that a telephone was sent so far."""
+    story.clock.forward(after)
+    tick(story.app)
+    while sending.send_due(story.app, adapters.configured(story.app.extensions["settings"])):
+        pass
+    db.session.rollback()
+    return [text for to, text in provider.sms if to == phone]
+
+
+def test_what_is_changed_in_somebody_s_name_is_told_at_once(story, person, provider, client):
+    worker, place = story.actor("worker1"), story.founded.place()
+    with act() as at:
+        activating.choose(person, "", "hash", at)
+    with story.app.test_request_context(), act() as at:
+        asking.get_in(asking.VISITOR, person, Newcomer("周一", NUMBER, PHONE), "", "other", "", at)
+    assert "凭姓名、证件号码和手机号重设过" in "".join(heard(story, provider))
+    with act() as at:
+        activating.issue(worker, place, drawn := activating.draw([person]), at)
+    client.post("/activate", data={"code": drawn[person]})
+    client.post("/activate/password", data={"password": "三只猫坐在旧沙发上看雨停"})
+    assert "用开通码重设过" in heard(story, provider)[-1]
+    with story.app.test_request_context(), act() as at:
+        details = resident_actions.Details(household="9-902")
+        resident_actions.mend_resident(worker, place, queries.entry_of(person), details, at)
+    assert "更正了您在名册上的信息" in heard(story, provider)[-1]
