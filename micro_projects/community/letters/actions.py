@@ -32,6 +32,7 @@ def send(
 
     `at_once`: it weighs as much as one with a deadline, though it names no day.
     """
+    at_once = at_once or rules.names_a_day(sentence.facts, now.astimezone(ZONE).date())
     _write(people, sentence, url, None, now, rules.DEADLINE if at_once else rules.ORDINARY)
 
 

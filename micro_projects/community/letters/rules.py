@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import datetime, timedelta, tzinfo
+from datetime import date, datetime, timedelta, tzinfo
 from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal
@@ -33,6 +33,12 @@ def weight(facts: Mapping[str, Any], now: datetime) -> int:
         for v in facts.values()
     )
     return DEADLINE if any(isinstance(v, datetime) and v > now for v in named) else ORDINARY
+
+
+def names_a_day(facts: Mapping[str, Any], today: date) -> bool:
+    """Whether it names a day that is not over: a deadline to whom it is written, though not to who only follows."""
+    days = (v["day"] for v in facts.values() if isinstance(v, dict) and "day" in v)
+    return any(datetime.fromisoformat(day).date() >= today for day in days)
 
 
 def tell_at(weight: int, now: datetime, zone: tzinfo) -> datetime:

@@ -8,15 +8,18 @@ import pytest
 
 from micro_projects.clockwork import tick
 from micro_projects.community.delivery import adapters, sending
+from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.roll import resident_actions
+from micro_projects.deliberation.council.seats import actions as seats
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
 from support.voting import Story
 
 pytestmark = pytest.mark.founded
@@ -64,3 +67,11 @@ def test_what_is_changed_in_somebody_s_name_is_told_at_once(story, person, provi
         details = resident_actions.Details(household="9-902")
         resident_actions.mend_resident(worker, place, queries.entry_of(person), details, at)
     assert "更正了您在名册上的信息" in heard(story, provider)[-1]
+
+
+def test_a_day_to_come_is_a_deadline(story, person, provider):
+    with act() as at:
+        inbox.send([person], say(ANSWER, until={"day": "2020-01-01"}), "/past", at)
+        seats.remind(CLOCK_ACTOR, person, at.date() + timedelta(days=30), "FT-LH", at)
+    (text,) = heard(story, provider)
+    assert "您的议事会任期" in text
