@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import datetime, time, timedelta
 
 from micro_projects.community.letters.actions import send
 from micro_projects.community.people.queries import holders
@@ -14,6 +14,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.sentence import say
+from micro_projects.web.show import ZONE
 
 ENDING = N_("公示%(notice)s到%(ends)s截止；有不同意见，请在此之前提出异议。")
 SHEET = N_("公示%(notice)s还没有登记张贴，请今天贴上公告栏并登记；过了今天，公示期要顺延。")
@@ -33,12 +34,15 @@ def ending(notice: Notice, now: datetime) -> None:
 
 def sheet(notice: Notice, now: datetime) -> None:
     """The sheet hangs nowhere."""
-    send(_workers(notice, now), say(SHEET, notice=notice.code), f"/notices/{notice.code}/report", now)
+    midnight = datetime.combine(now.astimezone(ZONE).date() + timedelta(days=1), time(), ZONE)
+    told = say(SHEET, notice=notice.code, until=midnight)  # what "today" means, for whoever sends it on
+    send(_workers(notice, now), told, f"/notices/{notice.code}/report", now)
 
 
 def box(notice: Notice, now: datetime) -> None:
     """The letter box is to be looked into."""
-    send(_workers(notice, now), say(BOX, notice=notice.code), f"/notices/{notice.code}", now)
+    told = say(BOX, notice=notice.code, until=notice.gate_confirmed_at)
+    send(_workers(notice, now), told, f"/notices/{notice.code}", now)
 
 
 def handle(people: Iterable[int], one: Objection, now: datetime) -> None:

@@ -16,6 +16,7 @@ from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.roll import resident_actions
 from micro_projects.deliberation.council.seats import actions as seats
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
@@ -75,3 +76,16 @@ def test_a_day_to_come_is_a_deadline(story, person, provider):
         seats.remind(CLOCK_ACTOR, person, at.date() + timedelta(days=30), "FT-LH", at)
     (text,) = heard(story, provider)
     assert "您的议事会任期" in text
+
+
+@pytest.mark.unhung
+def test_a_worker_hears_that_the_sheet_and_the_letter_box_are_due_today(story, provider, clock):
+    with act():
+        people.keep_secret(story.actor("worker1").id, "phone", PHONE)
+    story.open_cycle()
+    notice = db.session.query(Notice).filter_by(kind="C1").one()
+    for _ in range(14):
+        heard(story, provider, timedelta(days=1))
+    said = "".join(text for _, text in provider.sms)
+    assert f"公示{notice.code}还没有登记张贴，请今天贴上" in said
+    assert f"公示{notice.code}已期满，请今天中午12点前核对意见箱" in said
