@@ -38,7 +38,8 @@ COUNCIL = {
 
 def send(people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime) -> None:
     """One message about a proposal."""
-    inbox.send(people, say(msgid, title=proposal.title), f"/proposals/{proposal.code}", now)
+    told = say(msgid, title=proposal.title)
+    inbox.send(people, told, f"/proposals/{proposal.code}", now, at_once=msgid == MERGE_OFFERED)
 
 
 def asked(

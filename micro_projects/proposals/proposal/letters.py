@@ -49,10 +49,13 @@ CARRIED = N_("“%(title)s”按应急立项，由您经办。公示一天以后
 RATIFIED = N_("议事会追认了应急立项“%(title)s”。")
 NOT_RATIFIED = N_("议事会没有追认应急立项“%(title)s”；本周期不能再按应急立项。")
 OVERDUE = N_("提案《%(title)s》%(step)s已经逾期，现在区里也可以办理。")
+_AT_ONCE = frozenset({SCREENED_OUT, AMEND, TAKEN_BACK, URGENT, CARRIED})
+"""A limit runs for whoever reads these, though they name none."""
 
 
 def send(
     people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime, **facts: object
 ) -> None:
     """One message about a proposal."""
-    inbox.send(people, say(msgid, title=proposal.title, **facts), f"/proposals/{proposal.code}", now)
+    told = say(msgid, title=proposal.title, **facts)
+    inbox.send(people, told, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)

@@ -16,9 +16,11 @@ from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.roll import resident_actions
 from micro_projects.deliberation.council.seats import actions as seats
+from micro_projects.deliberation.discussion import letters as discussion
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.proposals.proposal import letters as proposals
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support.voting import Story
@@ -53,7 +55,7 @@ def heard(story, provider, after=timedelta(), phone=PHONE):
 
 
 def test_what_is_changed_in_somebody_s_name_is_told_at_once(story, person, provider, client):
-    worker, place = story.actor("worker1"), story.founded.place()
+    worker, place = story.actor("worker1"), story.founded.community
     with act() as at:
         activating.choose(person, "", "hash", at)
     with story.app.test_request_context(), act() as at:
@@ -76,6 +78,27 @@ def test_a_day_to_come_is_a_deadline(story, person, provider):
         seats.remind(CLOCK_ACTOR, person, at.date() + timedelta(days=30), "FT-LH", at)
     (text,) = heard(story, provider)
     assert "您的议事会任期" in text
+
+
+def test_an_author_hears_of_what_they_must_answer_though_it_names_no_day(story, person, provider):
+    story.open_cycle()
+    story.ask_for_ideas()
+    proposal = story.propose("长者饭堂", 40_000)
+    before = len(heard(story, provider))
+    for send, msgid, told in (
+        (proposals.send, proposals.SCREENED_IN, 0),
+        (proposals.send, proposals.SCREENED_OUT, 1),
+        (proposals.send, proposals.AMEND, 1),
+        (proposals.send, proposals.TAKEN_BACK, 1),
+        (proposals.send, proposals.URGENT, 1),
+        (proposals.send, proposals.CARRIED, 1),
+        (discussion.send, discussion.COMMENTED, 0),
+        (discussion.send, discussion.MERGE_OFFERED, 1),
+    ):
+        with act() as at:
+            send([person], msgid, proposal, at)
+        before += told
+        assert len(heard(story, provider)) == before, msgid
 
 
 @pytest.mark.unhung
