@@ -32,6 +32,13 @@ def _unread(person_id: int) -> Select[int]:
     return select(func.count()).where(Letter.person_id == person_id, Letter.read_at.is_(None))
 
 
+def pressed_since(people: Collection[int], msgid: str, since: datetime) -> set[int]:
+    """Who of these people was told the same at once since then, and has not read it."""
+    query = select(Letter.person_id).where(Letter.person_id.in_(people), Letter.read_at.is_(None))
+    same = (Letter.msgid == msgid, Letter.at > since, Letter.weight > rules.ORDINARY)
+    return set(db.session.scalars(query.where(*same)))
+
+
 class Shown(NamedTuple):
     """One message as the inbox shows it; `kind` and `code` when it came because that is followed."""
 

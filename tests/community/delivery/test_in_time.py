@@ -20,6 +20,7 @@ from micro_projects.deliberation.discussion import letters as discussion
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.neighbourhood.mediation import letters as mediation
 from micro_projects.proposals.proposal import letters as proposals
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
@@ -112,3 +113,11 @@ def test_a_worker_hears_that_the_sheet_and_the_letter_box_are_due_today(story, p
     said = "".join(text for _, text in provider.sms)
     assert f"公示{notice.code}还没有登记张贴，请今天贴上" in said
     assert f"公示{notice.code}已期满，请今天中午12点前核对意见箱" in said
+
+
+def test_a_confidential_case_is_told_of_at_once_and_once_a_day(story, person, provider):
+    for after, so_far in ((timedelta(), 1), (timedelta(hours=1), 1), (timedelta(hours=23), 2)):
+        story.clock.forward(after)
+        with act() as at:
+            mediation.tell([person, None], at)
+        assert len(heard(story, provider)) == so_far
