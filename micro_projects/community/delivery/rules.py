@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import datetime, time, timedelta, tzinfo
+from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -67,6 +69,12 @@ def awake(at: datetime, zone: tzinfo) -> datetime:
 def may_leave(key: str, written: datetime, at: datetime, zone: tzinfo) -> datetime:
     """The same for one message: who waits for theirs is not disturbed by it."""
     return at if key.startswith(ASKED) and at - written < WAITED else awake(at, zone)
+
+
+def ran_out(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
+    """Whether the last time that a message names, as it is kept, has passed while it waited."""
+    named = (v.get("instant") or v.get("moment") for v in facts.values() if isinstance(v, dict))
+    return written < max((datetime.fromisoformat(one) for one in named if one), default=written) <= at
 
 
 def first_try(key: str, now: datetime, zone: tzinfo) -> datetime:

@@ -102,12 +102,13 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
 
 
 def _leave_out_outdated(due: Sequence[Dispatch], at: datetime) -> set[int]:
-    """What everybody was to be told, and is over or void since, is taken out; of which messages nothing is left."""
+    """What is over or void since it began to wait is taken out; of which messages nothing is left."""
     said = {one: json.loads(one.said) for one in due}
     keys = {line["facts"].get(rules.ANNOUNCED) for lines in said.values() for line in lines}
     over, empty = queries.over(keys - {None}, at), set()
     for one, lines in said.items():
         left = [line for line in lines if line["facts"].get(rules.ANNOUNCED) not in over]
+        left = [line for line in left if not rules.ran_out(line["facts"], one.at, at)]
         if not left:
             empty.add(one.id)
         elif len(left) < len(lines):

@@ -8,6 +8,7 @@ import pytest
 
 from micro_projects.clockwork import tick
 from micro_projects.community.delivery import adapters, sending
+from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries
@@ -121,3 +122,17 @@ def test_a_confidential_case_is_told_of_at_once_and_once_a_day(story, person, pr
         with act() as at:
             mediation.tell([person, None], at)
         assert len(heard(story, provider)) == so_far
+
+
+def test_a_deadline_that_passed_while_its_message_waited_is_not_sent(story, person, provider):
+    provider.answers += [503]
+    with act() as at:
+        inbox.send([person], say(ANSWER, until=at + timedelta(hours=1)), "/soon", at)
+    heard(story, provider)
+    provider.told.clear()
+    with act() as at:
+        late = say("应在%(until)s前办完，已经逾期。", until=at - timedelta(days=1))
+        inbox.send([person], late, "/late", at, at_once=True)
+    (text,) = heard(story, provider, timedelta(hours=2))
+    assert "已经逾期" in text
+    assert sorted(one.state for one in db.session.query(Dispatch)) == ["late", "sent"]
