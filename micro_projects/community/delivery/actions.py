@@ -161,14 +161,15 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
 
 
 def _wanted(letters: Iterable[Letter], least: int, followed: Mapping[int, str]) -> list[canonical.Value]:
-    return [
-        {
-            "facts": canonical.load(one.facts.encode()),
-            "msgid": one.msgid,
-            "url": followed.get(one.subject_id or 0, one.url),
-        }
+    """A line for each matter: of many letters alike, the last."""
+    last = {
+        (one.msgid, followed.get(one.subject_id or 0, one.url)): one.facts
         for one in letters
         if one.weight >= least and one.read_at is None
+    }
+    return [
+        {"facts": canonical.load(facts.encode()), "msgid": msgid, "url": url}
+        for (msgid, url), facts in last.items()
     ]
 
 

@@ -170,10 +170,7 @@ def composed(one: Dispatch, base_url: str, code: str = "") -> Message:
     if code and lines[0]["url"]:
         grouped = base32.grouped(code, GROUP)
         lines[0]["facts"]["code"], lines[0]["url"] = grouped, f"{lines[0]['url']}#{grouped}"
-    once: dict[str, dict[str, Any]] = {}
-    for line in lines:  # many of one matter are one line
-        once.setdefault(f"{line['msgid']} {line['url']}", line)
-    texts = [(fill(str(line["msgid"]), line["facts"], "zh"), str(line["url"])) for line in once.values()]
+    texts = [(fill(str(line["msgid"]), line["facts"], "zh"), str(line["url"])) for line in lines]
     most = 1 if one.channel == "sms" else MOST_LINES
     said = [f"{text}\n{base_url}{url}" if url else text for text, url in texts[:most]]
     if len(texts) > most:

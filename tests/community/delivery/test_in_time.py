@@ -16,6 +16,7 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.roll import resident_actions
+from micro_projects.deliberation.council.letters import MOVED
 from micro_projects.deliberation.council.seats import actions as seats
 from micro_projects.deliberation.discussion import letters as discussion
 from micro_projects.disclosure.log.models import Notice
@@ -25,6 +26,7 @@ from micro_projects.neighbourhood.mediation import letters as mediation
 from micro_projects.proposals.proposal import letters as proposals
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
+from micro_projects.web.show import ZONE
 from support.voting import Story
 
 pytestmark = pytest.mark.founded
@@ -136,3 +138,12 @@ def test_a_deadline_that_passed_while_its_message_waited_is_not_sent(story, pers
     (text,) = heard(story, provider, timedelta(hours=2))
     assert "已经逾期" in text
     assert sorted(one.state for one in db.session.query(Dispatch)) == ["late", "sent"]
+
+
+def test_of_two_letters_of_one_matter_the_later_is_sent(story, person, provider):
+    with act() as at:
+        for venue in ("活动室", "图书室"):
+            starts = {"moment": (at + timedelta(days=3)).astimezone(ZONE).isoformat()}
+            inbox.send([person], say(MOVED, session="S1", at=starts, venue=venue, reason="维修"), "/s", at)
+    (text,) = heard(story, provider)
+    assert "图书室" in text
