@@ -19,7 +19,7 @@ from micro_projects.community.people import actions as people
 from micro_projects.community.people.activation.letters import CODE, PHONE_CODE
 from micro_projects.community.people.activation.message_actions import Outgoing
 from micro_projects.community.people.activation.printing import ADDRESS
-from micro_projects.community.people.activation.queries import reached_by
+from micro_projects.community.people.activation.queries import reached_by, without_password
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.queries import secrets, vault
 from micro_projects.community.places.models import Place
@@ -148,10 +148,21 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
         addresses = secrets(
             [person for person in theirs if chosen[person].channel == channel], ADDRESSES[channel]
         )
-        for person, address in addresses.items():
-            if address and (lines := _wanted(theirs[person], chosen[person].least, followed)):
-                key = f"{person}-{max(one.id for one in theirs[person])}"
-                rows.append({"person_id": person, **_dispatch(key, channel, lines, None, now)})
+        wanted = {
+            one: _wanted(theirs[one], chosen[one].least, followed) for one in addresses if addresses[one]
+        }
+        apart = without_password([one for one in wanted if channel == "sms" and len(wanted[one]) > 1])
+        for person, lines in wanted.items():
+            key, alone = (
+                f"{person}-{max(one.id for one in theirs[person])}",
+                rules.APART if person in apart else 0,
+            )
+            messages = {f"{key}.{n}": [line] for n, line in enumerate(lines[:alone])} | {key: lines[alone:]}
+            rows += [
+                {"person_id": person, **_dispatch(own, channel, said, None, now)}
+                for own, said in messages.items()
+                if said
+            ]
     if rows:
         db.session.execute(insert(Dispatch), rows)
     if letters:

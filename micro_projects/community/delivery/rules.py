@@ -35,6 +35,8 @@ ANNOUNCED = "announcement"
 """Among the facts of what everybody is told: its key, by which a message that waited is known to be outdated."""
 SENT_ON = 50
 """To about so many people one act sends their letters on."""
+APART = 4
+"""Matters that get an SMS each, for who has no inbox in which to read the rest."""
 AT_ONCE = 150
 """Roll entries told in one act."""
 

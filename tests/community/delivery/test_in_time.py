@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
 
 from micro_projects.clockwork import tick
-from micro_projects.community.delivery import adapters, sending
+from micro_projects.community.delivery import adapters, rules, sending
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as people
@@ -138,6 +139,18 @@ def test_a_deadline_that_passed_while_its_message_waited_is_not_sent(story, pers
     (text,) = heard(story, provider, timedelta(hours=2))
     assert "已经逾期" in text
     assert sorted(one.state for one in db.session.query(Dispatch)) == ["late", "sent"]
+
+
+@pytest.mark.each_database
+def test_who_has_no_inbox_to_open_has_an_sms_for_each_matter(story, person, provider):
+    other = story.actor("resident02").id
+    with act() as at:
+        for n in range(rules.APART + 3):
+            inbox.send([person, other], say(ANSWER, until=at + timedelta(days=2)), f"/matter/{n}", at)
+    texts = heard(story, provider)
+    assert sorted(int(re.search(r"/matter/(\d)", one)[1]) for one in texts) == [*range(rules.APART + 1)]
+    assert sum("还有 2 条" in one for one in texts) == 1
+    assert len(provider.sms) == len(texts) + 1, "one for who has an account"
 
 
 def test_of_two_letters_of_one_matter_the_later_is_sent(story, person, provider):
