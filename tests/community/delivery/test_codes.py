@@ -184,7 +184,8 @@ def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provide
     at = "/account/phone/code"
     assert client.post(at, data={"code": wrong}).status_code == 422
     assert queries.secret(queries.account("resident01").person_id, "phone") != "13900000077"
-    assert client.post(at, data={"code": code}).status_code == 303
+    wide = "".join(chr(ord(digit) + 0xFEE0) for digit in code)
+    assert client.post(at, data={"code": wide}).status_code == 303, "as a Chinese keyboard may write it"
     db.session.rollback()
     assert queries.secret(queries.account("resident01").person_id, "phone") == "13900000077"
     assert client.get(at).headers["Location"] == "/account/phone"
