@@ -153,10 +153,8 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
         }
         apart = without_password([one for one in wanted if channel == "sms" and len(wanted[one]) > 1])
         for person, lines in wanted.items():
-            key, alone = (
-                f"{person}-{max(one.id for one in theirs[person])}",
-                rules.APART if person in apart else 0,
-            )
+            key = f"{person}-{max(one.id for one in theirs[person])}"
+            alone = rules.APART if person in apart else 0
             messages = {f"{key}.{n}": [line] for n, line in enumerate(lines[:alone])} | {key: lines[alone:]}
             rows += [
                 {"person_id": person, **_dispatch(own, channel, said, None, now)}

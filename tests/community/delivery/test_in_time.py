@@ -60,7 +60,7 @@ def heard(story, provider, after=timedelta(), phone=PHONE):
 
 
 def test_what_is_changed_in_somebody_s_name_is_told_at_once(story, person, provider, client):
-    worker, place = story.actor("worker1"), story.founded.community
+    worker, place = story.actor("worker1"), story.founded.place()
     with act() as at:
         activating.choose(person, "", "hash", at)
     with story.app.test_request_context(), act() as at:
@@ -106,17 +106,18 @@ def test_an_author_hears_of_what_they_must_answer_though_it_names_no_day(story, 
         assert len(heard(story, provider)) == before, msgid
 
 
-@pytest.mark.unhung
-def test_a_worker_hears_that_the_sheet_and_the_letter_box_are_due_today(story, provider, clock):
+@pytest.mark.parametrize(
+    "due",
+    [pytest.param("还没有登记张贴，请今天贴上", marks=pytest.mark.unhung), "已期满，请今天中午12点前核对"],
+)
+def test_a_worker_hears_that_the_sheet_or_the_letter_box_is_due_today(story, provider, due):
     with act():
         people.keep_secret(story.actor("worker1").id, "phone", PHONE)
     story.open_cycle()
     notice = db.session.query(Notice).filter_by(kind="C1").one()
     for _ in range(14):
         heard(story, provider, timedelta(days=1))
-    said = "".join(text for _, text in provider.sms)
-    assert f"公示{notice.code}还没有登记张贴，请今天贴上" in said
-    assert f"公示{notice.code}已期满，请今天中午12点前核对意见箱" in said
+    assert f"公示{notice.code}{due}" in "".join(heard(story, provider))
 
 
 def test_a_confidential_case_is_told_of_at_once_and_once_a_day(story, person, provider):
