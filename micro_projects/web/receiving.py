@@ -1,4 +1,4 @@
-"""What comes in: no NUL, which nobody types and PostgreSQL takes for an error."""
+"""What comes in: no NUL, which nobody types and PostgreSQL takes for an error; no HEAD that is taken for a form."""
 
 from __future__ import annotations
 
@@ -29,3 +29,9 @@ def init(app: Flask) -> None:
     def no_such_address() -> None:
         if "\0" in request.path:
             abort(404)
+
+    @app.before_request
+    def head_only_asks() -> None:
+        """A view with a form tells GET from the rest. The answer still leaves without its body."""
+        if request.method == "HEAD" and request.url_rule and "POST" in (request.url_rule.methods or ()):
+            request.method = "GET"

@@ -40,6 +40,7 @@ def test_an_order_is_refused_in_part_made_again_and_paid(bank: Bank, client: Cli
     people.post(f"{HERE}/orders/new", payments=codes)
     assert "共¥3,500.00，3笔" in people.get(first)
 
+    assert people.client.head(f"{first}/sent").status_code == 200, "asking for its headers does nothing"
     asked = people.get(f"{first}/sent")
     assert "¥3,500.00" in asked
     assert queries.order(bank.place.id, 1).state == "made"  # reading what follows does nothing yet
