@@ -32,7 +32,11 @@ SUBSTITUTE = "〓"
 """Stands where the font has no such character; the sheet says below which one it was."""
 LONGEST_WORD = 24
 """Letters without a place to break; after so many one is made."""
-_NO_BREAK = re.compile(rf"[!-~\u00a1-\u024f]{{{LONGEST_WORD}}}(?=[!-~\u00a1-\u024f])")
+_LETTER = r"[!-~\u00a1-\u1fff\u2100-\u2bff]"
+_NO_BREAK = re.compile(rf"{_LETTER}{{{LONGEST_WORD}}}(?={_LETTER})")
+_SIGN = r"[^\s\u200b0-9A-Za-z_\u00c0-\u036f\u3400-\u9fff]"
+_WIDE_RUN = re.compile(rf"{_SIGN}{{{LONGEST_WORD // 2}}}(?={_SIGN})")
+"""Punctuation, symbols and other scripts may be twice as wide, and no line begins with ！ or ）."""
 _BREAK = "\u200b"
 _PLANES = 0x30000
 """Code points that are looked at: no packaged font reaches beyond the first three planes."""
@@ -122,7 +126,8 @@ def printable(text: str) -> str:
     """
     lines = _MIXED.sub(" ", _LINE_ENDS.sub("\n", text).replace("\t", " "))
     lines = _OFF_THE_LINE.sub(_on_the_line, lines)
-    return _NO_BREAK.sub(lambda word: word.group() + _BREAK, "".join(map(_shape, lines)))
+    lines = _WIDE_RUN.sub(lambda run: run.group() + _BREAK, "".join(map(_shape, lines)))
+    return _NO_BREAK.sub(lambda word: word.group() + _BREAK, lines)
 
 
 def _on_the_line(found: re.Match[str]) -> str:

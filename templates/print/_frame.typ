@@ -84,22 +84,25 @@
 #let indented(value) = par(first-line-indent: (amount: 2em, all: true), justify: true, words(value))
 #let lead(value) = text(size: 1.12em, indented(value))
 
-// Lines of (label, value): a quiet table of two columns.
-#let facts(lines) = if lines.len() > 0 {
-  table(
-    columns: (auto, 1fr),
-    stroke: (x, y) => (bottom: 0.4pt + line-ink),
-    inset: (x: 0.3em, y: 0.4em),
-    ..lines.map(line => (text(fill: soft, words(line.at(0))), words(line.at(1)))).flatten()
-  )
-}
-
 // In a column of a given width: a word that is wider may break anywhere, so that it covers no other cell.
-#let long-word = regex("[!-~¡-ɏ]{6,}")
+#let long-word = regex("[!-~¡-ɏ]{6,}|[^\\s\\p{Han}0-9A-Za-z\u{200b}]{5,}")
 #let fitted(value) = if not value.contains(long-word) { words(value) } else {
   layout(room => words(value.replace(long-word, word => {
     if measure(word.text).width > room.width { word.text.clusters().join("\u{200b}") } else { word.text }
   })))
+}
+
+// Lines of (label, value): a quiet table of two columns. A long label leaves the values half of the page.
+#let facts(lines) = if lines.len() > 0 {
+  let room = if paper == "a3" { 243mm } else { 172mm }
+  let long = lines.any(line => str(line.at(0)).clusters().len() * body-size > 0.6 * room)
+  let cell = if long { fitted } else { words }
+  table(
+    columns: (if long { 1fr } else { auto }, 1fr),
+    stroke: (x, y) => (bottom: 0.4pt + line-ink),
+    inset: (x: 0.3em, y: 0.4em),
+    ..lines.map(line => (text(fill: soft, cell(line.at(0))), cell(line.at(1)))).flatten()
+  )
 }
 
 // One table: columns (label, kind), rows of texts. Numbers and money stand right.

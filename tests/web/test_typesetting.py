@@ -266,3 +266,20 @@ def test_a_process_of_its_own_gives_the_same_bytes_and_says_when_it_fails(monkey
     assert typeset("document", ORDINARY, dated=AT) == here
     with pytest.raises(RuntimeError, match="typesetting ended with 1"):
         typeset("document", {}, dated=AT)
+
+
+@pytest.mark.parametrize("size", ["a4", "large"])
+@pytest.mark.parametrize(
+    "long", ["！" * 90, "…" * 90, "）!" * 60, "жш" * 70, "①★" * 50, "很长的名目" * 16], ids=range(6)
+)
+def test_no_run_of_signs_and_no_label_leaves_the_page(long: str, size: str) -> None:
+    columns = [("说明", "text"), ("内容", "text")]
+    pieces = (
+        paper.lead(long),
+        paper.facts([(long, "三号楼前坡道"), ("编号", "FT-LH-2026-001")]),
+        paper.facts([("说明", long)]),
+        paper.table("", columns, [["三号楼前坡道加装扶手和防滑条。" * 9, long]]),
+    )
+    for page in pypdfium2.PdfDocument(typeset("document", document(*pieces, paper=size), dated=AT)):
+        letters = page.get_textpage()
+        assert max(letters.get_charbox(n)[2] for n in range(letters.count_chars())) < page.get_width() - 40
