@@ -278,6 +278,7 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "第%(number)s笔分录的行为与条目不符",
         "posting %(number)s is of another act than its entry",
     ),
+    "posting_gap": ("第%(number)s笔分录没有公开过", "posting %(number)s was never disclosed"),
     "posting_order": ("第%(number)s笔分录的编号不在前一笔之后", "posting %(number)s is out of turn"),
     "posting_other": ("第%(number)s笔分录前后说法不一", "posting %(number)s is stated in two ways"),
     "posting_twice": ("第%(number)s笔分录出现两次", "posting %(number)s is there twice"),

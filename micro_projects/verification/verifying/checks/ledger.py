@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Iterator
+from itertools import pairwise
 from typing import Any
 
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
@@ -50,10 +52,10 @@ def ledger(case: Case) -> Iterator[Line]:
 def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
     known = book.monthly | book.postings
     count = max(known, default=0)
-    missing = [n for n in range(1, count + 1) if n not in known] if count <= 2 * len(known) + 1000 else [0]
-    if missing:
-        lacks = count - len(known)
-        yield cannot(f"{book.cycle[:64]}", "postings_missing", count=lacks, total=count)
+    untold = [one for one in case.untold(*POSTING) if f"{one.code}-".startswith(f"{book.cycle}-")]
+    if len(known) < count:
+        yield from _skipped(case, book, sorted(known), untold)
+        yield cannot(book.cycle[:64], "postings_missing", count=count - len(known), total=count)
         return
     balances: Counter[tuple[str, str]] = Counter()
     sums: Counter[str] = Counter()
@@ -64,7 +66,6 @@ def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
         yield from _post(book, one, balances, sums)
         if number in wanted:
             after[number] = sums.copy()
-    untold = [one for one in case.untold(*POSTING) if f"{one.code}-".startswith(f"{book.cycle}-")]
     for month, last in book.months:
         if _untold_since(case, book, last, month, untold):
             yield cannot(month.where, "rests_withheld")
@@ -75,6 +76,33 @@ def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
             yield cannot(year.where, "rests_withheld")
         else:
             yield from _year(year, [known[number] for number in range(1, last + 1)])
+
+
+def _skipped(case: Case, book: Ledger, numbers: list[int], untold: list[Entry]) -> Iterator[Line]:
+    """Where every entry is here, a number is left out only by an act withheld between the postings around it."""
+    if not _every_entry(case):
+        return
+    told, withheld = sorted(book.where), sorted(map(case.place, untold))
+    for before, number in pairwise([0, *numbers]):
+        at = bisect_left(told, number)
+        if number == before + 1 or at == len(told):  # only a month has it: `_monthly`
+            continue
+        since = case.place(book.where[told[at - 1]]) if at else (0, -1)
+        after = book.where[told[at]]
+        if bisect_left(withheld, since) == bisect_left(withheld, case.place(after)):
+            yield fault(after.where, "posting_gap", number=before + 1)
+
+
+def _every_entry(case: Case) -> bool:
+    """Whether each log is whole, and with each all that the one before it held."""
+    for begun in case.of("log.begun"):
+        try:
+            before = case.logs.get(shape.text(begun.facts, "predecessor"))
+            if before is None or before.size < shape.number(begun.facts, "held_size"):
+                return False
+        except shape.Malformed:
+            return False
+    return all(log.whole for log in case.logs.values())
 
 
 def _untold_since(case: Case, book: Ledger, last: int, statement: Entry, untold: list[Entry]) -> bool:

@@ -16,20 +16,22 @@ from micro_projects.verification.verifying.report import Checked, Line, cannot, 
 def lot(case: Case) -> Iterator[Line]:
     """Draw every lot again."""
     prepared: dict[str, Entry] = {}
-    drawn: set[str] = set()
+    waiting: dict[str, Entry] = {}
 
     def look(entry: Entry) -> Iterator[Line]:
         code = shape.text(entry.facts, "lot")
         if entry.kind == "lot.prepared":
             yield from _prepared(entry)
-            prepared[code] = entry
+            if code in waiting:
+                yield cannot(waiting[code].where, "not_drawn")
+            prepared[code] = waiting[code] = entry
         elif entry.kind == "lot.drawn":
-            drawn.add(code)
+            waiting.pop(code, None)
             yield from _drawn(case, entry, prepared.get(code))
 
     yield from each(case, look, "lot.")
-    for code in sorted(prepared.keys() - drawn):
-        yield cannot(prepared[code].where, "not_drawn")
+    for code in sorted(waiting):
+        yield cannot(waiting[code].where, "not_drawn")
 
 
 def _prepared(entry: Entry) -> Iterator[Line]:
