@@ -17,16 +17,18 @@ from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.disclosure_actions import withheld_words
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 
 
-def withhold(story: Story, proposal: Proposal, words: str) -> None:
+def withhold(story: Story, proposal: Proposal, words: str, *more: str) -> None:
     entry = notices.entry_of(newest(proposal, "D1"))
     log = db.session.get_one(Log, entry.log_id)
     names = [part.name for part in notices.parts(entry) if part.body == words.encode()][:1]
+    names += more
     with act() as now:
         row = redactions.request(story.as_("officer"), entry, log, names, "personal", "个人信息保护法", now)
         redactions.confirm(story.as_("district"), row, log, now)
@@ -83,3 +85,24 @@ def test_the_same_words_of_another_author_are_printed(story: Story) -> None:
         conditions.opine(story.as_("officer"), other, other.estimate, now)
     story.advance(other)
     assert TEXT.problem in printed(other, "D2")
+
+
+@pytest.mark.parametrize("days", [0, 20])
+def test_it_stays_withheld_when_the_facts_that_say_whose_it_was_went_along(story: Story, days: int) -> None:
+    proposal = story.deliberating()
+    withhold(story, proposal, TEXT.problem, "facts")
+    story.pass_days(days)
+    proposal = queries.by_id(proposal.id)
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    story.advance(proposal)
+    assert TEXT.problem not in printed(proposal, "D2")
+    assert TEXT.wish in printed(proposal, "D2")
+
+
+def test_so_it_does_of_a_proposal_that_was_screened_out(story: Story) -> None:
+    out = story.screened(False, OTHER, "resident02")
+    passed = story.screened()
+    story.pass_until(passed, "deliberating")
+    withhold(story, passed, OTHER.problem, "facts")
+    assert withheld_words(out.place_id) == {out.author_id: {OTHER.problem}}

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Select, and_, exists, or_, select
 
-from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
+from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
 from micro_projects.disclosure.log.rules import NO_ENTRY
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
 from micro_projects.disclosure.redactions.rules import NO_REDACTION, OFFICES, SHOWN_STATES, other
@@ -95,7 +95,7 @@ def _of_entry(log_id: int, index: int) -> Select[Redaction, str]:
 
 
 def withheld_in(place_id: int, kinds: Sequence[str]) -> list[tuple[Any, str]]:
-    """Each part that is withheld of a place's entries of these kinds: the entry's facts, and the part's name."""
+    """Each part that is withheld of a place's entries of these kinds: the entry's facts (if there), its name."""
     facts = and_(ContentPart.log_id == Redaction.log_id, ContentPart.index == Redaction.index)
     query = (
         select(ContentPart.body, RedactionPart.name)
@@ -106,7 +106,27 @@ def withheld_in(place_id: int, kinds: Sequence[str]) -> list[tuple[Any, str]]:
         .where(Redaction.place_id == place_id, Redaction.state.in_(("hidden", "destroyed")))
         .where(LogEntry.kind.in_(kinds))
     )
-    return [(json.loads(body), name) for body, name in db.session.execute(query) if body is not None]
+    return [(json.loads(body or b"{}"), name) for body, name in db.session.execute(query)]
+
+
+def without_facts(place_id: int, kinds: Sequence[str]) -> Sequence[Notice]:
+    """A place's notices, disclosed as one of these kinds, whose facts are withheld."""
+    query = (
+        select(Notice)
+        .join(LogEntry, and_(LogEntry.log_id == Notice.log_id, LogEntry.index == Notice.log_index))
+        .join(ContentPart, and_(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index))
+        .where(Notice.place_id == place_id, LogEntry.kind.in_(kinds))
+        .where(ContentPart.name == "facts", ContentPart.body.is_(None))
+    )
+    return db.session.scalars(query).all()
+
+
+def own_words(log_id: int, index: int) -> tuple[set[int], list[str]]:
+    """Of what people wrote in an entry: how many bytes the withheld parts had, and the others' words."""
+    listed = json.loads(db.session.get_one(LogEntry, (log_id, index)).manifest)["parts"]
+    said = {name: part.body for name, part in content(log_id, index).items() if name.startswith("said-")}
+    sizes = {one["size"] for one in listed if said.get(one["name"], b"") is None}
+    return sizes, [body.decode() for body in said.values() if body is not None]
 
 
 def listed(before: int | None, limit: int) -> Sequence[Case]:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from itertools import product
 from typing import Any
+
+from sqlalchemy import select
 
 from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
@@ -107,13 +110,50 @@ def text_facts(version: ProposalVersion, withheld: Collection[str] = ()) -> dict
 def withheld_words(place_id: int) -> dict[int, set[str]]:
     """By author, the fields that were withheld from a community's notices: no later one prints them again."""
     found: dict[int, set[str]] = {}
-    for facts, part in redactions.withheld_in(place_id, ("notice.D1", "notice.D2")):
+    kinds = ("notice.D1", "notice.D2")
+    withheld = redactions.withheld_in(place_id, kinds)
+    for facts, part in withheld:
         for one, field in product(facts.get("proposals", ()), OWN_WORDS):
             if one["text"].get(field) == {"part": part}:
                 proposal = queries.by_code(one["proposal"])
                 words = queries.text_of(queries.version(proposal.id, one["version"]))
                 found.setdefault(proposal.author_id, set()).add(getattr(words, field))
+    if not all(facts for facts, _part in withheld):
+        for notice in redactions.without_facts(place_id, kinds):
+            for author_id, text in _lacking(notice):
+                found.setdefault(author_id, set()).add(text)
     return found
+
+
+def _lacking(notice: Notice) -> list[tuple[int, str]]:
+    """Without its facts nothing says whose a withheld part was: the fields it showed, as long as one, and not there."""
+    sizes, there = redactions.own_words(notice.log_id, notice.log_index)
+    shown = [
+        (author_id, words)
+        for author_id, version in _shown(notice)
+        for field in OWN_WORDS
+        if len((words := getattr(queries.text_of(version), field)).encode()) in sizes
+    ]
+    lacking = Counter(words for _author_id, words in shown) - Counter(there)
+    return [one for one in shown if one[1] in lacking]
+
+
+def _shown(notice: Notice) -> list[tuple[int, ProposalVersion]]:
+    """Each text that a notice printed, with its author. The first D1 also has those that did not pass."""
+    rows = db.session.scalars(select(DisclosedText).where(DisclosedText.notice_id == notice.id))
+    noted = {row.proposal_id: row.version for row in rows}
+    first = (notice.kind, notice.number) == ("D1", 1)
+    proposals = queries.received(notice.cycle_id) if first else queries.by_ids([*noted])
+    authors = {one.id: one.author_id for one in proposals}
+    query = select(ProposalVersion).where(
+        ProposalVersion.proposal_id.in_(authors), ProposalVersion.made_at <= notice.posted_at
+    )
+    newest = {
+        one.proposal_id: one
+        for one in db.session.scalars(query.order_by(ProposalVersion.number))
+        if one.number == noted.get(one.proposal_id, one.number)
+    }
+    return [(authors[id_], one) for id_, one in newest.items()]
 
 
 OWN_WORDS = tuple(name for name, about in SAID.items() if about.own)
