@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, and_, exists, or_, select
+from sqlalchemy import ColumnElement, Select, and_, exists, or_, select
 
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
 from micro_projects.disclosure.log.rules import NO_ENTRY
@@ -127,6 +127,22 @@ def own_words(log_id: int, index: int) -> tuple[set[int], list[str]]:
     said = {name: part.body for name, part in content(log_id, index).items() if name.startswith("said-")}
     sizes = {one["size"] for one in listed if said.get(one["name"], b"") is None}
     return sizes, [body.decode() for body in said.values() if body is not None]
+
+
+def sentence_withheld(subject_id: Any, at: Any, msgid: Any, facts: Any) -> ColumnElement[bool]:
+    """That a sentence which was disclosed of a project at an instant is withheld; all four are columns.
+
+    What filled it is gone from its entry, so it is known by this: no entry of that instant says it any more.
+    """
+    said = select(LogEntry.index).where(
+        LogEntry.subject_kind == "project",
+        LogEntry.subject_id == subject_id,
+        LogEntry.issued_at == at,
+        LogEntry.sentence == msgid,
+    )
+    said = said.correlate_except(LogEntry)
+    gone, stands = (said.where(LogEntry.sentence_facts == one).exists() for one in ("", facts))
+    return and_(subject_id.is_not(None), gone, ~stands)
 
 
 def listed(before: int | None, limit: int) -> Sequence[Case]:
