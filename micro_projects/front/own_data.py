@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from sqlalchemy import ScalarSelect, Table, func, select, union
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.letters import queries as letters
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, Person, PersonSecret
 from micro_projects.community.people.own_data import rules
@@ -158,7 +159,8 @@ def _counted(name: str, column: str, person_id: int) -> ScalarSelect[int]:
 def _rows(name: str, column: str, person_id: int) -> list[dict[str, Any]]:
     """Without keys, hashes and whoever else had to do with it."""
     table = _table(name)
-    told = [one for one in table.c if not one.foreign_keys and not one.primary_key]
+    read: Mapping[str, Any] = letters.words() if name == "letter" else {}
+    told = [read.get(one.name, one) for one in table.c if not one.foreign_keys and not one.primary_key]
     query = select(*told).where(table.c[column] == person_id).order_by(*table.primary_key)
     query = query.add_columns(*table.primary_key) if name in SEALED else query
     rows = [dict(row) for row in db.session.execute(query).mappings()]

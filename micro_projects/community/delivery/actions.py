@@ -172,13 +172,18 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
 def _wanted(letters: Iterable[Letter], least: int, followed: Mapping[int, str]) -> list[canonical.Value]:
     """A line for each matter: of many letters alike, the last."""
     last = {
-        (one.msgid, followed.get(one.subject_id or 0, one.url)): one.facts
+        (one.msgid, followed.get(one.subject_id or 0, one.url)): one
         for one in letters
         if one.weight >= least and one.read_at is None
     }
     return [
-        {"facts": canonical.load(facts.encode()), "msgid": msgid, "url": url}
-        for (msgid, url), facts in last.items()
+        {
+            "facts": canonical.load(one.facts.encode()),
+            "msgid": msgid,
+            "url": url,
+            **({"letter": one.id} if one.subject_id else {}),
+        }
+        for (msgid, url), one in last.items()
     ]
 
 

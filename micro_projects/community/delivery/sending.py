@@ -18,6 +18,7 @@ from flask_babel import gettext as _
 from micro_projects.community.delivery import adapters, queries, rules
 from micro_projects.community.delivery.adapters import Message, NotTaken, Send
 from micro_projects.community.delivery.models import Dispatch
+from micro_projects.community.letters.queries import withheld
 from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation.rules import GROUP
 from micro_projects.extensions import db
@@ -102,13 +103,15 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
 
 
 def _leave_out_outdated(due: Sequence[Dispatch], at: datetime) -> set[int]:
-    """What is over or void since it began to wait is taken out; of which messages nothing is left."""
+    """What is over, void or withheld since it was written is taken out; of which messages nothing is left."""
     said = {one: json.loads(one.said) for one in due}
     keys = {line["facts"].get(rules.ANNOUNCED) for lines in said.values() for line in lines}
     over, empty = queries.over(keys - {None}, at), set()
+    gone = withheld({line["letter"] for lines in said.values() for line in lines if "letter" in line})
     for one, lines in said.items():
         left = [line for line in lines if line["facts"].get(rules.ANNOUNCED) not in over]
         left = [line for line in left if not rules.ran_out(line["facts"], one.at, at)]
+        left = [line for line in left if line.get("letter") not in gone]
         if not left:
             empty.add(one.id)
         elif len(left) < len(lines):

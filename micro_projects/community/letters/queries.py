@@ -6,10 +6,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import datetime
+from functools import cache
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import ColumnElement, Label, Select, case, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import rules
@@ -39,6 +40,27 @@ def pressed_since(people: Collection[int], msgid: str, since: datetime) -> set[i
     return set(db.session.scalars(query.where(*same)))
 
 
+def _withheld() -> ColumnElement[bool]:
+    asked: ColumnElement[bool] = calls(
+        "sentence_withheld", "project", Letter.subject_id, Letter.at, Letter.msgid, Letter.facts
+    )
+    return asked
+
+
+@cache
+def words() -> dict[str, Label[str]]:
+    """A letter's `msgid` and `facts` as they may be read: without a disclosure's sentence that is withheld since."""
+    return {
+        column.key: case((_withheld(), instead), else_=column).label(column.key)
+        for column, instead in ((Letter.msgid, rules.WITHHELD), (Letter.facts, "{}"))
+    }
+
+
+def withheld(ids: Collection[int]) -> set[int]:
+    """Which of these letters repeat such a sentence."""
+    return set(db.session.scalars(select(Letter.id).where(Letter.id.in_(ids), _withheld()))) if ids else set()
+
+
 class Shown(NamedTuple):
     """One message as the inbox shows it; `kind` and `code` when it came because that is followed."""
 
@@ -57,8 +79,8 @@ def inbox(person_id: int, before: int, limit: int) -> Sequence[Shown]:
         select(
             Letter.id,
             Letter.at,
-            Letter.msgid,
-            Letter.facts,
+            words()["msgid"],
+            words()["facts"],
             Letter.read_at,
             SubjectRow.kind,
             SubjectRow.code,

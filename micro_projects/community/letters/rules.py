@@ -12,6 +12,7 @@ NO_LETTER = Refusal("no_letter", N_("没有这封来信。"), N_("请从“来�
 NO_SUBJECT = Refusal(
     "nothing_to_follow", N_("没有可以关注的这件事。"), N_("请从它的页面上重新点“关注”。"), 404
 )
+WITHHELD = N_("这封来信的内容已遮盖。")
 
 ORDINARY, DEADLINE, VOTE = 0, 1, 2
 WEIGHTS = {

@@ -1,0 +1,78 @@
+"""A sentence that is withheld is read in no follower's letter, and leaves in no message."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from community.delivery.test_delivery import choose, sent
+
+from micro_projects.community.delivery import actions as delivery
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters import actions as inbox
+from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.redactions import queries
+from micro_projects.kernel.subject import Subject
+from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
+from support.founded import PASSWORD
+from support.voting import Story
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+CODE = "FT-LH-2026-007"
+
+
+@pytest.fixture
+def story(inside, clock, founded) -> Story:
+    return Story(inside, clock, founded)
+
+
+def followed(story: Story, founded, *names: str) -> int:
+    """One act says the same of each name, about a project that is followed; the first entry's index."""
+    place, follower = founded.place(), story.actor("resident02").id
+    with act() as now:
+        ref = Subject("project", journal.new_subject("project", CODE, place.id, place.path).id)
+        inbox.let_follow([follower], ref, now)
+        about = {"place_id": place.id, "path": place.path, "at": now, "ref": ref, "code": CODE}
+        said = [say("经办人%(who)s收到一封信。", who=name) for name in names]
+        entries = [disclose("deliberation.agenda_opinion", one, **about) for one in said]
+        return entries[0].index
+
+
+def withhold(story: Story, index: int) -> str:
+    with act() as now:
+        entry, log = queries.entry("QH", index)
+        row = redactions.request(story.actor("officer"), entry, log, ["text"], "personal", "第四十七条", now)
+        redactions.confirm(story.actor("district"), row, log, now)
+        return row.code
+
+
+def test_inbox_and_own_data_lack_it_until_an_appeal_is_upheld(story: Story, founded, client) -> None:
+    code = withhold(story, followed(story, founded, "张三", "李四"))
+    client.post("/sign-in", data={"login": "resident02", "password": PASSWORD, "next": ""})
+    for shown in (client.get("/letters").text, str(client.get("/account/data.json").json)):
+        assert "张三" not in shown
+        assert "李四" in shown
+        assert "这封来信的内容已遮盖" in shown
+    with act() as now:
+        row = queries.case(code).redaction
+        redactions.appeal(story.actor("resident03"), row, "应当公开。", now)
+        redactions.decide_appeal(story.actor("officer2"), row, True, now)
+    assert "张三" in client.get("/letters").text
+
+
+@pytest.mark.parametrize("queued", [False, True])
+def test_a_message_that_has_not_left_leaves_without_it(
+    story: Story, founded, provider, clock, queued
+) -> None:
+    choose(story, "resident02", "mail", address="two@example.cn")
+    index = followed(story, founded, "张三", "李四")
+    if queued:
+        with act() as now:
+            delivery.send_on(story.actor("resident02").id, now)
+    withhold(story, index)
+    sent(story.app, clock, timedelta(days=1))
+    told = "".join(one["Subject"] + one.get_content() for one in provider.mails)
+    assert "张三" not in told
+    assert "李四" in told
