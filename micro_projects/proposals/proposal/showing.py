@@ -66,8 +66,10 @@ def life(proposal: Any) -> list[dict[str, Any]]:
     """The whole life at one address: our own steps, the notices, and what higher packages add."""
     later: list[dict[str, Any]] = []
     added: list[tuple[datetime, str, str, str]] = []
-    reached = proposal.state not in rules.BEFORE_BALLOT  # before, no round and no project can know of it
-    for told in calls.emit("proposal_life", "proposal", proposal.id) if reached else ():
+    past = page_queries.past(proposal.id)
+    reached = proposal.state not in rules.BEFORE_BALLOT  # before, no round and no project has it in hand
+    known = reached or any(step.act == "proposal.ballot" for step in past)
+    for told in calls.emit("proposal_life", "proposal", proposal.id) if known else ():
         if isinstance(told, dict):
             later.append({"when": "", **told})
         else:
@@ -76,12 +78,11 @@ def life(proposal: Any) -> list[dict[str, Any]]:
         (step.at, f"{_(NOTICES[step.act].name)} {step.notice}", f"/notices/{step.notice}", "")
         if step.notice
         else (step.at, _(_as_resolved(STEPS[step.act], later)), "", step.act)
-        for step in page_queries.past(proposal.id)
+        for step in past
     ]
     ordered = sorted(rows + added, key=lambda row: row[0])
-    return [
-        {"when": moment(at), "title": title, "url": url, "act": act} for at, title, url, act in ordered
-    ] + later
+    own = [{"when": moment(at), "title": title, "url": url, "act": act} for at, title, url, act in ordered]
+    return own + later if reached else own
 
 
 def state_words(proposal: Any, life: Sequence[dict[str, Any]]) -> str:

@@ -154,3 +154,15 @@ def test_d3_says_what_the_sub_district_decided_in_the_councils_place(
     )
     assert "逐项表决完毕" not in visits.sees("", "/log/QH/entries")
     assert faults(council, "FT-LH/2026", tmp_path) == []
+
+
+def test_what_the_council_chose_and_is_deferred_tells_of_no_residents_vote(council: Council) -> None:
+    story, proposal = priced(council)
+    carries(council)
+    story.pass_until(proposal, "on_ballot")
+    carries(council)
+    story.pass_days(1)
+    visits = Objecting(story)
+    visits.decides(visits.takes_up(visits.objects("resident05", newest(proposal, "D3"), proposal.code)))
+    page = visits.sees("", f"/proposals/{proposal.code}")
+    assert ("顺延" in page, "议事会表决入选" in page, "居民投票入选" in page) == (True, True, False)
