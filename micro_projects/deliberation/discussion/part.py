@@ -19,16 +19,20 @@ from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import may
 
 _QUIET = ("submitted", "seconded", "not_seconded", "screened_in", "screened_out")
+_URGENT = ("urgent", "ratified", "not_ratified")
 _WITH_CONDITIONS = (*condition_rules.OPEN, "on_ballot")
 
 
 def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
-    """Opinion, questions, comments, what the author may do; nothing before deliberation began."""
-    if proposal.number is None or proposal.state in _QUIET:
+    """Opinion, questions, comments, what the author may do; nothing where there was no deliberation."""
+    if proposal.number is None or proposal.state in (*_QUIET, *_URGENT):
         return Markup("")
     own = actor is not None and (actor.person_id == proposal.author_id or is_worker(actor, proposal.path))
     speaking = rules.may_speak(proposal.state)
     known, cycle = page_queries.glance(proposal, now), proposals.cycle_of(proposal)
+    said = known.opinions or any(known.said) or any(known.visits)
+    if proposal.state == "withdrawn" and not said:
+        return Markup("")
     owes = proposal.state in _WITH_CONDITIONS
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(

@@ -128,3 +128,10 @@ def test_what_is_passed_on_says_that_an_objection_holds_it(here: Neighbourhood, 
     _, proposal, visits = on_notice(here, client)
     visits.objects("resident02", newest(proposal, "E8"), CODE)
     assert "有异议没有办结，暂时不能开工" in visits.sees("", f"/pass-on/proposal/{CODE}")
+
+
+def test_its_page_waits_for_no_opinion_nor_does_that_of_one_stopped(here: Neighbourhood, client) -> None:
+    _, proposal, visits = on_notice(here, client)
+    assert "专业意见" not in visits.sees("", f"/proposals/{CODE}")
+    visits.decides(visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), CODE)))
+    assert "专业意见" not in visits.sees("", f"/proposals/{CODE}")
