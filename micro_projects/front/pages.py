@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Any, TypeVar
 
@@ -18,7 +19,7 @@ from micro_projects.cycles import pack_table
 from micro_projects.cycles.folding import folded
 from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.cycles.rules import STATES as CYCLE_STATES
-from micro_projects.cycles.station_rules import RESOLVE
+from micro_projects.cycles.station_rules import RESOLVE, Standing
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.forums import queries as forums
 from micro_projects.deliberation.forums.models import Forum
@@ -79,10 +80,10 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
     years = queries.newest_cycles([p.id for p in every])
     newest = [y.cycle.id for y in years.values()]
     shown = queries.notices(newest, "", now)
-    sessions, rounds = queries.meetings("", now, newest)
-    posted, votes = _by_cycle(shown, lambda s: s.notice.cycle_id), _by_cycle(rounds, lambda r: r.cycle_id)
     having = [place for place in every if place.id in years]
     having.sort(key=lambda place: (place.id not in mine, years[place.id].cycle.state != "open", place.code))
+    sessions, rounds = queries.meetings("", now, newest, open_in=having[0].id if having else 0)
+    posted, votes = _by_cycle(shown, lambda s: s.notice.cycle_id), _by_cycle(rounds, lambda r: r.cycle_id)
     lines = []
     for n, place in enumerate(having):
         key = years[place.id].cycle.id
@@ -97,7 +98,7 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
         "vote_day": first.dates[RESOLVE]
         if first and 0 <= first.standing.at < RESOLVE and not first.by_council
         else "",
-        "open_now": _open_now(who, first.place, first, here) if first and not next_door else None,
+        "open_now": _at_home(who, first, here, rounds, now) if first and not next_door else None,
         "lines": [line for line in lines if line is not first][:SHOWN_IN_FULL],
         "others": [line for line in lines if line is not first][SHOWN_IN_FULL:],
         "without": [p for p in every if p.id not in years],
@@ -148,6 +149,27 @@ def _open_now(
         voter=voter,
         under_way=under_way,
     )
+
+
+def _at_home(
+    who: Actor | None,
+    line: Progress,
+    sessions: Sequence[CouncilSession],
+    rounds: Sequence[Round],
+    now: datetime,
+) -> Open | None:
+    """The ballot of an earlier cycle goes first while it is open; what the newest offers stands beside it."""
+    usual = _open_now(who, line.place, line, sessions)
+    for one in rounds:
+        earlier = one.place_id == line.place.id and one.cycle_id != line.cycle.id
+        if earlier and one.resolve_by == "residents" and now < one.closes_at:
+            votes = replace(line, round=one, standing=Standing(RESOLVE, "voting", one.closes_at))
+            if ballot := _open_now(who, line.place, votes, ()):
+                more = [(usual.label, usual.url), *usual.more] if usual else []
+                return replace(
+                    ballot, text=_("上一个周期的投票还在进行。%(text)s", text=ballot.text), more=more
+                )
+    return usual
 
 
 def _running(shown: Sequence[queries.Shown], known: dict[int, Place], now: datetime) -> list[dict[str, Any]]:

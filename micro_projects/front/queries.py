@@ -148,13 +148,13 @@ def _of_notice(what: Any, of: Any) -> Select[int]:
 
 
 def meetings(
-    path: str, now: datetime, cycle_ids: Sequence[int] | None = None
+    path: str, now: datetime, cycle_ids: Sequence[int] | None = None, *, open_in: int = 0
 ) -> tuple[list[CouncilSession], list[Round]]:
     """Sessions to come or running below a path, soonest first, and every round that is not void: one statement.
 
-    With `cycle_ids` the rounds of these cycles alone.
+    With `cycle_ids` the rounds of these cycles alone, and those that are open in the community `open_in`.
     """
-    asked = _meetings(path) if cycle_ids is None else _meetings_of(path, cycle_ids)
+    asked = _meetings(path) if cycle_ids is None else _meetings_of(path, cycle_ids, open_in)
     rows: Sequence[Any] = db.session.execute(*asked).all()
     return [row[0] for row in rows if row[0] is not None], [row[1] for row in rows if row[1] is not None]
 
@@ -165,17 +165,19 @@ def _meetings(path: str) -> Select[CouncilSession, Round]:
 
 
 @built_once
-def _meetings_of(path: str, cycle_ids: Sequence[int]) -> Select[CouncilSession, Round]:
-    return _met(path, SubjectRow.cycle_id.in_(cycle_ids))
+def _meetings_of(path: str, cycle_ids: Sequence[int], open_in: int) -> Select[CouncilSession, Round]:
+    running = and_(SubjectRow.place_id == open_in, Round.state == "open")
+    return _met(path, SubjectRow.cycle_id.in_(cycle_ids), running)
 
 
-def _met(path: str, counts: ColumnElement[bool]) -> Select[CouncilSession, Round]:
+def _met(path: str, *counting: ColumnElement[bool]) -> Select[CouncilSession, Round]:
     live = CouncilSession.state.in_(("convened", "checking_in", "open"))
     of_rounds = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
     of_rounds = of_rounds.where(
-        SubjectRow.kind == Round.KIND, counts, Round.state != "void", Round.imported.is_(False)
+        SubjectRow.kind == Round.KIND, Round.state != "void", Round.imported.is_(False)
     )
-    either = union_all(select(CouncilSession.id).where(live).correlate(None), of_rounds.correlate(None))
+    rounds = (of_rounds.where(counts).correlate(None) for counts in counting)  # each by its index
+    either = union_all(select(CouncilSession.id).where(live).correlate(None), *rounds)
     return (
         select(CouncilSession, Round)
         .select_from(SubjectRow)

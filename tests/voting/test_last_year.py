@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from makers.cycles import opened
 from micro_projects.voting import answers
 from micro_projects.web.acting import act
@@ -30,3 +32,15 @@ def test_a_void_round_of_the_council_is_no_void_ballot(story: Story, sees) -> No
     page = sees("resident02", f"/proposals/{one.code}")
     assert ("表决作废" in page, "投票作废" in page) == (True, False)
     assert "表决作废，预算" in sees("resident02", "/log/QH/entries")
+
+
+@pytest.mark.each_database
+def test_the_home_page_leads_to_last_years_ballot_while_it_is_open(voting: Story, client, sign_in) -> None:
+    opened(voting.founded, voting.clock.now(), year=2027)
+    sign_in("resident01")
+    assert f'href="/rounds/{voting.round.code}/vote"' in client.get("/").text
+    voting.cast("resident01", voting.codes[0])
+    assert "您的选票已经收到" in client.get("/").text
+    voting.close()  # too few have voted: it is extended
+    voting.close()
+    assert f"/rounds/{voting.round.code}" not in client.get("/").text
