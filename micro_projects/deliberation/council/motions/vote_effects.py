@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.live.now import in_session
@@ -24,6 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, fill, say
 from micro_projects.web.show import ZONE
@@ -149,6 +151,7 @@ def decide_in_office(
     decides = item.purpose != rules.FREE and motion.kind != "recuse" and motion.state == "to_office"
     overtaken = decides and not papers_fresh(item, session.place_id, now)
     require(not (overtaken and grant), vote_refusals.NOT_GRANTED_ANY_MORE)
+    require(not (decides and grant and _ratifies_own(by, session, item, now)), vote_refusals.OWN_ORDER)
     motion.reason = reason
     journal.move(motion, rules.MOTION, "grant" if grant else "deny", by=by, at=now, session=session.code)
     facts = {"session": session.code, "item": item.number, "reason": reason}
@@ -156,6 +159,16 @@ def decide_in_office(
     _disclose(session, item, motion, "motion.decided_in_office", text, now)
     if decides and not overtaken:
         calls("motion_decided", item.purpose, item.subject_id, "carry" if grant else "lose", by, now)
+
+
+def _ratifies_own(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime) -> bool:
+    """Whether they ordered the urgent project themselves, and the sub-district has another who may decide."""
+    if item.purpose != "proposal.ratify" or item.subject_id is None:
+        return False
+    if queries.who_took(Subject("proposal", item.subject_id), "proposal.urge").person_id != by.id:
+        return False
+    others = {one.person_id for one in people.holders(session.path, now, ("officer",))} - {by.id}
+    return bool(others - recusal_actions.interests(session, item, others, now.astimezone(ZONE).date()).keys())
 
 
 def void(by: Actor, motions: list[Motion], now: datetime) -> None:
