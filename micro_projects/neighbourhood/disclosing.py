@@ -29,6 +29,7 @@ CLOSED = {
     "built": N_("%(matter)s要花钱，提成的提案%(proposal)s由居民选上，已经立项。"),
 }
 BUILT_BY_COUNCIL = N_("%(matter)s要花钱，提成的提案%(proposal)s由居民议事会表决选上，已经立项。")
+BUILT_BY_OFFICE = N_("%(matter)s要花钱，提成的提案%(proposal)s由街道代议事会决定入选，已经立项。")
 ORDERED = N_("%(matter)s等不到投票，街道已经按应急立项，编号%(proposal)s。")
 COSTLY = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前谁都可以把它提成提案。")
 COSTLY_WHILE = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前，只要在征集提案期间，谁都可以把它提成提案。")
@@ -92,10 +93,16 @@ def resumed(matter: Matter, now: datetime) -> None:
 
 
 def built(
-    matter: Matter, proposal: str, now: datetime, *, urgent: bool = False, by_council: bool = False
+    matter: Matter,
+    proposal: str,
+    now: datetime,
+    *,
+    urgent: bool = False,
+    by_council: bool = False,
+    by_office: bool = False,
 ) -> None:
     """It is a project now."""
-    chosen = BUILT_BY_COUNCIL if by_council else CLOSED["built"]
+    chosen = BUILT_BY_OFFICE if by_office else BUILT_BY_COUNCIL if by_council else CLOSED["built"]
     words = say(ORDERED if urgent else chosen, matter=matter.code, proposal=proposal)
     _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=None, became=proposal)
 

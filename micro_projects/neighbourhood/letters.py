@@ -25,6 +25,7 @@ COSTLY_WHILE = N_(
 PROPOSED = N_("您反映的“%(title)s”的问题，有人提成了提案。请去附议，让它进入商议和投票。")
 PROPOSED_TO_COUNCIL = N_("您反映的“%(title)s”的问题，有人提成了提案。请去附议，让它进入商议和表决。")
 BUILT = N_("您反映的“%(title)s”的问题，提案由居民选上了，已经立项。")
+BUILT_BY_OFFICE = N_("您反映的“%(title)s”的问题，提案由街道代议事会决定入选，已经立项。")
 BUILT_BY_COUNCIL = N_("您反映的“%(title)s”的问题，提案由居民议事会表决选上了，已经立项。")
 ORDERED = N_("您反映的“%(title)s”的问题等不到投票，街道已经按应急立项。")
 RESUMED = N_("您反映的“%(title)s”的问题没有办成项目，继续按反映办理，%(due)s前答复。")

@@ -64,6 +64,13 @@ def being_voted_on(ids: Sequence[int]) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
+def decided_in_office(subject_id: int, now: datetime) -> bool:
+    """Whether it is the sub-district that decides a motion about it in this act, in the council's place."""
+    query = select(Motion.id).join(AgendaItem, AgendaItem.id == Motion.item_id)
+    query = query.where(AgendaItem.subject_id == subject_id, Motion.state.in_(("granted", "denied")))
+    return db.session.scalar(query.where(Motion.state_since == now).limit(1)) is not None
+
+
 def minuted_elsewhere(subject: IsSubject) -> bool:
     """Whether the session that has it before it just now belongs to another cycle."""
     query = select(AgendaItem.id).join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
@@ -111,6 +118,7 @@ ANSWERS = {
     ("interested", "session"): interested,
     ("panel_members", "place"): panel_members,
     ("being_voted_on", "proposal"): being_voted_on,
+    ("decided_in_office", "proposal"): decided_in_office,
     ("minuted_elsewhere", "proposal"): minuted_elsewhere,
     ("objection_upheld", "session"): objection_upheld,
     ("desk", "council"): desk,

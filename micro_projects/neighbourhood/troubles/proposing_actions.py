@@ -28,6 +28,7 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.page_queries import decided_by_office
 from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT, LONGEST_TITLE, Text
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.access import permit
@@ -144,9 +145,12 @@ def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
     note(matter, "build", CLOCK_ACTOR, now, proposal.code)
     move(matter, MACHINE, "build", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
     urgent, by_council = proposal.state != "approved", _by_council(proposal)
-    chosen = letters.BUILT_BY_COUNCIL if by_council else letters.BUILT
+    by_office = by_council and bool(decided_by_office([proposal.id]))
+    chosen = (
+        letters.BUILT_BY_OFFICE if by_office else letters.BUILT_BY_COUNCIL if by_council else letters.BUILT
+    )
     letters.to(queries.reporters(matter), letters.ORDERED if urgent else chosen, matter, now)
-    disclosing.built(matter, proposal.code, now, urgent=urgent, by_council=by_council)
+    disclosing.built(matter, proposal.code, now, urgent=urgent, by_council=by_council, by_office=by_office)
 
 
 def _go_on(matter: Matter, act: str, office: str, now: datetime) -> None:

@@ -48,6 +48,12 @@ URGENT = N_("“%(title)s”等不到投票，街道已按应急立项。下次�
 CARRIED = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")
 RATIFIED = N_("议事会追认了应急立项“%(title)s”。")
 NOT_RATIFIED = N_("议事会没有追认应急立项“%(title)s”；本周期不能再按应急立项。")
+BY_OFFICE = {
+    RATIFIED: N_("议事会应到不足五人，由街道代为决定：追认应急立项“%(title)s”。"),
+    NOT_RATIFIED: N_(
+        "议事会应到不足五人，由街道代为决定：不追认应急立项“%(title)s”；本周期不能再按应急立项。"
+    ),
+}
 OVERDUE = N_("提案《%(title)s》%(step)s已经逾期，现在区里也可以办理。")
 _AT_ONCE = frozenset({SCREENED_OUT, AMEND, TAKEN_BACK, URGENT, CARRIED})
 """A limit runs for whoever reads these, though they name none."""

@@ -7,6 +7,8 @@ from micro_projects.proposals.proposal.machine import STATES
 
 NOT_VOTED_ON = "proposal.not_fund.unvoted"
 """How ``proposal.not_fund`` is told where it names no round: after a void one, no other was held for it."""
+OFFICE = ".by_office"
+"""After the act of a step on which the sub-district decided in the council's place."""
 STEPS = {
     "proposal.submit": N_("提案已提交"),
     "proposal.second": N_("附议人数已够"),
@@ -43,6 +45,10 @@ STEPS = {
     "proposal.stop": N_("异议成立，应急立项作废"),
     "proposal.ratify": N_("议事会追认"),
     "proposal.not_ratify": N_("议事会没有追认"),
+    f"proposal.select{OFFICE}": N_("街道代为决定：入选"),
+    f"proposal.not_fund{OFFICE}": N_("街道代为决定：未入选"),
+    f"proposal.ratify{OFFICE}": N_("街道代为决定：追认"),
+    f"proposal.not_ratify{OFFICE}": N_("街道代为决定：不追认"),
 }
 """Journal act → what people read; other acts are not steps of a life."""
 
@@ -140,6 +146,16 @@ BY_COUNCIL = {
     ANSWERS_NOW["not_funded"]: N_("议事会表决没有入选；为什么，见结果页的说明。"),
 }
 """Words of the residents' vote → what is said where the council resolves instead."""
+
+BY_OFFICE = {
+    ANSWERS_NOW["selected"]: N_("议事会应到不足五人，由街道代为决定入选；等待决议公开期满和街道审定。"),
+    ANSWERS_NOW["not_funded"]: N_("议事会应到不足五人，由街道代为决定，没有入选；为什么，见结果页的说明。"),
+    ANSWERS_NOW["ratified"]: N_("等不到投票，街道用应急预备金先办；议事会应到不足五人，由街道代为决定追认。"),
+    ANSWERS_NOW["not_ratified"]: N_("街道按应急立了项；议事会应到不足五人，由街道代为决定，没有追认。"),
+}
+"""First sentences → what is said where the sub-district decided in the council's place."""
+DECIDING = ("proposal.select", "proposal.not_fund", "proposal.ratify", "proposal.not_ratify")
+"""The steps of which that is told."""
 
 OF_ANY_CYCLE = STATES | {"on_ballot": N_("已交付表决")}
 """What people read for each state in a list of several cycles, whoever resolves in each."""

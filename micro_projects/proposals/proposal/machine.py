@@ -86,8 +86,8 @@ STATES = {
     "withdrawn": N_("已撤回"),
     "lapsed": N_("到期终止"),
     "urgent": N_("应急立项，等议事会追认"),
-    "ratified": N_("应急立项，议事会已追认"),
-    "not_ratified": N_("应急立项，议事会没有追认"),
+    "ratified": N_("应急立项，已追认"),
+    "not_ratified": N_("应急立项，没有追认"),
 }
 """What people read for each state."""
 

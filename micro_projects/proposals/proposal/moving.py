@@ -69,6 +69,11 @@ def take(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any)
     take_all([proposal], act, by=by, at=at, **facts)
 
 
+def who_decides(proposal: Proposal, now: datetime) -> dict[str, Any]:
+    """Facts of a step that follows from a motion: they say so where the sub-district decided in the council's place."""
+    return {"by_office": True} if calls("decided_in_office", "proposal", proposal.id, now) else {}
+
+
 def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
     """`take` for proposals that are in one state: all move, then each is told of."""
     before = proposals[0].state if proposals else ""

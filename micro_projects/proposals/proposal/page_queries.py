@@ -38,7 +38,7 @@ from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
-from micro_projects.proposals.proposal.life import NOT_VOTED_ON, STEPS
+from micro_projects.proposals.proposal.life import DECIDING, NOT_VOTED_ON, OFFICE, STEPS
 from micro_projects.proposals.proposal.models import (
     Decision,
     Proposal,
@@ -308,9 +308,12 @@ def past(proposal_id: int) -> list[Past]:
 @built_once
 def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     unvoted = (JournalEntry.act == "proposal.not_fund") & ~JournalEntry.facts.contains('"round"')
+    in_its_place = JournalEntry.facts.contains('"by_office"')
     acts = select(
         JournalEntry.at.label("at"),
-        case((unvoted, NOT_VOTED_ON), else_=JournalEntry.act).label("act"),
+        case(
+            (unvoted, NOT_VOTED_ON), (in_its_place, JournalEntry.act + OFFICE), else_=JournalEntry.act
+        ).label("act"),
         literal(None, Text()).label("notice"),
         literal(0).label("kind"),
         JournalEntry.id.label("turn"),
@@ -325,6 +328,14 @@ def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
         .where(NoticeSubject.subject_id == proposal_id)
     )
     return union_all(acts, shown).order_by("at", "kind", "turn")
+
+
+def decided_by_office(ids: Sequence[int]) -> set[int]:
+    """Those on which, the last time, the sub-district decided in the council's place: one statement."""
+    query = select(JournalEntry.subject_id, JournalEntry.facts).order_by(JournalEntry.id)
+    query = query.where(JournalEntry.subject_id.in_(ids), JournalEntry.subject_kind == "proposal")
+    last = {row[0]: row[1] for row in db.session.execute(query.where(JournalEntry.act.in_(DECIDING)))}
+    return {one for one in ids if '"by_office"' in last.get(one, "")}
 
 
 def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, ProposalVersion | None]:

@@ -184,7 +184,7 @@ URGENT_TOO_DEAR = Refusal(
 )
 NOT_RATIFIED = Refusal(
     "urgent_not_ratified",
-    N_("本周期有一个应急项目议事会没有追认，不能再按应急立项。"),
+    N_("本周期有一个应急项目没有得到追认，不能再按应急立项。"),
     N_("请先向议事会说明；这件事可以提成提案。"),
 )
 

@@ -30,9 +30,12 @@ from micro_projects.proposals.proposal.life import (
     APPROVAL_DUE,
     APPROVAL_LATE,
     BY_COUNCIL,
+    BY_OFFICE,
     CARRIED_ON,
+    DECIDING,
     HELD,
     MAY_BE_CARRIED,
+    OFFICE,
     OWED,
     SCREENING_LATE,
     STEPS,
@@ -93,6 +96,9 @@ def state_words(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
 
 
 def _as_resolved(text: str, life: Sequence[dict[str, Any]]) -> str:
+    deciding = [row["act"] for row in life if row.get("act", "").startswith(DECIDING)]
+    if text in BY_OFFICE and deciding and deciding[-1].endswith(OFFICE):
+        return BY_OFFICE[text]
     return BY_COUNCIL.get(text, text) if any(row.get("resolve_by") == "council" for row in life) else text
 
 
@@ -207,7 +213,8 @@ def first_sentence(
     sheet: Sheet, until: datetime | None, now: datetime, life: Sequence[dict[str, Any]] = ()
 ) -> str:
     """What the reader came to know, in one sentence: as its `life` tells it, where another package has it in hand."""
-    if there := told(life):
+    usual = ANSWERS_NOW[sheet.proposal.state]
+    if (there := told(life)) and there["now"] != _(usual):
         return str(there["now"])
     facts = {
         "seconds": sheet.proposal.seconds,
@@ -216,7 +223,7 @@ def first_sentence(
         "ends": sheet.window_ends,
     }
     came = (AFTER.get((sheet.proposal.state, row.get("act", ""))) for row in life)
-    text = _as_resolved(next(filter(None, came), ANSWERS_NOW[sheet.proposal.state]), life)
+    text = _as_resolved(next(filter(None, came), usual), life)
     if unsent(sheet, now):
         text = UNSENT
     elif sheet.proposal.state == "seconded" and until is not None and until <= now:

@@ -22,7 +22,7 @@ from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.proposals.proposal import letters, queries, rules
 from micro_projects.proposals.proposal.actions import add_version, give_number, new_row
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import take, who_decides
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
@@ -76,6 +76,7 @@ def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None
 
 
 def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None:
-    """The council's motion to ratify was declared."""
-    take(proposal, "ratify" if carried else "not_ratify", by=by, at=now)
-    letters.send([proposal.author_id], letters.RATIFIED if carried else letters.NOT_RATIFIED, proposal, now)
+    """The council's motion to ratify was declared, or decided by the sub-district."""
+    by_office, told = who_decides(proposal, now), letters.RATIFIED if carried else letters.NOT_RATIFIED
+    take(proposal, "ratify" if carried else "not_ratify", by=by, at=now, **by_office)
+    letters.send([proposal.author_id], letters.BY_OFFICE[told] if by_office else told, proposal, now)

@@ -26,7 +26,7 @@ from micro_projects.kernel.due import pause
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take_all
+from micro_projects.proposals.proposal.moving import take_all, who_decides
 from micro_projects.voting.counting import Count, Explanation, explain
 from micro_projects.voting.opening import explaining, progress
 from micro_projects.voting.opening import queries as count_queries
@@ -267,14 +267,17 @@ def check(round_: Round, ahead: Mapping[str, int] | None = None) -> None:
 
 def resolve(by: Actor, proposal_id: int, funded: bool, round_: Round, now: datetime) -> None:
     """P11: what the rule found moves the proposal; its author is told."""
-    _resolve(by, [db.session.get_one(Proposal, proposal_id)], funded, round_, now)
+    proposal = db.session.get_one(Proposal, proposal_id)
+    _resolve(by, [proposal], funded, round_, now, **who_decides(proposal, now))
 
 
-def _resolve(by: Actor, proposals: Sequence[Proposal], funded: bool, round_: Round, now: datetime) -> None:
+def _resolve(
+    by: Actor, proposals: Sequence[Proposal], funded: bool, round_: Round, now: datetime, **who: Any
+) -> None:
     act = "select" if funded else "not_fund"
-    take_all(proposals, act, by=by, at=now, holder=rules.COUNT, round=round_.code)
+    take_all(proposals, act, by=by, at=now, holder=rules.COUNT, round=round_.code, **who)
     for proposal in proposals:
-        letters.resolved(proposal, round_, now)
+        letters.resolved(proposal, round_, now, **who)
 
 
 def as_disclosed(counted: Count, *, in_points: bool = False) -> dict[str, Any]:

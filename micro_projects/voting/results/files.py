@@ -12,6 +12,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel import csv_file
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused, require
+from micro_projects.proposals.proposal.page_queries import decided_by_office
 from micro_projects.voting.counting import Count
 from micro_projects.voting.counting.pabulib.writer import Cast, write
 from micro_projects.voting.counting.round_json import Record, write_json
@@ -26,6 +27,8 @@ CARRIED = N_("议事会表决通过。")
 RIVAL = N_("它和“%(other)s”只能办一件，那一件先表决，已经入选。")
 TOO_DEAR = N_("表决到它时预算只剩 %(left)s，不够 %(cost)s。")
 LOST = N_("议事会表决没有通过。")
+GRANTED = N_("议事会应到不足五人，由街道代为决定：同意。")
+DENIED = N_("议事会应到不足五人，由街道代为决定：不同意。")
 
 
 def records_public(round_: Round) -> bool:
@@ -119,10 +122,11 @@ def resolved(round_: Round, lines: Sequence[queries.Line], said: Voice) -> dict[
     """The same where the council resolved one by one. What could not be funded says so, however it voted."""
     reasons, left = {}, round_.budget.fen
     funded_of: dict[str, str] = {}
+    by_office = decided_by_office([line.project.proposal_id for line in lines if line.project.proposal_id])
     for line in lines:
         project, group = line.project, line.project.exclusive_group
         if line.allocation and line.allocation.funded:
-            reasons[project.code] = said.say(CARRIED)
+            reasons[project.code] = said.say(GRANTED if project.proposal_id in by_office else CARRIED)
             left -= project.cost.fen
             funded_of[group] = project.title
         elif group and group in funded_of:
@@ -132,7 +136,7 @@ def resolved(round_: Round, lines: Sequence[queries.Line], said: Voice) -> dict[
                 TOO_DEAR, left=said.money(left), cost=said.money(project.cost.fen)
             )
         else:
-            reasons[project.code] = said.say(LOST)
+            reasons[project.code] = said.say(DENIED if project.proposal_id in by_office else LOST)
     return reasons
 
 

@@ -26,6 +26,12 @@ BY_COUNCIL = {
     AGAIN: N_("第%(round)s轮作废，您的提案“%(title)s”会重新交付表决。"),
 }
 """Instead of those, where the council resolves."""
+BY_OFFICE = {
+    SELECTED: N_(
+        "议事会应到不足五人，由街道代为决定：您的提案“%(title)s”入选了。全部决定以后公示，公示期满后由街道审定。"
+    ),
+    NOT_FUNDED: N_("议事会应到不足五人，由街道代为决定，您的提案“%(title)s”这次没有入选。原因请看结果页。"),
+}
 
 DEFERRED = N_(
     "您的提案“%(title)s”没有赶上这一轮投票，顺延。%(why)s附议保留：补齐以后可以再表决，也可以带到下一个周期。"
@@ -93,12 +99,12 @@ def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> No
         send([p.author_id], text, url, now)
 
 
-def resolved(proposal: Proposal, round_: Round, now: datetime) -> None:
+def resolved(proposal: Proposal, round_: Round, now: datetime, *, by_office: bool = False) -> None:
     """To the author, when the round is counted."""
     text = SELECTED if proposal.state == "selected" else NOT_FUNDED
     send(
         [proposal.author_id],
-        say(_as_resolved(text, round_), title=proposal.title),
+        say(BY_OFFICE[text] if by_office else _as_resolved(text, round_), title=proposal.title),
         _url(round_, "/result"),
         now,
     )

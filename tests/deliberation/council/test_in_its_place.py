@@ -1,0 +1,84 @@
+"""What the sub-district decided in the council's place is not told as the council's vote."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+from deliberation.council.test_passed_on import too_few
+from neighbourhood.troubles.test_urgent import ordered
+
+from makers.council import Council
+from makers.objecting import Objecting
+from makers.resolving import carries, minuted, priced
+from makers.troubles import Neighbourhood
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.deliberation.council.motions import vote_effects
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+URGENT = "/proposals/FT-LH-2026-001"
+
+
+def decides(council: Council, who: str, grant: bool) -> None:
+    with act() as now:
+        vote_effects.decide_in_office(
+            council.as_(who), council.session, council.motion(), grant, "已核实。", now
+        )
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("grant", [True, False])
+def test_page_letter_and_result_say_who_resolved(council: Council, grant: bool) -> None:
+    story, proposal = priced(council)
+    carries(council)
+    story.pass_until(proposal, "on_ballot")
+    assert too_few(council) == "to_office"
+    minuted(council)
+    decides(council, "officer", grant)
+    story.pass_days(1)
+    visits = Objecting(story)
+    for path in (f"/proposals/{proposal.code}", "/letters", "/rounds/FT-LH-2026-R1/result"):
+        page = visits.sees("resident01", path)
+        assert "街道代为决定" in page, path
+        untrue = ("议事会表决入选", "议事会表决未入选", "议事会表决通过", "议事会表决没有", "议事会表决，您")
+        assert [words for words in untrue if words in page] == []
+
+
+@pytest.fixture
+def urgent(council: Council, client) -> Objecting:
+    """What `officer` ordered lies with the sub-district."""
+    here = Neighbourhood(council.app, council.clock, council.founded)
+    here.begin()
+    ordered(here, client)
+    here.pass_days(8)
+    assert too_few(council) == "to_office"
+    return Objecting(here)
+
+
+@pytest.mark.parametrize("grant", [True, False])
+def test_nothing_says_that_the_council_ratified_or_refused(
+    council: Council, urgent: Objecting, grant: bool
+) -> None:
+    decides(council, "officer2", grant)
+    assert "街道代为决定" in urgent.sees("", URGENT)
+    for path in (URGENT, "/letters", "/", "/c/FT-LH/2026/proposals?part=urgent"):
+        page = urgent.sees("worker1", path)
+        untrue = ("议事会已追认", "议事会已经追认", "议事会追认", "议事会没有追认", "议事会不同意")
+        assert [words for words in untrue if words in page] == [], path
+
+
+def test_who_ordered_it_ratifies_it_only_where_the_sub_district_has_nobody_else(
+    council: Council, urgent: Objecting
+) -> None:
+    with pytest.raises(Refused, match="own_order"):
+        decides(council, "officer", True)
+    with act() as now:
+        for other in people.holders(council.session.path, now, ("officer",)):
+            if other.person_id != council.as_("officer").id:
+                db.session.get_one(RoleHolding, other[0]).until_on = date(2026, 1, 2)
+    decides(council, "officer", True)
+    assert "已追认" in urgent.sees("", URGENT)
