@@ -56,7 +56,7 @@ def _present(record: Record) -> list[Sentence]:
     said = [say(words.QUORUM, base=opening.base, needed=opening.needed, present=opening.present)]
     first = _at_opening(record)
     for channel, text in words.CAME.items():
-        said += _named(text, [hall.names[a.person_id] for a in first if a.channel == channel])
+        said += _named(text, [hall.named[a.person_id] for a in first if a.channel == channel])
     there = hall.there
     said += _named(words.ABSENT, [m.name for m in hall.members if m.person_id not in there])
     observers = record.observers
@@ -72,7 +72,7 @@ def _at_opening(record: Record) -> list[Attendance]:
         for a in hall.attendance
         if a.came_at <= opened and (a.left_at is None or a.left_at > opened)
     }
-    return [there[m.person_id] for m in hall.members if m.person_id in there]
+    return [there[person] for person in hall.named if person in there]
 
 
 def _on_the_way(record: Record) -> list[Sentence]:
@@ -81,7 +81,7 @@ def _on_the_way(record: Record) -> list[Sentence]:
     assert session.opened_at is not None
     moves = []
     for a in hall.attendance:
-        name = hall.names.get(a.person_id, "")
+        name = hall.named.get(a.person_id, "")
         if a.came_at > session.opened_at:
             moves.append((a.came_at, words.LATE[a.channel], name))
         if a.left_at is not None and session.opened_at < a.left_at < (session.ended_at or a.left_at):

@@ -60,7 +60,7 @@ def _head(record: Record, item: AgendaItem) -> list[Sentence]:
     told = set()
     for challenge in (c for c in record.challenges if c.item_id == item.id):
         if challenge.person_id not in told:
-            name = record.hall.names.get(challenge.person_id, challenge.name)
+            name = record.hall.named.get(challenge.person_id, challenge.name)
             said.append(say(words.CHALLENGED, name=name))
             if challenge.state == "moot" and challenge.person_id in record.hall.recused(item):
                 said.append(say(words.MOOT, name=name))
@@ -111,13 +111,13 @@ def _unusual(hall: Hall, speech: Speech) -> Iterator[Sentence]:
 
 
 def _name(hall: Hall, speech: Speech) -> str:
-    return hall.names.get(speech.person_id, "")
+    return hall.named.get(speech.person_id, "")
 
 
 def _motion(hall: Hall, item: AgendaItem, motion: Motion) -> list[Sentence]:
     said = [_opener(hall, item, motion)]
     if motion.seconded_by is not None and not motion.part and not _replaces(hall, item, motion):
-        said.append(say(words.SECONDED, seconder=hall.names.get(motion.seconded_by, "")))
+        said.append(say(words.SECONDED, seconder=hall.named.get(motion.seconded_by, "")))
     if motion.state in ("carried", "lost"):
         said += _vote(hall, item, motion)
     elif motion.state in words.RESULT:
@@ -135,7 +135,7 @@ def _opener(hall: Hall, item: AgendaItem, motion: Motion) -> Sentence:
         return say(words.PART, part=motion.part, text=text)
     if motion.moved_by is None:
         return say(words.PUT, text=text)
-    return say(words.MOVED[motion.kind], mover=hall.names.get(motion.moved_by, ""), text=text)
+    return say(words.MOVED[motion.kind], mover=hall.named.get(motion.moved_by, ""), text=text)
 
 
 def _replaces(hall: Hall, item: AgendaItem, motion: Motion) -> bool:
@@ -158,7 +158,7 @@ def _vote(hall: Hall, item: AgendaItem, motion: Motion) -> list[Sentence]:
     }
     said = []
     if motion.secret_asked_by is not None:
-        said.append(say(words.SECRET_ASKED, name=hall.names.get(motion.secret_asked_by, "")))
+        said.append(say(words.SECRET_ASKED, name=hall.named.get(motion.secret_asked_by, "")))
     said += [
         say(words.CALLED[motion.form], **counts),
         say(words.COUNTED, yes=motion.ayes, no=motion.noes, abstain=motion.abstentions),
@@ -182,9 +182,9 @@ def _by_name(hall: Hall, item: AgendaItem, motion: Motion) -> list[Sentence]:
     at = motion.declared_at
     assert at is not None
     silent = [
-        hall.names[a.person_id]
+        hall.named[a.person_id]
         for a in hall.attendance
         if a.came_at <= at and (a.left_at is None or a.left_at > at)
-        if a.person_id not in out and a.person_id in hall.names
+        if a.person_id not in out and a.person_id in hall.named
     ]
     return [*said, say(words.SILENT[motion.form], names={"names": silent})] if silent else said

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import CompoundSelect, Select, literal, select, union_all
 
+from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person
 from micro_projects.deliberation.council.apologies.models import Apology
 from micro_projects.deliberation.council.motions import vote_rules
@@ -83,6 +84,8 @@ class Hall:
     excused: set[int] = field(default_factory=set)
     """Who sent apologies."""
     spoke: list[Spoke] = field(default_factory=list)
+    former: dict[int, str] = field(default_factory=dict)
+    """Names of those who came, and whose term was ended during the session."""
 
     @property
     def here(self) -> dict[int, Attendance]:
@@ -107,6 +110,11 @@ class Hall:
     def names(self) -> dict[int, str]:
         """Members' names by person."""
         return {m.person_id: m.name for m in self.members}
+
+    @property
+    def named(self) -> dict[int, str]:
+        """The same of everybody who had a part in it."""
+        return self.names | self.former
 
     def recused(self, item: AgendaItem | None) -> set[int]:
         """Members who stand aside from an item."""
@@ -264,14 +272,17 @@ def hall(session: CouncilSession) -> Hall:
     motions = db.session.scalars(*_motions(session.id)).all()
     members = member_queries.members_of(session)
     names = {m.person_id: m.name for m in members}
+    attendance = list(queries.attendance(session.id))
+    former = sorted({a.person_id for a in attendance} - names.keys())
     return Hall(
         session,
         members,
-        list(queries.attendance(session.id)),
+        attendance,
         list(items),
         _recusals(session.id, names),
         list(motions),
         *_votes(session.id, names),
+        former=people.names(former) if former else {},
     )
 
 
