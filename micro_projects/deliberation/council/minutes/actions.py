@@ -32,6 +32,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
+from micro_projects.web.show import ZONE
 
 LOT_PURPOSE = "signers"
 DICE = "会场当众掷六次骰子，依次记下点数"  # zh only
@@ -117,7 +118,11 @@ def _prepare(
     due_at: datetime,
     now: datetime,
 ) -> Lot:
-    lot = lots.prepare(by, LOT_PURPOSE, session.subject, people, source, due_at, now)
+    """Among those who are members still, and so can sign, where enough are left for a lot."""
+    sitting = {m.person_id for m in queries.members(session.place_id, now.astimezone(ZONE).date())}
+    able = [one for one in people if one in sitting]
+    among = able if len(able) >= rules.SIGNERS else people
+    lot = lots.prepare(by, LOT_PURPOSE, session.subject, among, source, due_at, now)
     minutes.lot_id = lot.id
     return lot
 

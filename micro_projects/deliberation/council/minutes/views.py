@@ -71,7 +71,7 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
         lot=lot,
         drafted=drafted,
         must_sign=any(s.person_id == who.person_id and s.text_hash != text_hash for s in lines)
-        if who
+        if who and may(who, "minutes.sign", place.id, place.path)
         else False,
         moderates=may(who, "minutes.name_lot", place.id, place.path),
         enters=may(who, "minutes.enter_number", place.id, place.path),
