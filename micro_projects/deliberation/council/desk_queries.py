@@ -100,7 +100,7 @@ def _sessions(actor: Actor, on: date) -> Executable:
             CouncilSession.kind == "third",
             CouncilSession.quorum,
             _members(on),
-            _apologies(),
+            _apologies(on),
             SubjectRow.path,
             Lot.first_entered_by == actor.person_id,
             CouncilSession.committee_id.is_(None) | on_committee.correlate(CouncilSession),
@@ -144,10 +144,16 @@ def _members(on: date) -> ScalarSelect[int]:
     )
 
 
-def _apologies() -> ScalarSelect[int]:
+def _apologies(on: date) -> ScalarSelect[int]:
+    """Of those members."""
+    sits = exists().where(
+        RoleHolding.person_id == Apology.person_id, RoleHolding.role == "council_member", in_force(on)
+    )
     return (
         select(func.count())
-        .where(Apology.session_id == CouncilSession.id, CouncilSession.form == "council")
+        .where(
+            Apology.session_id == CouncilSession.id, CouncilSession.form == "council", sits.correlate(Apology)
+        )
         .correlate(CouncilSession)
         .scalar_subquery()
     )
