@@ -32,6 +32,9 @@ def committee(place: str) -> Any:
     members = queries.members(community.id, today())
     every = [committee_queries.as_named(one, members) for one in committee_queries.all_of(community.id)]
     current = next((c for c in every if c.row.state == "in_force"), None)
+    if current is not None:  # who has left the council has left its committee
+        still = {m.person_id: m.name for m in members if m.person_id in current.members}
+        current = current._replace(members=still)
     return render_template(
         "deliberation/council/committee.html",
         place=community,

@@ -1,0 +1,86 @@
+"""The council changes while it is at work: before a session, during it, before its minutes are signed."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from deliberation.council.test_committee import carry, draft
+from deliberation.council.test_members import done, leave, today
+
+from makers.council import Council
+from makers.objecting import Objecting
+from micro_projects.deliberation.council import checks, desk
+from micro_projects.deliberation.council.apologies import actions as apology_actions
+from micro_projects.deliberation.council.seats import member_actions
+from micro_projects.deliberation.council.sessions import queries
+
+pytestmark = pytest.mark.founded
+
+
+def test_whose_term_ends_during_the_session_is_named_for_what_they_did(council: Council) -> None:
+    council.convene("楼道堆物")
+    council.open()
+    council.open_item()
+    council.move("main", "请物业每周清理。")
+    council.second(1)
+    council.clock.forward(timedelta(minutes=10))
+    mover = council.member(1)
+    done(member_actions.resign, mover, council.founded.place(), today(council))
+    council.call()
+    council.vote(yes=range(2, 17))
+    council.declare()
+    council.close()
+    visits = Objecting(council)
+    minutes = visits.sees("", f"/sessions/{council.code}/minutes")
+    assert minutes.count(mover.name) >= 2  # as present, and as the mover
+    assert f"{mover.name}动议" in visits.sees("", f"/sessions/{council.code}")
+    assert [found for check in checks.CHECKS for found in check()] == []
+
+
+def test_signers_are_drawn_among_those_who_can_still_sign(council: Council) -> None:
+    council.convene("楼道堆物")
+    council.open()
+    council.close()
+    for n in range(1, 14):
+        leave(council, n)
+    council.clock.forward(timedelta(days=1))
+    council.draw()
+    drawn = {line.person_id for line in queries.sign_lines(council.session.id) if line.part == "member"}
+    assert drawn < {council.member(n).id for n in (14, 15, 16)}
+    council.sign()
+    assert council.session.state == "stood"
+
+
+def test_a_signer_who_has_left_is_not_asked_to_sign(council: Council) -> None:
+    council.convene("楼道堆物")
+    council.open()
+    council.close()
+    council.draw()
+    drawn = {line.person_id for line in queries.sign_lines(council.session.id) if line.part == "member"}
+    n = next(n for n in range(1, 17) if council.member(n).id in drawn)
+    leave(council, n)
+    council.clock.forward(timedelta(days=1))
+    assert "请您签署" not in Objecting(council).sees(f"council{n:02d}", f"/sessions/{council.code}/minutes")
+
+
+@pytest.mark.each_database
+def test_the_apology_of_who_has_left_costs_no_quorum(council: Council) -> None:
+    council.convene("楼道堆物")
+    away = [council.member(n).id for n in range(1, 8)]
+    done(apology_actions.excuse, council.moderator, council.session, away)
+    for n in range(1, 4):
+        leave(council, n)
+    council.clock.forward(timedelta(days=1))
+    assert desk.TOO_FEW not in [item.what for item in desk.desk(council.moderator, council.now)]
+
+
+def test_the_committees_page_names_those_who_are_on_it_still(council: Council) -> None:
+    draft(council)
+    council.convene()
+    carry(council)
+    gone = council.member(1).name
+    leave(council, 1)
+    council.clock.forward(timedelta(days=1))
+    page = Objecting(council).sees("", "/c/FT-LH/council/committee")
+    assert ("由6位成员" in page, gone in page) == (True, False)
