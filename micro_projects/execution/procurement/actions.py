@@ -27,7 +27,7 @@ from micro_projects.execution.project.parties import firm_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
@@ -202,7 +202,7 @@ def require_not_suspended(firm: Contractor, now: datetime) -> None:
 def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     """A firm takes its own back before the opening: nothing of it stays but that it was there."""
     permit(by, "project.quote", project.place_id, project.path)
-    invitation, firm = _running(project, now), firm_of(by)
+    invitation, firm = _running(project, now, refusals.WITHDRAWING_OVER), firm_of(by)
     quotation = queries.own_quotation(invitation.id, firm.id)
     require(quotation is not None and quotation.sealed is not None, refusals.NOT_QUOTED)
     assert quotation is not None
@@ -211,8 +211,8 @@ def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     journal.write(by, "project.withdraw_quotation", project.ref, now, number=invitation.number)
 
 
-def _running(project: Project, now: datetime) -> Procurement:
+def _running(project: Project, now: datetime, over: Refusal = refusals.QUOTING_OVER) -> Procurement:
     invitation = found(queries.procurement(project.id), refusals.NO_SUCH_PART)
     in_time = project.state == "procuring" and invitation.opened_at is None and now < invitation.opens_at
-    require(in_time, refusals.QUOTING_OVER, at=invitation.opens_at)
+    require(in_time, over, at=invitation.opens_at)
     return invitation

@@ -48,6 +48,9 @@ NOT_QUOTED = Refusal("not_quoted", N_("您的单位没有在等开启的报价�
 QUOTING_OVER = Refusal(
     "quoting_over", N_("报价已经截止，这份报价没有收下。"), N_("截止时间是%(at)s；下一次邀请时可以再报。")
 )
+WITHDRAWING_OVER = Refusal(
+    "quoting_over", N_("报价已经截止，不能再撤回。"), N_("截止时间是%(at)s；在那之前提交的报价没有变。")
+)
 NOT_YET_OPEN = Refusal(
     "not_yet_open",
     N_("还没到约定的开启时间，谁也不能先看报价。"),
