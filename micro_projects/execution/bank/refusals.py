@@ -27,7 +27,9 @@ NOT_A_NUMBER = Refusal(
     422,
 )
 SAME_ACCOUNT = Refusal(
-    "same_account", N_("这个账户已经登记过，不用再填。"), N_("没有变化就不用办理；等财务回拨电话核实即可。")
+    "same_account",
+    N_("这个账户已经登记过，不用再填。"),
+    N_("没有变化就不用办理；还没有核实的，等财务回拨电话即可。"),
 )
 NOT_WAITING = Refusal(
     "account_not_waiting",

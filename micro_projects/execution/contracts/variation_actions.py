@@ -161,7 +161,7 @@ def variation_decided(project: Project, carried: bool, by: Actor, now: datetime)
     """The council's motion on the open variation was declared; of a project terminated meanwhile it changes nothing."""
     if project.state == "terminated":
         return
-    variation = found(queries.open_variation(project.id), refusals.NO_SUCH_PART)
+    variation = found(queries.open_variation(project.id), refusals.NO_VARIATION)
     move(variation, VARIATION, "carry" if carried else "lose", by=by, at=now, project=project.id)
     waiting.meet(project, "vary_council", now)
     if carried:
@@ -173,7 +173,7 @@ def variation_decided(project: Project, carried: bool, by: Actor, now: datetime)
 def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
     """The officer confirms: a small one takes effect, a moved one goes on notice (E6)."""
     permit(by, "project.decide_variation", project.place_id, project.path)
-    variation = found(queries.open_variation(project.id), refusals.NO_SUCH_PART)
+    variation = found(queries.open_variation(project.id), refusals.NO_VARIATION)
     require(by.id != variation.proposed_by, refusals.OWN_WORK)
     parties.require_apart(by, project)
     _require_decided(project, variation)
@@ -205,7 +205,7 @@ def _require_decided(project: Project, variation: Variation) -> None:
 def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) -> None:
     """The officer does not confirm, with a reason."""
     permit(by, "project.decide_variation", project.place_id, project.path)
-    variation = found(queries.open_variation(project.id), refusals.NO_SUCH_PART)
+    variation = found(queries.open_variation(project.id), refusals.NO_VARIATION)
     parties.require_apart(by, project)
     _require_decided(project, variation)
     require(reason.strip(), refusals.REASON_NEEDED)

@@ -28,7 +28,7 @@ from micro_projects.execution.project.models import (
     Variation,
     Wait,
 )
-from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
+from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_FIRM, NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
@@ -68,7 +68,7 @@ def contractor_of(person_id: int) -> Contractor | None:
 def contractor(credit_code: str) -> Contractor:
     """The firm of that code; refused (404) when there is none."""
     return found(
-        db.session.scalar(select(Contractor).where(Contractor.credit_code == credit_code)), NO_SUCH_PART
+        db.session.scalar(select(Contractor).where(Contractor.credit_code == credit_code)), NO_SUCH_FIRM
     )
 
 

@@ -5,10 +5,13 @@ from micro_projects.kernel.refusal import N_, Refusal
 NO_PROJECT = Refusal("no_project", N_("没有这个项目。"), N_("请从社区主页的项目列表查找。"), 404)
 NO_SUCH_PART = Refusal("no_such_part", N_("这个项目里没有这一项。"), N_("请回到项目页，从列表里打开。"), 404)
 # X3
+NO_SUCH_FIRM = Refusal(
+    "no_such_part", N_("没有这家单位。"), N_("请核对统一社会信用代码，或从承接单位的列表查找。"), 404
+)
 NO_CONTRACTOR = Refusal(
     "no_contractor",
     N_("您还没有登记承接单位的信息，不能办理。"),
-    N_("请先在“承接单位登记”里填写单位名称和统一社会信用代码。"),
+    N_("请先在工作台的“我的单位”里填写单位名称和统一社会信用代码。"),
 )
 CODE_FIXED = Refusal(
     "code_fixed",
@@ -185,13 +188,16 @@ ENOUGH_FILES = Refusal(
     422,
 )
 NOT_RUNNING = Refusal(
-    "not_running", N_("项目现在不在实施中，不能办理这一步。"), N_("请查看项目页上的最新进展。")
+    "not_running", N_("项目现在所处的阶段不能办理这一步。"), N_("请查看项目页上的最新进展。")
 )
 RESUMES_TOO_SOON = Refusal(
     "resumes_too_soon", N_("预计恢复的日期要晚于今天。"), N_("请填写预计哪天恢复；到期没有恢复会公开。"), 422
 )
 # X6
 VARIATION_OPEN = Refusal("variation_open", N_("已有一项变更正在办理。"), N_("请等它办完后再提下一项。"))
+NO_VARIATION = Refusal(
+    "no_such_part", N_("没有等着确认的变更，可能别人刚刚办过了。"), N_("请查看项目页上的最新进展。"), 404
+)
 NEEDS_COUNCIL = Refusal(
     "needs_council",
     N_("这项变更超过合同金额的%(share)s%%，或改变了内容，要先由议事会表决。"),
@@ -284,7 +290,7 @@ ALREADY_COSIGNED = Refusal("already_cosigned", N_("验收单已经会签。"), N
 # X9
 PAYMENTS_OPEN = Refusal(
     "payments_open",
-    N_("还有%(open)d笔请款没有办完，不能决算。"),
+    N_("还有%(open)d笔请款没有办完，这一步还不能办。"),
     N_("请先拨付或退回这些请款。"),
 )
 WORK_UNPAID = Refusal(
