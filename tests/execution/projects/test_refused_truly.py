@@ -1,0 +1,62 @@
+"""Whoever comes too late is told what is so, and gets back what they wrote."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.project_pages import ProjectPages
+from makers.projects import Works
+from makers.visits import Visits
+from micro_projects.execution.project import queries
+
+pytestmark = pytest.mark.founded
+WRITTEN = "地下发现燃气管线，要等燃气公司迁改"
+
+
+@pytest.fixture
+def visits(works: Works) -> Visits:
+    return Visits(works.app, works.clock)
+
+
+def test_what_was_written_comes_back_when_the_project_has_gone_on(works: Works, visits: Visits) -> None:
+    at = f"/projects/{works.to_execution().code}/replace"
+    tab = visits.opens("officer", at)
+    works.verified(1, 2).asked_to_accept()
+    said = visits.presses("officer", tab, "/replace", 409, reason=WRITTEN, fault="nobody")
+    assert "这一步现在不能办" in said.text
+    assert WRITTEN in said.html
+    assert "没有保存" not in visits.sees("officer", at, 409)
+
+
+def test_the_second_variation_comes_back_and_the_first_sent_again_leads_on(
+    works: Works, visits: Visits
+) -> None:
+    at = f"/projects/{works.to_execution().code}/vary"
+    typed = {"milestone": queries.milestone(works.project.id, 2).id, "direction": "more", "amount": "100"}
+    first, second = visits.opens("worker1", at), visits.opens("worker2", at)
+    done = visits.presses("worker1", first, "/vary", reason="现场变化", **typed)
+    said = visits.presses("worker2", second, "/vary", 409, reason=WRITTEN, **typed)
+    assert "已有一项变更正在办理" in said.text
+    assert WRITTEN in said.html
+    assert visits.presses("worker1", first, "/vary", reason="现场变化", **typed).path == done.path
+
+
+def test_a_variation_decided_meanwhile_is_not_called_unknown(pages: ProjectPages, visits: Visits) -> None:
+    at = f"/projects/{pages.works.to_execution().code}/variation"
+    pages.vary(100)
+    tab = visits.opens("officer", at)
+    pages.press("officer", "/variation")
+    assert "没有等着确认的变更" in visits.presses("officer", tab, "/variation", 404).text
+
+
+def test_who_withdraws_too_late_is_not_told_that_the_quotation_never_came(
+    works: Works, visits: Visits
+) -> None:
+    works.born().registered().procuring().quoted(contractor1=16_000)
+    said = visits.sends("contractor1", f"/projects/{works.code}/quote/withdraw", 409)
+    assert "不能再撤回" in said
+    assert "没有收下" not in said
+
+
+def test_an_unknown_firm_is_not_looked_for_in_a_project(works: Works, visits: Visits) -> None:
+    assert "没有这家单位" in visits.sees("", "/contractors/91440300000000000X", 404)
