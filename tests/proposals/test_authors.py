@@ -90,6 +90,16 @@ def test_on_its_page(story: Story, client: Client) -> None:
     assert "改好的标题" in client.get(f"/proposals/{code}").text
 
 
+def test_a_correction_that_comes_too_late_is_not_lost(story: Story, client: Client) -> None:
+    at = f"/proposals/{story.screened().code}/correct"
+    client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
+    words = {name: value for name, value in TEXT.columns().items() if isinstance(value, str)}
+    answer = client.post(at, data=words | {"problem": "写了很久的一段话", "estimate": "3000"})
+    assert (answer.status_code, "不能在这里改字" in answer.text) == (409, True)
+    assert "写了很久的一段话" in answer.text
+    assert client.get(at).status_code == 409
+
+
 def test_nobody_writes_what_can_no_longer_be_submitted(story: Story, client: Client) -> None:
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     new = "/c/FT-LH/2026/proposals/new"

@@ -54,7 +54,7 @@ def correct(code: str) -> Any:
 def _page(form: WordsForm, code: str, refused: Refused | None = None) -> str:
     sheet = page_queries.sheet(code)
     require_author(me(), sheet.proposal)
-    require(sheet.proposal.state in rules.STATES, rules.TOO_LATE)
+    require(sheet.proposal.state in rules.STATES or (refused and sheet.version), rules.TOO_LATE)
     shows(sheet.proposal.version)
     return render_template(
         "proposals/correct.html",
