@@ -191,7 +191,7 @@ def carry(
     require(queries.entry_of(old.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
     words = queries.text_of(queries.version(old.id, old.version))
     cap = cycle.pack.cap(words.kind)
-    require(words.estimate <= cap, rules.OVER_CAP, estimate=words.estimate, cap=cap)
+    require(words.estimate <= cap, rules.CARRIED_OVER_CAP, estimate=words.estimate, cap=cap)
     proposal = new_row(by, cycle, old.author_id, words, now)
     proposal.carried_from_id, proposal.similar_shown_at = old.id, now
     proposal.organisation, proposal.survey_answers = old.organisation, old.survey_answers

@@ -55,6 +55,9 @@ OVER_CAP = Refusal(
     N_("请缩小范围或分期，把估算降到上限以内。"),
     422,
 )
+CARRIED_OVER_CAP = Refusal(
+    "over_cap", OVER_CAP.why, N_("顺延的提案不能改了再带过去；请缩小范围或分期，在新的周期重新提出。"), 422
+)
 LIMIT_REACHED = Refusal(
     "limit_reached",
     N_("每人每周期最多提交%(most)d件提案，您已经用完。"),

@@ -14,7 +14,7 @@ MOST = 12
 """Characters of one field that may differ once somebody seconded it."""
 TOO_LATE = Refusal(
     "correct_too_late",
-    N_("提案已经初审，不能在这里改字。"),
+    N_("提案已经初审或者已经办结，不能在这里改字。"),
     N_("商议期间可以改文本：会成为新的一版，重新给出专业意见。"),
 )
 MORE_THAN_TYPING = Refusal(
