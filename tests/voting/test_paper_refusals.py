@@ -74,6 +74,15 @@ def test_no_paper_where_the_round_has_none(story: Story) -> None:
     assert code_of(lambda: papers.print_sheets(story, 1)) == "no_paper_channel"
 
 
+def test_a_ballot_spoiled_before_is_not_called_foreign(voting: Story) -> None:
+    serials = papers.print_sheets(voting, 2)
+    papers.hand_out(voting, 1, 2)
+    spoil(voting, 1, serials[0])
+    with pytest.raises(Refused) as no:
+        spoil(voting, 2, serials[0])
+    assert "已经登记过写坏或者退回" in no.value.refusal.why
+
+
 def test_the_counter(voting: Story) -> None:
     serials = papers.print_sheets(voting, 6)
     assert code_of(lambda: papers.hand_in(voting, "resident01", 1)) == "stub_not_handed_out"

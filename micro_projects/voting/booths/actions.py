@@ -37,7 +37,7 @@ def open_shift(
     permit(by, "booth.open", round_.place_id, round_.path)
     require("booth" in round_.channels.split() and not round_.without_vote, code_rules.NO_BOOTHS)
     require(round_.state != "void", rules.ROUND_VOID)
-    require(round_.state in ("frozen", "open"), rules.ROUND_CLOSED, closes=round_.closes_at)
+    require(round_.state in ("frozen", "open"), code_rules.BOOTHS_OVER, closes=round_.closes_at)
     code_rules.require_hours(starts, ends, round_.opens_at, closing(round_, now), now)
     shift = BoothShift(
         round_id=round_.id,

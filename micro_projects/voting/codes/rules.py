@@ -114,6 +114,7 @@ BOOTH_NOT_OPEN = Refusal(
     N_("这个投票点现在没有开放。"),
     N_("开放时间：%(starts)s到%(ends)s。"),
 )
+BOOTHS_OVER = Refusal("round_closed", N_("投票已经截止，不能再公布投票点。"), N_("截止时间是%(closes)s。"))
 BOOTH_TAKEN_BACK = Refusal(
     "booth_taken_back", N_("这个投票点已取消，不再开放。"), N_("还要开的，请另外公布一个投票点。")
 )

@@ -12,7 +12,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper import letters as paper_letters
 from micro_projects.voting.paper import numbers as paper_numbers
@@ -142,4 +142,7 @@ def _cancel(round_: Round, serial: str) -> None:
         .values(cancelled=True)
         .returning(PaperSerial.serial)
     ).first()
-    require(cancelled, paper_rules.NO_SERIAL, serial=paper_numbers.serial(digits))
+    if not cancelled:
+        ours = paper_entry_queries.serial(round_.id, digits)
+        refusal = paper_rules.CANCELLED_BEFORE if ours else paper_rules.NO_SERIAL
+        raise Refused(refusal, serial=paper_numbers.serial(digits))

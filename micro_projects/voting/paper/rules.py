@@ -29,7 +29,9 @@ VOID = Refusal(
     N_("请把这一轮的纸质选票封存；如果重新投票，另印新的。"),
 )
 TOO_LATE_TO_PRINT = Refusal(
-    "too_late_to_print", N_("投票已经截止，不能再印选票。"), N_("还有没发完的选票，请在登记页面登记退回。")
+    "too_late_to_print",
+    N_("投票已经截止，不能再印选票，也不能再发。"),
+    N_("还有没发完的选票，请在登记页面登记退回。"),
 )
 TOO_MANY_SHEETS = Refusal(
     "too_many_sheets",
@@ -39,7 +41,7 @@ TOO_MANY_SHEETS = Refusal(
 )
 PRINTED_ALREADY = Refusal(
     "printed_already",
-    N_("这一批已经印过，每一批只能印一次。"),
+    N_("这一批已经印过或者已经作废，每一批只能印一次。"),
     N_("没有印好的，请把这一批作废，再印一批新的；作废的票号不会再用。"),
 )
 DRAW_AGAIN = Refusal(
@@ -129,6 +131,12 @@ NO_SERIAL = Refusal(
     "no_serial",
     N_("本轮没有票号 %(serial)s 的选票。"),
     N_("如果票面上确实是这个号，它不是本轮印的：请放到一边，交给社区负责人，写进差异说明。"),
+    422,
+)
+CANCELLED_BEFORE = Refusal(
+    "no_serial",
+    N_("票号 %(serial)s 已经登记过写坏或者退回。"),
+    N_("请核对票号和存根号是不是同一张选票的。"),
     422,
 )
 CANCELLED = Refusal(
