@@ -8,6 +8,7 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.execution.project import queries
+from micro_projects.web.preview import SEEN
 
 pytestmark = pytest.mark.founded
 WRITTEN = "地下发现燃气管线，要等燃气公司迁改"
@@ -34,11 +35,14 @@ def test_the_second_variation_comes_back_and_the_first_sent_again_leads_on(
     at = f"/projects/{works.to_execution().code}/vary"
     typed = {"milestone": queries.milestone(works.project.id, 2).id, "direction": "more", "amount": "100"}
     first, second = visits.opens("worker1", at), visits.opens("worker2", at)
-    done = visits.presses("worker1", first, "/vary", reason="现场变化", **typed)
+    visits.browser("worker1").confirms = False
+    shown = visits.presses("worker1", first, "/vary", reason="现场变化", **typed)
+    sent = next(form for form in shown.forms if SEEN in form.offered).values
+    led = visits.sends("worker1", at, **sent)
     said = visits.presses("worker2", second, "/vary", 409, reason=WRITTEN, **typed)
     assert "已有一项变更正在办理" in said.text
     assert WRITTEN in said.html
-    assert visits.presses("worker1", first, "/vary", reason="现场变化", **typed).path == done.path
+    assert visits.sends("worker1", at, **sent) == led
 
 
 def test_a_variation_decided_meanwhile_is_not_called_unknown(pages: ProjectPages, visits: Visits) -> None:
