@@ -19,13 +19,14 @@ from micro_projects.proposals import late
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
+from micro_projects.proposals.listing.queries import counts_and_stopped
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.points import showing as point_showing
 from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
-from micro_projects.proposals.proposal.life import FREE, GROUPS, TONES, state_names
+from micro_projects.proposals.proposal.life import FREE, GROUPS, STEPS, TONES, state_names
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
@@ -55,7 +56,9 @@ def listing(place: str, year: int) -> Any:
     states = GROUPS[group][1] if group in GROUPS else ()
     kind = kind if kind in KINDS else ""
     rows = page_queries.listing(cycle.id, states, kind, typed, paging.after_id(), paging.SIZE + 1)
-    counts = page_queries.counts(cycle.id)
+    counts, stopped = counts_and_stopped(cycle.id)
+    ordered = sum(counts.get(state, 0) for state in GROUPS["urgent"][1])
+    ordered += sum(state == "withdrawn" for state in stopped.values())
     window = cycles.phases(cycle.id)["proposing"]
     open_now = (
         cycle.state == "open"
@@ -74,7 +77,8 @@ def listing(place: str, year: int) -> Any:
         ),
         parts=_parts(community.code, year, group, kind, counts),
         sorts=_sorts(community.code, year, group, kind),
-        total=sum(n for state, n in counts.items() if state not in GROUPS["urgent"][1]),
+        total=sum(counts.values()) - ordered,
+        stopped=dict.fromkeys(stopped, STEPS["proposal.stop"]),
         group=group,
         kind=kind,
         typed=typed,

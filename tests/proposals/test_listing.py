@@ -3,9 +3,11 @@
 import pytest
 import sqlalchemy as sa
 
+from makers.objecting import Objecting, newest
+from makers.troubles import Neighbourhood
 from micro_projects.extensions import db
 from micro_projects.proposals import checks
-from micro_projects.proposals.proposal import page_queries
+from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.web.acting import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
@@ -41,3 +43,17 @@ def test_doctor_names_a_list_that_was_changed(story, forged):
     with act():
         db.session.execute(sa.text(forged))
     assert [one.check for one in checks.listed()] == [checks.LISTED]
+
+
+def test_an_urgent_order_that_was_stopped_is_neither_received_nor_withdrawn(inside, clock, founded):
+    here = Neighbourhood(inside, clock, founded).listed()
+    here.begin()
+    matter, visits = here.trouble("井盖没了"), Objecting(here)
+    why = {"why": "会有人摔倒", "wish": "换一个井盖", "kind": "works", "estimate": "1200"}
+    visits.sends("officer", f"/matters/{matter.code}/urgent", **{f"urgent-{k}": v for k, v in why.items()})
+    order = queries.by_id(here.read(matter).proposal_id)
+    visits.decides(visits.takes_up(visits.objects("resident02", newest(order, "E8"), order.code)))
+    page = visits.sees("", "/c/FT-LH/2026/proposals")
+    assert "一共收到 0 件提案" in page
+    assert "异议成立，应急立项作废" in page
+    assert "已撤回" not in page

@@ -4,18 +4,41 @@ from __future__ import annotations
 
 from typing import Any
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import Executable, Select, exists, func, literal, null, select, union_all
 
-from micro_projects.community.journal.models import SubjectRow
-from micro_projects.extensions import Base
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.extensions import Base, db
 from micro_projects.proposals.listing.models import ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once
 
 
 def select_counts(cycle_id: int) -> Select[str, int]:
     """Each state that a cycle has submitted proposals in, and how many."""
     query = select(ProposalCount.in_state, ProposalCount.proposals)
     return query.where(ProposalCount.cycle_id == cycle_id, ProposalCount.proposals > 0)
+
+
+def counts_and_stopped(cycle_id: int) -> tuple[dict[str, int], dict[str, str]]:
+    """The counts by state; and by code the state of each urgent order that an objection stopped: one statement."""
+    rows = db.session.execute(*_counts_and_stopped(cycle_id)).all()
+    counts = {state: n for state, n, code in rows if code is None}
+    return counts, {code: state for state, _, code in rows if code is not None}
+
+
+@built_once
+def _counts_and_stopped(cycle_id: int) -> Executable:
+    stop = exists().where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.stop")
+    stopped = (
+        select(Proposal.state, literal(1), SubjectRow.code)
+        .select_from(Notice)
+        .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
+        .join(Proposal, Proposal.id == NoticeSubject.subject_id)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(Notice.cycle_id == cycle_id, Notice.kind == "E8", stop)
+    )
+    return union_all(select_counts(cycle_id).add_columns(null()), stopped)
 
 
 def derived() -> dict[type[Base], Select[*tuple[Any, ...]]]:
