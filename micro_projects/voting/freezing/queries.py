@@ -107,9 +107,10 @@ def candidates(cycle_ids: Sequence[int]) -> dict[int, list[Candidate]]:
     same = _same_text(ids)
     found: dict[int, list[Candidate]] = defaultdict(list)
     for proposal, posted_at, released_at, held, excluded in rows:
+        of_this_vote = posted_at is not None and posted_at >= proposal.state_since
         standing = Standing(
             state=proposal.state,
-            gate=released_at is not None and not held,
+            gate=of_this_vote and released_at is not None and not held,
             same_text=proposal.id in same,
             conditions=frozenset(line.kind for line in conditions[proposal.id] if line.met),
             d2_at=posted_at,
