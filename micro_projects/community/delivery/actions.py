@@ -171,11 +171,11 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
 
 def _wanted(letters: Iterable[Letter], least: int, followed: Mapping[int, str]) -> list[canonical.Value]:
     """A line for each matter: of many letters alike, the last."""
-    last = {
-        (one.msgid, followed.get(one.subject_id or 0, one.url)): one
-        for one in letters
-        if one.weight >= least and one.read_at is None
-    }
+    last: dict[tuple[str, str], Letter] = {}
+    for one in letters:
+        if one.weight >= least and one.read_at is None:
+            matter = one.msgid, followed.get(one.subject_id or 0, one.url)
+            last[matter] = max(one, last.get(matter, one), key=lambda letter: letter.id)
     return [
         {
             "facts": canonical.load(one.facts.encode()),

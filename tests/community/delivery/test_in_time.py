@@ -9,8 +9,9 @@ import pytest
 
 from micro_projects.clockwork import tick
 from micro_projects.community.delivery import adapters, rules, sending
-from micro_projects.community.delivery.models import Dispatch
+from micro_projects.community.delivery.models import DeliveryChoice, Dispatch
 from micro_projects.community.letters import actions as inbox
+from micro_projects.community.letters.rules import ORDINARY
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activating
@@ -159,5 +160,14 @@ def test_of_two_letters_of_one_matter_the_later_is_sent(story, person, provider)
         for venue in ("活动室", "图书室"):
             starts = {"moment": (at + timedelta(days=3)).astimezone(ZONE).isoformat()}
             inbox.send([person], say(MOVED, session="S1", at=starts, venue=venue, reason="维修"), "/s", at)
+    (text,) = heard(story, provider)
+    assert "图书室" in text
+
+
+def test_the_later_is_sent_also_when_the_earlier_waited_for_the_evening(story, person, provider):
+    with act() as at:
+        db.session.add(DeliveryChoice(person_id=person, channel="sms", least=ORDINARY))
+        for venue, at_once in (("活动室", False), ("图书室", True)):
+            inbox.send([person], say("改在%(venue)s。", venue=venue), "/s", at, at_once=at_once)
     (text,) = heard(story, provider)
     assert "图书室" in text
