@@ -10,6 +10,7 @@ from sqlalchemy.exc import DBAPIError
 
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Lot
 from micro_projects.extensions import db
@@ -67,7 +68,7 @@ def test_the_population_is_every_mark_that_the_root_of_closing_names(closed: Sto
     marks = sample_queries.fingerprints(closed.round.id)
     assert [row.entry_id for row in asked] == [marks[code] for code in order[:5]]
     told = db.session.scalars(select(Letter).where(Letter.url.endswith("/asked"))).all()
-    assert len(told) == 5
+    assert [one.weight for one in told] == [DEADLINE] * 5
 
 
 def test_who_was_drawn_answers_once_and_only_figures_are_published(closed: Story) -> None:

@@ -29,10 +29,10 @@ CHECKED_IN_HOME = N_(
 def printed(people: Sequence[int], round_: Round, now: datetime) -> None:
     """To whom a single letter was printed for, at the counter; or to everybody of the household that has the vote."""
     text = PRINTED_HOME if round_.unit == "household" else PRINTED
-    send(people, say(text, round=round_.code), f"/rounds/{round_.code}", now)
+    send(people, say(text, round=round_.code), f"/rounds/{round_.code}", now, at_once=True)
 
 
 def checked_in(people: Sequence[int], round_: Round, shift: BoothShift, now: datetime) -> None:
     """To whom was checked in at a booth, or their household."""
     text = CHECKED_IN_HOME if round_.unit == "household" else CHECKED_IN
-    send(people, say(text, venue=shift.venue, round=round_.code), f"/rounds/{round_.code}", now)
+    send(people, say(text, venue=shift.venue, round=round_.code), f"/rounds/{round_.code}", now, at_once=True)

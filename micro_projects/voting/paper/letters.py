@@ -22,4 +22,4 @@ HANDED_IN_HOME = N_(
 def handed_in(people: Sequence[int], round_: Round, now: datetime) -> None:
     """To the voter, or everybody of the household that has the vote, at once."""
     text = HANDED_IN_HOME if round_.unit == "household" else HANDED_IN
-    send(people, say(text, round=round_.code), f"/rounds/{round_.code}/recorded", now)
+    send(people, say(text, round=round_.code), f"/rounds/{round_.code}/recorded", now, at_once=True)

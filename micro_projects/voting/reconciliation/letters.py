@@ -47,4 +47,4 @@ def void_moved(round_: Round, now: datetime) -> None:
 
 def _tell(round_: Round, roles: tuple[str, ...], words: Sentence, page: str, now: datetime) -> None:
     told = {holder.person_id for holder in people.holders(round_.path, now, roles)}
-    send(told, words, f"/rounds/{round_.code}{page}", now)
+    send(told, words, f"/rounds/{round_.code}{page}", now, at_once=True)

@@ -101,6 +101,7 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
         say(ASKED_HOME if round_.unit == "household" else ASKED, round=round_.code),
         f"/rounds/{round_.code}/asked",
         now,
+        at_once=sample.size <= 100,  # a sample may be of all who voted, and an SMS costs money
     )
 
 

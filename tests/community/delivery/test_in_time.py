@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from datetime import timedelta
+from types import SimpleNamespace
 
 import pytest
 
@@ -26,6 +27,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.neighbourhood.mediation import letters as mediation
 from micro_projects.proposals.proposal import letters as proposals
+from micro_projects.voting.codes import letters as codes
+from micro_projects.voting.paper import letters as paper
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
@@ -171,3 +174,12 @@ def test_the_later_is_sent_also_when_the_earlier_waited_for_the_evening(story, p
             inbox.send([person], say("改在%(venue)s。", venue=venue), "/s", at, at_once=at_once)
     (text,) = heard(story, provider)
     assert "图书室" in text
+
+
+def test_a_voter_hears_at_once_of_what_is_done_with_their_vote(story, person, provider):
+    round_ = SimpleNamespace(code="R1", unit="person")
+    with act() as at:
+        codes.printed([person], round_, at)
+        codes.checked_in([person], round_, SimpleNamespace(venue="活动室"), at)
+        paper.handed_in([person], round_, at)
+    assert len(heard(story, provider)) == 3
