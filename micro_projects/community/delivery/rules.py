@@ -74,7 +74,12 @@ def may_leave(key: str, written: datetime, at: datetime, zone: tzinfo) -> dateti
 
 
 def ran_out(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
-    """Whether the last time that a message names, as it is kept, has passed while it waited."""
+    """Whether the last time that a message names, as it is kept, has passed while it waited.
+
+    Never with the fact `late_too`: what it asks for is needed after that time as well.
+    """
+    if facts.get("late_too"):
+        return False
     named = (v.get("instant") or v.get("moment") for v in facts.values() if isinstance(v, dict))
     return written < max((datetime.fromisoformat(one) for one in named if one), default=written) <= at
 

@@ -21,8 +21,8 @@ def ask(
 ) -> None:
     """To those who hold a seat."""
     text = (
-        say(TAKE, round=round_.code, opens=round_.opens_at)
+        say(TAKE, round=round_.code, opens=round_.opens_at, late_too=True)
         if step == "take"
-        else say(GIVE_BACK, round=round_.code, until=until)
+        else say(GIVE_BACK, round=round_.code, until=until, late_too=True)
     )
-    send(people, text, f"/rounds/{round_.code}/key", now)
+    send(people, text, f"/rounds/{round_.code}/key", now, at_once=True)

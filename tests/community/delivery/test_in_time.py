@@ -28,6 +28,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.neighbourhood.mediation import letters as mediation
 from micro_projects.proposals.proposal import letters as proposals
 from micro_projects.voting.codes import letters as codes
+from micro_projects.voting.keepers import letters as keepers
 from micro_projects.voting.paper import letters as paper
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
@@ -183,3 +184,16 @@ def test_a_voter_hears_at_once_of_what_is_done_with_their_vote(story, person, pr
         codes.checked_in([person], round_, SimpleNamespace(venue="活动室"), at)
         paper.handed_in([person], round_, at)
     assert len(heard(story, provider)) == 3
+
+
+@pytest.mark.parametrize("step", ["take", "give_back"])
+@pytest.mark.parametrize("hours", [1, -1])
+def test_a_keeper_whom_a_round_waits_for_is_told_also_after_its_time(story, person, provider, step, hours):
+    provider.answers += [503]
+    with act() as at:
+        until = at + timedelta(hours=hours)
+        keepers.ask([person], SimpleNamespace(code="R1", opens_at=until), "", step, until, at)
+    heard(story, provider)
+    provider.told.clear()
+    (text,) = heard(story, provider, timedelta(hours=2))
+    assert "/rounds/R1/key" in text
