@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any, NamedTuple, cast
 
 from flask import current_app
@@ -34,6 +34,14 @@ def send(
     """
     at_once = at_once or rules.names_a_day(sentence.facts, now.astimezone(ZONE).date())
     _write(people, sentence, url, None, now, rules.DEADLINE if at_once else rules.ORDINARY)
+
+
+def press(people: Iterable[int | None], sentence: Sentence, url: str, now: datetime) -> None:
+    """What anybody can cause again and again: at once, but for who has yet to open the like of the last day."""
+    told = {one for one in people if one is not None}
+    lately = queries.pressed_since(told, sentence.msgid, now - timedelta(days=1))
+    send(told - lately, sentence, url, now, at_once=True)
+    send(lately, sentence, url, now)
 
 
 def send_to_followers(ref: Subject, sentence: Sentence, now: datetime, *, told: Iterable[int] = ()) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import press
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.boards import queries, rules
 from micro_projects.disclosure.boards.models import SheetDown
@@ -42,7 +42,7 @@ def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> Non
     db.session.add(SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=now))
     journal.write(by, "notice.tell_down", _ref(notice), now, notice=notice.code)
     workers = {holder.person_id for holder in holders(notice.path, now, ("worker",))}
-    send(workers, say(HINT, notice=notice.code, board=hung.report.board), f"/notices/{notice.code}", now)
+    press(workers, say(HINT, notice=notice.code, board=hung.report.board), f"/notices/{notice.code}", now)
 
 
 def look(by: Actor, notice: Notice, hung: Hung, down: bool, now: datetime) -> None:

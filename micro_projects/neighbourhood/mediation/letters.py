@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import datetime, timedelta
+from datetime import datetime
 
 from micro_projects.community.letters import actions as inbox
-from micro_projects.community.letters.queries import pressed_since
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.sentence import say
 
@@ -17,11 +16,8 @@ URL = "/private"
 
 
 def tell(people: Iterable[int | None], now: datetime) -> None:
-    """The same words, whatever it is about; at once, but for who has yet to open the same of the last day."""
-    told = {one for one in people if one is not None}
-    lately = pressed_since(told, WAITS, now - timedelta(days=1))
-    inbox.send(told - lately, say(WAITS), URL, now, at_once=True)
-    inbox.send(lately, say(WAITS), URL, now)
+    """The same words, whatever it is about."""
+    inbox.press(people, say(WAITS), URL, now)
 
 
 def remind(people: Iterable[int | None], place: str, now: datetime, *, counsel: bool = True) -> None:

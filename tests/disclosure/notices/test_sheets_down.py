@@ -12,6 +12,7 @@ from sqlalchemy.exc import DBAPIError
 
 from makers.pictures import picture
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.rules import DEADLINE, ORDINARY
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure import desk
 from micro_projects.disclosure.boards import actions as down_actions
@@ -167,6 +168,14 @@ def test_torn_down_on_the_last_evening_changes_nothing(d1):
     d1.at("2026-03-10T00:00+08:00")
     d1.tick()
     assert ends(d1) == "03-10 00:00"
+
+
+def test_of_many_hints_a_worker_hears_the_first_at_once(d1):
+    tell(d1, "resident05")
+    tell(d1, "resident06")
+    theirs = (Letter.person_id == d1.actor("worker1").id, Letter.msgid == down_actions.HINT)
+    weights = db.session.scalars(select(Letter.weight).where(*theirs).order_by(Letter.id))
+    assert list(weights) == [DEADLINE, ORDINARY]
 
 
 def test_looked_at_and_found_hanging(d1):

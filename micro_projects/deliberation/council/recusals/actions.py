@@ -175,7 +175,7 @@ def challenge(
         by, "session.challenge", session.ref, now, item=item.number, person=person_id, challenge=row.id
     )
     told = say(CHALLENGED, session=session.code, item=item.number)
-    inbox.send([person_id], told, f"/sessions/{session.code}/recusals", now)
+    inbox.press([person_id], told, f"/sessions/{session.code}/recusals", now)
     return row
 
 
