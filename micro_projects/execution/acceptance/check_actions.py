@@ -202,7 +202,7 @@ def _disclose_faults(
 ) -> None:
     contract = parties.contract_in_force(project)
     firm = queries.firm_person(contract.contractor_id)
-    inbox.send([firm], say(TO_RECTIFY, title=project.title), url(project), now)
+    inbox.send([firm], say(TO_RECTIFY, title=project.title), url(project), now, at_once=True)
     names = [item.text for item in failed]
     words = say(RECTIFY, code=project.code, title=project.title, count=len(names), items={"names": names})
     faults = acceptance_queries.newest_faults([item.id for item in failed])

@@ -101,7 +101,7 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
     contract.ended_at, contract.ended_reason = now, made.reason
     waiting.meet_all(project, now)
     firm = queries.firm_person(contract.contractor_id)
-    inbox.send([firm], say(CONTRACT_ENDED, title=project.title), url(project), now)
+    inbox.send([firm], say(CONTRACT_ENDED, title=project.title), url(project), now, at_once=True)
     advance_actions.ask_back(project, contract, now)
     let_ask(project, contract, owed(contract), now, TO_ASK_REST)
     award = queries.award(project.id)

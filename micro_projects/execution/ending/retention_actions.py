@@ -112,7 +112,7 @@ def order_mending(
     waiting.begin(project, "mend", "contractor", now, due=places.due_after(now, days), ref_id=row.id)
     page = f"{url(project)}/warranty"
     old = queries.firm_person(contract.contractor_id)
-    inbox.send([firm.person_id], say(TO_MEND, title=project.title, amount=amount), page, now)
+    inbox.send([firm.person_id], say(TO_MEND, title=project.title, amount=amount), page, now, at_once=True)
     inbox.send([old], say(MENDED_BY_OTHERS, title=project.title, amount=amount), page, now)
     words = say(
         ORDERED,

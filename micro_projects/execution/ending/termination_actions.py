@@ -181,7 +181,7 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
         _ask_back(project, made, reclaim, now)
     elif contract is not None:
         firm = queries.firm_person(contract.contractor_id)
-        inbox.send([firm], say(WORK_ENDED, title=project.title), url(project), now)
+        inbox.send([firm], say(WORK_ENDED, title=project.title), url(project), now, at_once=True)
     db.session.flush()
     let_ask_all(project, open_, now)
     _disclose(by, project, made, kept, now)

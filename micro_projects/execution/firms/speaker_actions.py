@@ -95,7 +95,7 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
     db.session.add(change)
     db.session.flush()
     journal.write(by, "project.propose_speaker", None, now, **_noted(change))
-    inbox.send([firm.person_id], say(NAMED, firm=firm.name, reason=reason), _page(firm), now)
+    inbox.send([firm.person_id], say(NAMED, firm=firm.name, reason=reason), _page(firm), now, at_once=True)
     return change
 
 

@@ -18,4 +18,10 @@ FREEZE_KEPT = N_("您登记的解冻（%(document)s）被退回，钱仍然冻�
 def sent_back(by: Actor, to: int | None, words: Sentence, cycle: Cycle, page: str, now: datetime) -> None:
     """Tell whoever recorded it, unless they took it back themselves; `page` is below the cycle's money."""
     place = cycle.code.rpartition("-")[0]
-    inbox.send({to} - {by.id}, words, f"/c/{place}/{cycle.year}/money/{page}", now)
+    inbox.send(
+        {to} - {by.id},
+        words,
+        f"/c/{place}/{cycle.year}/money/{page}",
+        now,
+        at_once=words.msgid == FREEZE_DECLINED,
+    )

@@ -71,7 +71,7 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     inbox.send([firm.person_id], say(AWARDED, title=project.title), url(project), now)
     others = [one.person_id for _, one in quoted if one.person_id != firm.person_id]
     words = say(NOT_AWARDED, title=project.title, firm=firm.name)
-    inbox.send(others, words, f"{url(project)}/procurement", now)
+    inbox.send(others, words, f"{url(project)}/procurement", now, at_once=True)
     _post_award(by, project, made, quoted, ties, now)
     return made
 

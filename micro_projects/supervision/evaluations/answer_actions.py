@@ -140,4 +140,4 @@ def _write(
     )
     if helped:
         told = say(letters.WRITTEN_DOWN, title=project.title)
-        send([person], told, f"/projects/{project.code}/evaluation", now)
+        send([person], told, f"/projects/{project.code}/evaluation", now, at_once=True)

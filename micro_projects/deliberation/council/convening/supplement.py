@@ -59,7 +59,7 @@ def supplement(
     find_all_recusals(session, items, now)
     members = member_queries.members_of(session)
     told = say(letters.SUPPLEMENTED, session=session.code)
-    inbox.send((m.person_id for m in members), told, url(session), now)
+    inbox.send((m.person_id for m in members), told, url(session), now, at_once=True)
     sentence = say(SUPPLEMENTED, session=session.code, items=len(items))
     facts: dict[str, object] = {"agenda": agenda_facts(items), "starts_at": session.starts_at.isoformat()}
     disclose_about(session, "session.supplemented", sentence, now, facts)

@@ -285,7 +285,7 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
     officers = people.holders(session.path, now, ["officer"])
     told = say(letters.THIRD, place=place.name)
     form = f"/c/{place.code}/sessions/new" + ("?committee=1" if session.committee_id else "")
-    inbox.send((o.person_id for o in officers), told, form, now)
+    inbox.send((o.person_id for o in officers), told, form, now, at_once=True)
 
 
 def _leave_rest(by: Actor, hall: Hall, now: datetime) -> None:

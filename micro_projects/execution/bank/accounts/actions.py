@@ -35,7 +35,7 @@ def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> Pa
     live = queries.live_accounts(contractor=firm.id)
     account, is_new = _enter(by, firm.name, details, live, now, contractor_id=firm.id, pledge_id=None)
     if is_new:
-        inbox.send([by.id], say(letters.ENTERED, tail=account.tail), "/contractor/account", now)
+        inbox.send([by.id], say(letters.ENTERED, tail=account.tail), "/contractor/account", now, at_once=True)
     return account
 
 

@@ -136,7 +136,7 @@ def not_paid(
         facts = {"title": line.title, "amount": line.ordered.amount, "name": line.account.holder}
         page = "sources" if line.ordered.refund_id else f"payments/{line.number}"
         words = say(letters.NOT_PAID, **facts, reason=reason)
-        inbox.send(others, words, f"/projects/{line.project}/{page}", now)
+        inbox.send(others, words, f"/projects/{line.project}/{page}", now, at_once=True)
 
 
 def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: datetime) -> None:

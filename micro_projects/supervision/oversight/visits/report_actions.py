@@ -63,4 +63,10 @@ def ask_report(by: Actor, seat: Supervisor, now: datetime) -> None:
     else:
         seat.reminded_at = now
     journal.write(by, "supervision.ask_report", project.ref, now, seat=seat.id)
-    send([seat.person_id], say(text, **named(project)), f"/projects/{project.code}/supervise/report", now)
+    send(
+        [seat.person_id],
+        say(text, **named(project)),
+        f"/projects/{project.code}/supervise/report",
+        now,
+        at_once=True,
+    )
