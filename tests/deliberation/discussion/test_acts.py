@@ -11,7 +11,8 @@ import sqlalchemy as sa
 
 from makers import conditions
 from makers.proposals import OTHER, TEXT, Story
-from micro_projects.deliberation.discussion import actions, queries, rules
+from micro_projects.community.letters.models import Letter
+from micro_projects.deliberation.discussion import actions, letters, queries, rules
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.rules import Assessed
 from micro_projects.deliberation.discussion.texts import actions as text_actions
@@ -144,6 +145,16 @@ def test_a_merge_by_agreement_of_all(story: Story) -> None:
     assert (second.state, second.merged_into_id) == ("merged", first.id)
     assert calls("interested", "proposal", first.id) == {one.id, other.id}
     refused("merge_closed", lambda now: text_actions.answer_merge(other, offer, second, False, now))
+
+
+def test_an_author_is_not_asked_to_agree_to_their_own_offer(story: Story) -> None:
+    own, other = story.screened(), story.screened(words=OTHER, who="resident02")
+    second = story.screened(words=replace(TEXT, title="再添两张座椅"))
+    story.pass_until(own, "deliberating")
+    with act() as now:
+        text_actions.offer_merge(story.as_("resident01"), own, [second, other], JOINT, now)
+    asked = db.session.scalars(sa.select(Letter.person_id).where(Letter.msgid == letters.MERGE_OFFERED))
+    assert list(asked) == [other.author_id]
 
 
 def test_one_refusal_ends_a_merge(story: Story) -> None:

@@ -84,7 +84,7 @@ def offer_merge(
     db.session.flush()
     journal.write(by, "proposal.offer_merge", survivor.ref, now, others=[p.id for p in others])
     for p in others:
-        letters.send([p.author_id], letters.MERGE_OFFERED, p, now)
+        letters.send({p.author_id} - {survivor.author_id}, letters.MERGE_OFFERED, p, now)
     if len(own) == len(parts):
         _carry_out(by, offer, now)
     return offer
