@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
 from makers.proposals import Story
 from micro_projects.community.places import actions as place_actions
-from micro_projects.community.places import map_queries
+from micro_projects.community.places import map_actions, map_queries
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -182,3 +184,20 @@ def test_it_is_named_also_when_another_process_took_the_choice(story: Story, cli
         there = {"map_id": map_id, "grid_id": grid_id, "by_id": proposal.author_id, "at": now}
         db.session.add(ProposalPoint(proposal_id=proposal.id, **there))
     assert "第5网格" in client.get(f"/proposals/{proposal.code}").text
+
+
+def test_a_point_lies_in_the_grid_that_the_map_in_force_draws_around_it(story: Story, client: Client) -> None:
+    pressed, named = story.submitted(), story.submitted(who="resident02")
+    put(story, "resident01", pressed, Where(INSIDE))
+    put(story, "resident02", named, Where(grid="FT-LH-G1"))
+    old = map_queries.in_force(pressed.place_id)
+    assert old is not None
+    first, second, *rest = old.map.grids
+    changed = (first._replace(code=second.code), second._replace(code=first.code), *rest)
+    with act() as now:
+        map_actions.import_map(
+            story.as_("admin"), places.place("FT-LH"), replace(old.map, grids=changed), now
+        )
+    points = point_queries.of([pressed.code, named.code])
+    assert (points[pressed.code].grid, points[named.code].grid) == ("FT-LH-G2", "FT-LH-G1")
+    assert "第2网格" in client.get(f"/proposals/{pressed.code}").text

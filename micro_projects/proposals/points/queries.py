@@ -38,10 +38,21 @@ def of(codes: Sequence[str]) -> dict[str, Point]:
 
 def _points(query: Located, given: dict[str, Any]) -> dict[str, Point]:
     rows = db.session.execute(query, given)
-    points = [Point(code, id_, lon, lat, grid or "") for code, id_, lon, lat, grid in rows]
+    points = [
+        _as_drawn_now(Point(code, id_, lon, lat, grid or ""), set_on)
+        for code, id_, lon, lat, grid, set_on in rows
+    ]
     for map_id, grid in {(row.map_id, row.grid) for row in points if row.grid}:
         map_queries.learn(map_id, grid)
     return {row.code: row for row in points if row.lon is not None or row.grid}
+
+
+def _as_drawn_now(point: Point, set_on: int) -> Point:
+    """In the grid that a newer map draws around it; a point beyond that map keeps the grid it had."""
+    if set_on == point.map_id or point.lon is None or point.lat is None:
+        return point
+    map_, at = map_queries.edition(point.map_id).map, (point.lon, point.lat)
+    return point._replace(grid=map_.grid_at(*at)) if map_.extent.holds(*at) else point
 
 
 Located = Select[*tuple[Any, ...]]
@@ -71,7 +82,7 @@ def _located() -> Located:
         .scalar_subquery()
     )
     return (
-        select(SubjectRow.code, map_, ProposalPoint.lon, ProposalPoint.lat, Place.code)
+        select(SubjectRow.code, map_, ProposalPoint.lon, ProposalPoint.lat, Place.code, ProposalPoint.map_id)
         .join(ProposalPoint, ProposalPoint.id == last)
         .outerjoin(Place, Place.id == ProposalPoint.grid_id)
         .where(SubjectRow.kind == "proposal")
