@@ -41,6 +41,8 @@ def claim(project: Project, contract: Contract, now: datetime) -> Money:
     if contract.ended_at is None and project.state != "terminated":
         settled = queries.settlement(project.id)
         lost = settled.penalty if settled else settlement_queries.penalty(contract, now).stands
+    if lost and settlement_queries.is_ending(project.id):  # no penalty is taken from what is terminated
+        lost = ZERO
     return max(owed(contract) - lost, ZERO)
 
 

@@ -127,14 +127,14 @@ def kept_for_penalty(project: Project, contract: Contract, now: datetime) -> Mon
     ended, nothing more once the account is closed, and none is taken from a terminated project.
     """
     over = contract.ended_at is not None or project.state in AFTER_SETTLEMENT
-    if not contract.penalty or over or _is_ending(project.id):
+    if not contract.penalty or over or is_ending(project.id):
         return ZERO
     if is_accepted(project.id):
         return penalty(contract, now).stands
     return rules.last_part(contract.amount, contract.penalty, contract.penalty_most)
 
 
-def _is_ending(project_id: int) -> bool:
+def is_ending(project_id: int) -> bool:
     """Whether the council carried a project's termination: what was verified is paid whole."""
     return db.session.scalar(*_select_is_ending(project_id)) is not None
 
