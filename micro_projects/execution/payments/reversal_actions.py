@@ -23,7 +23,7 @@ from micro_projects.execution.project import parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import PAYMENT_REVERSED, REVERSAL_ASKED, REVERSAL_DECLINED, url
 from micro_projects.execution.project.machine import KEPT, PAYMENT
-from micro_projects.execution.project.models import AdvanceOwed, PaymentRequest, Project, Reversal
+from micro_projects.execution.project.models import AdvanceOwed, Contract, PaymentRequest, Project, Reversal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -94,9 +94,11 @@ def _require_possible(project: Project, request: PaymentRequest) -> None:
 
 def _reclaimed(project: Project, request: PaymentRequest) -> Money | None:
     """What of an advance is asked back already, since its contract ended before it was earned."""
-    replaced = db.session.get(AdvanceOwed, request.contract_id)
+    if db.session.get_one(Contract, request.contract_id).ended_at:
+        replaced = db.session.get(AdvanceOwed, request.contract_id)
+        return replaced.amount if replaced else None
     ended = queries.termination(project.id)
-    return replaced.amount if replaced else ended.reclaim if ended else None
+    return ended.reclaim if ended else None
 
 
 def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:

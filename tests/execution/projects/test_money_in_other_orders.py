@@ -9,6 +9,7 @@ import pytest
 
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from micro_projects.execution.bank.statements import back_queries
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.kernel.money import Money
 
@@ -33,3 +34,18 @@ def test_a_firm_that_is_late_and_gone_does_not_keep_its_project_from_ending(
     works.terminating().pass_days(40)
     pages.press("officer", "/terminate")
     assert contracted(works) == Money.yuan(4_200)
+
+
+def test_an_advance_asked_back_under_the_next_contract_leaves_the_first_one_s_alone(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.to_execution().verified(1).replaced()
+    works.paid("advance", 1_200).pass_days(31)
+    next_contract(works, pages).paid("advance", 1_800, invoice="B-1").terminating()
+    pages.press("officer", "/terminate")
+    sums = [Money.yuan(1_200), Money.yuan(1_800)]
+    assert [one.number for one in back_queries.sent_out(works.project.path, sums)] == [1]
+    pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
+    pages.press("officer", "/payments/1/reverse/confirm")
+    assert contracted(works) == Money.yuan(4_200)
+    assert "不再冲回" in pages.press("finance", "/payments/2/reverse", 409, cause="bank", reason="户名不符")

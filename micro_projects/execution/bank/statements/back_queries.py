@@ -14,7 +14,13 @@ from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPay
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.project.models import AdvanceOwed, PaymentRequest, Project, Termination
+from micro_projects.execution.project.models import (
+    AdvanceOwed,
+    Contract,
+    PaymentRequest,
+    Project,
+    Termination,
+)
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.statements import another, built_once, starts_with
@@ -40,7 +46,8 @@ def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
     debit, back = another(LedgerAccount, "debit"), another(Posting, "back")
     asked_back = or_(
         exists().where(AdvanceOwed.contract_id == PaymentRequest.contract_id),
-        exists().where(Termination.project_id == PaymentRequest.project_id, Termination.reclaim > ZERO),
+        exists().where(Termination.project_id == PaymentRequest.project_id, Termination.reclaim > ZERO)
+        & exists().where(Contract.id == PaymentRequest.contract_id, Contract.ended_at.is_(None)),
     )
     query = (
         select(
