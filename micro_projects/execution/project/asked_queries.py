@@ -227,7 +227,7 @@ def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
     )
     asks = exists().where(
         Wait.project_id == Project.id,
-        Wait.what.in_(ASKS),
+        Wait.what.in_((*ASKS, "reclaim")),
         Wait.met_at.is_(None),
         Wait.overdue_at.is_(None),
     )

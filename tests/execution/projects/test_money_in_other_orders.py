@@ -11,7 +11,10 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.execution.bank.statements import back_queries
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.payments import advance_actions
+from micro_projects.execution.project import asked_queries
 from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 
@@ -49,3 +52,16 @@ def test_an_advance_asked_back_under_the_next_contract_leaves_the_first_one_s_al
     pages.press("officer", "/payments/1/reverse/confirm")
     assert contracted(works) == Money.yuan(4_200)
     assert "不再冲回" in pages.press("finance", "/payments/2/reverse", 409, cause="bank", reason="户名不符")
+
+
+def test_the_year_waits_for_an_advance_though_an_earlier_one_was_late(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.to_execution().paid("advance", 4_000).replaced().pass_days(40)
+    with act() as now:
+        advance_actions.record_advance(works.as_("finance"), works.project, now)
+    next_contract(works, pages).paid("advance", 1_800, invoice="B-1").terminating()
+    pages.press("officer", "/terminate")
+    assert asked_queries.is_unfinished(works.cycle_id)
+    works.pass_days(31)
+    assert not asked_queries.is_unfinished(works.cycle_id)
