@@ -145,6 +145,7 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
     notice_actions.require_gate(project.ref, "E3", now)
     contract = parties.contract_in_force(project)
     late = settlement_queries.penalty(contract, now)
+    late = late._replace(stands=min(late.stands, owed(contract)))  # a reduction may have left less
     draft = found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     for one in conditions(project, late.stands, draft, now):
         require(one.met, one.refusal, **one.facts)

@@ -125,6 +125,8 @@ def account_of(whole: Whole, now: datetime) -> Account | None:
     gone = settlement_queries.came_back(whole.project.id) if since or (early and worked) else {}
     before = [_replaced(one, gone.get(one.contract.id, ZERO)) for one in worked]
     if not early:
+        most = whole.settlement.penalty if whole.settlement else plan.whole - plan.released
+        late = late._replace(stands=min(late.stands, most))
         return Account(varied, late, plan, left, back, None, ZERO, before, gone.get(contract.id, ZERO))
     return Account(varied, late, plan, left, back, unearned(contract), claims.owed(contract), before)
 

@@ -12,8 +12,10 @@ from makers.projects import Works
 from micro_projects.execution.bank.statements import back_queries
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import advance_actions
-from micro_projects.execution.project import asked_queries
-from micro_projects.kernel.money import Money
+from micro_projects.execution.project import asked_queries, queries
+from micro_projects.execution.settlement.actions import settle
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -65,3 +67,39 @@ def test_the_year_waits_for_an_advance_though_an_earlier_one_was_late(
     assert asked_queries.is_unfinished(works.cycle_id)
     works.pass_days(31)
     assert not asked_queries.is_unfinished(works.cycle_id)
+
+
+def struck_out(works: Works, pages: ProjectPages, yuan: int) -> Works:
+    """So much is taken from the second part, which is accepted so late that it costs all it can, 5 %."""
+    pages.vary(-yuan)
+    pages.carried()
+    pages.press("officer", "/variation")
+    works.pass_days(200)
+    return works.verified(2).accepted()
+
+
+def test_a_penalty_is_taken_from_nothing_but_what_the_firm_still_gets(
+    works: Works, pages: ProjectPages
+) -> None:
+    """¥500 are left of its second part; the ¥2,000 that no payment plan had are a remainder."""
+    works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
+    struck_out(works, pages, 6_500).settled()
+    made = queries.settlement(works.project.id)
+    assert made is not None
+    assert (made.penalty, made.remainder) == (Money.yuan(500), Money.yuan(2_000))
+    assert "应付承接单位¥7,000.00" in "".join(pages.read("", "/account").split())
+    pages.press("finance", "/payments/2/reverse", cause="bank", reason="户名不符")
+    pages.press("officer", "/payments/2/reverse/confirm")
+    works.paid("milestone", 3_000, 1)
+    assert contracted(works) == ZERO
+
+
+def test_nor_from_what_the_firm_before_can_ask_for_again(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().verified(1).paid("advance", 100, invoice="A-1").paid("advance", 1_100)
+    next_contract(works.paid("milestone", 3_000, 1).replaced(), pages).paid("advance", 1_800, invoice="B-1")
+    struck_out(works.verified(1).paid("milestone", 3_000, 1, "B-2"), pages, 7_000).pass_days(14)
+    pages.press("contractor1", "/account/agree")
+    pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
+    pages.press("officer", "/payments/1/reverse/confirm")
+    with pytest.raises(Refused, match="work_unpaid"), act() as now:
+        settle(works.as_("finance"), works.project, "账目核对一致", now)
