@@ -138,7 +138,7 @@ def _pass_on(by: Actor, project: Project, request: PaymentRequest, now: datetime
     if payment_conditions.is_alone(project, contract) and not payment_conditions.unasked(
         project, contract, now
     ):
-        waiting.meet(project, "ask_rest", now, contract.id)
+        settlement_actions.all_asked(project, contract, now)
     for before in payment_queries.reversed_before(request):
         waiting.meet(project, "request_again", now, before)
     due = places.due_after(now, pack_of(project).verify_days)

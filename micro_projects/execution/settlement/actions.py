@@ -17,7 +17,7 @@ from micro_projects.execution.project import parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import ACCOUNT_DRAFTED, TO_ASK_IN_TIME, TO_ASK_LEFT, url
-from micro_projects.execution.project.machine import MACHINE
+from micro_projects.execution.project.machine import KEPT, MACHINE
 from micro_projects.execution.project.models import Contract, Project, Settlement, SettlementDraft
 from micro_projects.execution.settlement import claims, reply_actions, rules
 from micro_projects.execution.settlement import queries as settlement_queries
@@ -276,6 +276,16 @@ def let_ask_all(project: Project, sums: Mapping[int, Money], now: datetime) -> N
     for contract in queries.contracts(project.id):
         if contract.id in sums:
             let_ask(project, contract, sums[contract.id], now, TO_ASK_LEFT)
+        else:
+            all_asked(project, contract, now)
+
+
+def all_asked(project: Project, contract: Contract, now: datetime) -> None:
+    """A firm has nothing left to ask for its work: nor is it waited for to ask again for what came back."""
+    waiting.meet(project, "ask_rest", now, contract.id)
+    for one in queries.payments(project.id):
+        if one.contract_id == contract.id and one.state == "reversed" and one.kind not in KEPT:
+            waiting.meet(project, "request_again", now, one.id)
 
 
 def let_ask(project: Project, contract: Contract, sum_: Money, now: datetime, letter: str = "") -> None:

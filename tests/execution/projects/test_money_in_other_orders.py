@@ -103,3 +103,21 @@ def test_nor_from_what_the_firm_before_can_ask_for_again(works: Works, pages: Pr
     pages.press("officer", "/payments/1/reverse/confirm")
     with pytest.raises(Refused, match="work_unpaid"), act() as now:
         settle(works.as_("finance"), works.project, "账目核对一致", now)
+
+
+@pytest.mark.parametrize("settled", [False, True])
+def test_a_firm_that_has_all_is_not_told_to_ask_again(
+    works: Works, pages: ProjectPages, settled: bool
+) -> None:
+    """¥80 of the first part come back; the penalty is ¥80, and the firm takes the second part whole instead."""
+    works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 80, 1, "A-1")
+    works.paid("milestone", 2_920, 1).pass_days(70)
+    works.accepted().paid("milestone", 6_920, 2)
+    if settled:
+        works.settled()
+    pages.press("finance", "/payments/2/reverse", cause="bank", reason="户名不符")
+    pages.press("officer", "/payments/2/reverse/confirm")
+    works.paid("milestone", 80, 2, "A-2")
+    if not settled:
+        works.settled()
+    assert "request_again" not in pages.waits()
