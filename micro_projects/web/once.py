@@ -79,7 +79,7 @@ def _forget(sent: bytes, before: datetime) -> Delete:
 def _digest(what: str) -> bytes:
     ours = {"csrf_token", ONCE}
     whose = request.form[ONCE] if what == PAGE else session.get("csrf_token", "")
-    typed = [(k, v) for k, v in request.form.items(multi=True) if k not in ours]
+    typed = [(k, v) for k, v in request.values.items(multi=True) if k not in ours]  # also ?rank=, ?resident=
     files = [(k, f.filename, _size(f)) for k, f in request.files.items(multi=True)]
     return hashlib.sha256(json.dumps([whose, request.path, typed, files]).encode()).digest()
 
