@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import re
+
 from flask import Flask
 
 from micro_projects.web.access import GUARDED, TABLE
+from micro_projects.web.refusals import PROBLEM
+from support.client import Client
+from support.statements import counted
 
 FREE = {"static"}
 """Files of the page itself: style, scripts, the mark."""
@@ -84,3 +89,21 @@ def test_a_write_is_never_open_to_everybody(app: Flask) -> None:
         "voting.look_up",
     }
     assert posts - BY_CODE - BY_OPENING_CODE - BY_SLIP_OR_ROLL == others | BY_WHOEVER_SEES_IT
+
+
+def test_no_view_is_reached_by_another_method_or_by_a_form_without_its_token(
+    app: Flask, client: Client
+) -> None:
+    """Nor by a token in the address. A witness's line carries its own proof."""
+    client.form_token, unguarded = False, set()
+    asked = {"query_string": {"csrf_token": client._token(None)}, "headers": {"Accept": PROBLEM}}
+    for rule in app.url_map.iter_rules():
+        assert rule.methods <= {"GET", "HEAD", "OPTIONS", "POST"}, rule
+        assert rule.provide_automatic_options, f"OPTIONS would reach the view of {rule}"
+        if "POST" in rule.methods:
+            path = re.sub(r"<(?:any\((\w+))?[^>]+>", lambda found: found[1] or "1", rule.rule)
+            with counted() as statements:
+                answer = client.post(path, **asked)
+            if statements or not answer.json["type"].endswith(":expired_form"):
+                unguarded.add(rule.endpoint)
+    assert unguarded == {"notices.cosign"}
