@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -104,8 +105,8 @@ def addresses(app: Flask, method: str = "GET") -> Iterator[Address]:
 
 
 def _filled(rule: Rule, ask: Callable[[str], str | None]) -> str | None:
-    path = rule.rule
-    for name in rule.arguments:
+    path = re.sub(r"<any\((\w+)[^>]*>", r"\1", rule.rule)  # the first of its choices
+    for name in (one for one in rule.arguments if f"{one}>" in path):
         value = COMMUNITY if name == "place" else ask(_statement(rule.endpoint, name))
         if value is None:
             return None

@@ -50,9 +50,10 @@ MORE = {
     "evidence.of_cycle": 24,
     "front.own_data_file": 24,
     "evidence.of_project": 24,
+    "open_data.district": 24,
 }
-"""The desk asks every package what waits for somebody, the agenda what waits for the council; a bundle and one's own
-data hold everything."""
+"""The desk asks every package what waits for somebody, the agenda what waits for the council; a bundle, the district's
+archive and one's own data hold everything."""
 
 
 @pytest.mark.parametrize("login", LOGINS)
