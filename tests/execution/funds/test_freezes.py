@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from makers.projects import Works
+from makers.visits import Visits
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.funds import queries
 from micro_projects.execution.funds.freezes import actions as freeze_actions
@@ -162,3 +163,14 @@ def test_it_takes_two_people(works: Works) -> None:
     asked(works)
     refused("two_people", "UPDATE money_freeze SET state = 'frozen'")
     refused("two_people", "UPDATE money_freeze SET state = 'frozen', confirmed_by = asked_by")
+
+
+@pytest.mark.parametrize("end", ["/lift", "/keep"])
+def test_the_paper_that_was_checked_is_the_one_that_is_decided(works: Works, end: str) -> None:
+    at, visits = f"/c/FT-LH/2026/money/freezes/{frozen(works.born())}", Visits(works.app, works.clock)
+    visits.presses("district", f"{at}/thaw", "/thaw", document=LIFTED)
+    tab = visits.opens("finance", at)
+    step(works, "keep", 1)
+    visits.presses("district", f"{at}/thaw", "/thaw", document="另一份文书")
+    assert "和您看到的不一样" in visits.presses("finance", tab, end, 409).text
+    assert "/lift" not in visits.presses("finance", at, end).html

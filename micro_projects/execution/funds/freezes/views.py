@@ -25,6 +25,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none
 from micro_projects.web.preview import publish
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.route("/c/<place>/<int:year>/money/freezes/new", methods=["GET", "POST"])
@@ -61,6 +62,7 @@ def freeze(place: str, year: int, number: int) -> Any:
     row, kind, code = queries.one(cycle.id, number)
     works = may(who, "funds.confirm_freeze", cycle.place_id, cycle.path)
     require(works or row.confirmed_by is not None, rules.NO_FREEZE)
+    shows(row.thaw_document)
     return render_template(
         "execution/funds/freeze.html",
         trail=trail(community, year),
@@ -114,5 +116,8 @@ def decide_freeze(place: str, year: int, number: int, step: str) -> Any:
     """The second office confirms what the district recorded, or sends it back."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
-        STEPS[step](me(), cycle, queries.one(cycle.id, number).freeze, at)
+        row = queries.one(cycle.id, number).freeze
+        if row.state == "thaw_asked":
+            require_unchanged(row.thaw_document)
+        STEPS[step](me(), cycle, row, at)
     return redirect(url_for("funds.freeze", place=place, year=year, number=number), 303)
