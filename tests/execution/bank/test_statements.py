@@ -10,6 +10,7 @@ import pytest
 from sqlalchemy import select
 
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.execution.bank.differences import queries as difference_queries
 from micro_projects.execution.bank.models import BankLine, PayingAccount
@@ -303,3 +304,14 @@ def test_a_line_that_came_in_without_its_other_side_is_not_doubled(
     assert statement_file.known(bank.account, statement_file.read(both, day, None, None).statements) == 1
     assert bank.imported(both).repeated == Money.yuan(-25)
     assert undecided(bank) == [Money.yuan(-25)] * 2
+
+
+def test_what_a_line_was_taken_for_since_is_not_undone_from_an_older_page(bank: Bank) -> None:
+    bank.paid_advance()
+    bank.imported(csv_of([Entry(bank.today(), ADVANCE, name(1))], OPENING))
+    at, visits = f"/c/{bank.place.code}/bank/statements/1/1/undo", Visits(bank.app, bank.clock)
+    tab = visits.opens("finance", at)
+    visits.presses("finance", at, "/undo", reason="对错了")
+    settle(bank, next(m.key for m in match_actions.open_movements(bank.account) if m.act == "pay"))
+    assert "和您看到的不一样" in visits.presses("finance", tab, "/undo", 409, reason="不是这笔").text
+    assert undecided(bank) == []

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from functools import partial
 from typing import Any
 
@@ -32,6 +33,7 @@ from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE, named
 from micro_projects.web.tables import FIRST, Asked, asked, note, told
+from micro_projects.web.unchanged import require_unchanged, shows
 
 MOST_FAULTS = 100
 """How many bad lines a page shows; the file is refused whole either way."""
@@ -221,6 +223,10 @@ def settle(place: str, number: int, line: int) -> Any:
     )
 
 
+def _taken_for(line_id: int) -> int:
+    return max((one.match.id for one in statement_queries.matches([line_id]).get(line_id, ())), default=0)
+
+
 @bp.route("/c/<place>/bank/statements/<int:number>/<int:line>/undo", methods=["GET", "POST"])
 @allow("bank.undo_match")
 def undo_match(place: str, number: int, line: int) -> Any:
@@ -228,10 +234,17 @@ def undo_match(place: str, number: int, line: int) -> Any:
     here, form = mine(place, "bank.undo_match"), Reason()
     row = statement_queries.line(here.id, number, line)
     back = url_for("bank.statement", place=place, number=number)
+    shows(_taken_for(row.line.id))
+
+    def do(at: datetime) -> None:
+        if matched := _taken_for(row.line.id):
+            require_unchanged(matched)
+        match_actions.undo_match(me(), here, row.line, form.reason.data or "", at)
+
     return answer(
         "execution/bank/reason.html",
         form,
-        lambda at: match_actions.undo_match(me(), here, row.line, form.reason.data or "", at),
+        do,
         lambda: back,
         title=_("撤销核对"),
         lede=_("撤销后，这笔流水重新等人核对。"),
