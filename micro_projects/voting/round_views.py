@@ -25,6 +25,7 @@ from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import words
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/c/<place>/<int:year>/rounds")
@@ -58,6 +59,8 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
     waiting = round_course.waiting(round_)
     motion = waiting.motion if round_.state in rules.RUNNING else None
     needs_consent = motion is not None and queries.needs_consent(round_, motion)
+    if motion is not None:
+        shows(motion.id)
     steps = round_course.course(round_, by_channel, waiting, now())
     lines = queries.projects(round_.id)
     staying, again = round_course.after_void(round_)
@@ -130,5 +133,7 @@ def consent_void(code: str) -> Any:
     """The district agrees to a second void."""
     round_, by = queries.round_or_404(code), me()
     with publish() as at:
-        result_actions.consent_void(by, round_, queries.request_or_refuse(round_.id), at)
+        motion = queries.request_or_refuse(round_.id)
+        require_unchanged(motion.id)
+        result_actions.consent_void(by, round_, motion, at)
     return redirect(url_for("voting.round", code=code), 303)

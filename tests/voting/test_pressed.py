@@ -135,3 +135,22 @@ def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presse
             worker.send(old, action, **typed)
     assert "您这一次录了 1 张" in worker.submit(f"{PAPER}/entry", serial="-").text
     assert times("paper.undo") == 2
+
+
+def test_the_district_consents_to_the_motion_that_it_read(voting: Story, as_) -> None:
+    def decided(outcome: str) -> None:
+        with act() as now:
+            answers.void_decided(voting.round.id, outcome, voting.actor("moderator"), now)
+
+    as_("council01").submit(ROUND, "/void", ground="channel", reason="网站整个下午打不开。")
+    decided("carry")
+    voting.pass_days(1)
+    second, member, district = f"/rounds/{voting.round.code}", as_("council01"), as_("district")
+    member.submit(second, "/void", reason="名册漏了一栋楼。")
+    stale = district.get(second)
+    district.submit(second, "/consent")
+    decided("lose")
+    member.submit(second, "/void", reason="票箱没有上锁。")
+    with pytest.raises(Stuck, match="和您看到的不一样"):
+        district.send(stale, "/consent")
+    assert times("round.consent_void") == 1
