@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -22,6 +23,7 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, me_or_none, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 EXCERPT = 60
 
@@ -51,6 +53,7 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
     require(works or row.state in rules.SHOWN_STATES, rules.NO_REDACTION)
     appeals = queries.appeals(row.id)
     waiting = [one for one in appeals if one.decided_at is None]
+    shows(max((one.id for one in waiting), default=0))
     return render_template(
         "disclosure/redaction.html",
         **case._asdict(),
@@ -188,9 +191,16 @@ def reveal_redaction(code: str) -> Any:
 def decide_redaction(code: str) -> Any:
     """The appeal is decided."""
     form = DecideRedaction()
+
+    def do(at: datetime) -> None:
+        row = _one(code)
+        if waiting := queries.open_appeals(row.id):
+            require_unchanged(max(one.id for one in waiting))
+        actions.decide_appeal(me(), row, form.upheld.data == "yes", at)
+
     return handle_form(
         form,
-        lambda at: actions.decide_appeal(me(), _one(code), form.upheld.data == "yes", at),
+        do,
         lambda refused: _page(code, form, refused),
         url_for("notices.redaction", code=code),
     )

@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
-from micro_projects.demo.visitor import Visitor
+from micro_projects.demo.visitor import Stuck, Visitor
 from micro_projects.disclosure.facts.own_parts import person
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.objections import actions as objections
@@ -167,3 +167,15 @@ def test_appealed_twice_a_drawn_panel_has_the_last_word(objected, as_):
     assert objected.objection.code not in third.get("/desk").text
     assert "区里" not in as_("resident01").get("/letters").text
     assert "不成立，就此办结" in as_("resident02").get("/letters").text
+
+
+def test_an_appeal_that_came_since_is_not_dismissed_unread(named, as_):
+    here, third = ask(as_("officer"), named).path, as_("officer2")
+    as_("district").submit(here, "/confirm")
+    as_("resident01").submit(here, "/appeal", text="这是公职人员。")
+    page = third.get(here)
+    as_("resident02").submit(here, "/appeal", text="本人已经同意公开。")
+    with pytest.raises(Stuck, match="和您看到的不一样"):
+        third.send(page, "/decide", upheld="no")
+    assert "decide_appeal" not in done("redaction.")
+    assert "已经恢复公开" in third.submit(here, "/decide", upheld="yes").text
