@@ -82,3 +82,15 @@ def test_who_held_payments_twice_is_not_offered_a_third_hold(works: Watched) -> 
         assert ("/hold" in visits.opens(login, third).html) is offered
         assert ('name="hold"' in visits.opens(login, new).html) is offered
     visits.presses(first, stale, works.code, 409, severity="defect", text="第四处", hold="y")
+
+
+def test_an_answer_is_judged_by_who_read_it(works: Watched) -> None:
+    at = f"/findings/{works.answered(works.drawn().found()).code}"
+    visits, first = Visits(works.app, works.clock), works.seated()[0]
+    stale = visits.opens(first, at)
+    visits.presses(first, at, "/review", outcome="send_back", text="还是松的")
+    visits.presses("worker1", at, "/answer", text="不打算再修")
+    page = visits.presses(first, stale, "/review", 409, outcome="close")
+    assert "和您看到的不一样" in page.text
+    assert "不打算再修" in page.text
+    assert "已经了结" in visits.presses(first, page, "/review", outcome="close").text

@@ -28,6 +28,7 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.numbers import whole
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/findings/new/<kind>/<code>")
@@ -108,6 +109,7 @@ def finding(code: str) -> Any:
 def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
     who = me_or_none()
     said = findings.words(one.id)
+    shows(one.answers)
     review = one.state != "closed" and actions.may_review(who, one, now())
     own = who is not None and who.id == one.raised_by
     serves = who is not None and one.about_kind == "project" and queries.may_supervise(one.about_id, who.id)
@@ -158,6 +160,7 @@ def review(code: str) -> Any:
     form = forms.Review()
 
     def write(one: Finding, at: datetime) -> None:
+        require_unchanged(one.answers)
         done = actions.close if form.outcome.data == "close" else actions.send_back
         done(me(), one, form.text.data or "", at)
 
