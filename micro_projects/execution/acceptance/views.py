@@ -38,6 +38,7 @@ from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.forms import between
 from micro_projects.web.show import ZONE
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/projects/<code>/acceptance")
@@ -174,8 +175,11 @@ def look_again(code: str, number: int) -> Any:
     """A second look at what was mended."""
     project, form = queries.project(code), AgainForm()
     item = acceptance_queries.item(_newest(project).id, number)
+    turns = acceptance_queries.history(item.id)
+    shows(f"{item.id} {len(turns)}")
 
     def do(at: Any) -> None:
+        require_unchanged(f"{item.id} {len(acceptance_queries.history(item.id))}")
         fault = _fault(project, form, at)
         if form.passed.data == "yes":
             checking.pass_again(me(), project, number, fault.text, fault.file_id, at)
@@ -193,7 +197,7 @@ def look_again(code: str, number: int) -> Any:
         label=_("提交结论"),
         files=True,
         item=item,
-        turns=acceptance_queries.history(item.id),
+        turns=turns,
         words=rules.TURNS,
     )
 

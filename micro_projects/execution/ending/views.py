@@ -20,10 +20,10 @@ from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import asked_queries, page_queries, parties, queries
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import answer
+from micro_projects.execution.project.answering import answer, as_shown
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.models import Contractor, Project
+from micro_projects.execution.project.models import Contractor, Project, Termination
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import forms as settlement_forms
 from micro_projects.execution.settlement import queries as settlement_queries
@@ -86,7 +86,11 @@ def say_its_side(code: str) -> Any:
         project,
         "project.say_its_side",
         form,
-        lambda at: termination_actions.say_its_side(me(), project, form.text.data or "", at),
+        as_shown(
+            ending,
+            lambda: queries.termination(project.id),
+            lambda at: termination_actions.say_its_side(me(), project, form.text.data or "", at),
+        ),
         title=_("说明情况"),
         step="terminate",
         lede=_("有人提请更换承接单位。您的说明和提请的理由一起交给财务，由它决定；已经核实的工作照付。")
@@ -124,12 +128,14 @@ def replace(code: str) -> Any:
     """Finance decides whether another firm takes over."""
     project, form = queries.project(code), settlement_forms.DecideReplacement()
     ending = queries.termination(project.id)
+    shows(_with_its_side(ending))
     lede = _("街道专员提请更换。更换以后，已核实的工作照付，余下的钱和工作交给重新选出的单位。")
     if not MACHINE.can(project.state, "replace"):
         lede = _("街道专员提请更换，但工作已经做完、正在验收，不能再换。决定不更换以后，验收继续。")
         form.replace.choices = [SelectChoice("no", _("不更换：合同继续"))]
 
     def do(at: datetime) -> None:
+        require_unchanged(_with_its_side(queries.termination(project.id)))
         if form.replace.data == "yes":
             replacement_actions.replace(me(), project, at)
         else:
@@ -148,6 +154,10 @@ def replace(code: str) -> Any:
         lede=lede,
         label=_("决定并公开"),
     )
+
+
+def _with_its_side(ending: Termination | None) -> str:
+    return f"{ending.id} {ending.heard_at is not None}" if ending else ""
 
 
 @bp.route("/projects/<code>/terminate", methods=["GET", "POST"])

@@ -20,7 +20,7 @@ from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.milestones.queries import Attached
 from micro_projects.execution.project import page_queries, queries, refusals, rules
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import answer, keep, require_turn
+from micro_projects.execution.project.answering import answer, as_shown, keep, require_turn
 from micro_projects.execution.project.forms import Check, Confirm, Inspect, Reason, Vary
 from micro_projects.execution.project.machine import LAPSES, MILESTONE_STATES, VARIATION_STATES
 from micro_projects.execution.project.models import Project
@@ -185,7 +185,11 @@ def decide_variation(code: str) -> Any:
         project,
         "project.decide_variation",
         form,
-        lambda at: variation_actions.confirm_variation(me(), project, at),
+        as_shown(
+            variation,
+            lambda: queries.open_variation(project.id),
+            lambda at: variation_actions.confirm_variation(me(), project, at),
+        ),
         title=_("确认变更"),
         template="execution/milestones/variation.html",
         variation=variation,
@@ -205,7 +209,11 @@ def refuse_variation(code: str) -> Any:
         project,
         "project.decide_variation",
         form,
-        lambda at: variation_actions.refuse_variation(me(), project, form.reason.data or "", at),
+        as_shown(
+            queries.open_variation(project.id),
+            lambda: queries.open_variation(project.id),
+            lambda at: variation_actions.refuse_variation(me(), project, form.reason.data or "", at),
+        ),
         title=_("不确认变更"),
         lede=_("变更不生效，理由会公开。"),
         label=_("不确认"),

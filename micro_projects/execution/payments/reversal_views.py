@@ -12,7 +12,7 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import reversal_actions as payment_reversal_actions
 from micro_projects.execution.payments.rules import CAUSES
 from micro_projects.execution.project import queries, refusals
-from micro_projects.execution.project.answering import answer
+from micro_projects.execution.project.answering import answer, as_shown
 from micro_projects.execution.project.forms import Confirm, Reason, Reverse
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
@@ -46,15 +46,20 @@ def confirm_reversal(code: str, number: int) -> Any:
     """A second person saw the money."""
     project, form = queries.project(code), Confirm()
     one = queries.payment(project.id, number)
+    reversal = payment_queries.reversal(one.id)
     return answer(
         project,
         "project.confirm_reversal",
         form,
-        lambda at: payment_reversal_actions.confirm_reversal(me(), project, one, at),
+        as_shown(
+            reversal,
+            lambda: payment_queries.reversal(one.id),
+            lambda at: payment_reversal_actions.confirm_reversal(me(), project, one, at),
+        ),
         title=_("确认第%(n)d号付款已经冲回", n=number),
         template="execution/payments/reversal.html",
         payment=one,
-        reversal=payment_queries.reversal(one.id),
+        reversal=reversal,
         causes=CAUSES,
         back=url_for("projects.payment", code=code, number=number),
     )
@@ -70,7 +75,13 @@ def decline_reversal(code: str, number: int) -> Any:
         project,
         "project.confirm_reversal",
         form,
-        lambda at: payment_reversal_actions.decline_reversal(me(), project, one, form.reason.data or "", at),
+        as_shown(
+            payment_queries.reversal(one.id),
+            lambda: payment_queries.reversal(one.id),
+            lambda at: payment_reversal_actions.decline_reversal(
+                me(), project, one, form.reason.data or "", at
+            ),
+        ),
         title=_("钱没有回到账上"),
         lede=_("这笔付款照旧有效，不冲回。"),
         label=_("不确认冲回"),

@@ -23,7 +23,7 @@ from micro_projects.execution.project import asked_queries, page_queries, querie
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer, keep, require_turn
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
-from micro_projects.execution.project.models import Contractor, Project, Quotation
+from micro_projects.execution.project.models import Contractor, Procurement, Project, Quotation
 from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.money_words import in_words
@@ -34,6 +34,7 @@ from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.preview import BACK, SEEN
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE, last_minute
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/projects/<code>/procurement")
@@ -155,6 +156,7 @@ def quote(code: str) -> Any:
     require(project.state == "procuring", WRONG_STATE)
     invitation, firm = queries.procurement(project.id), queries.contractor_of(by.id)
     own = procurement_queries.of_bidder(by, invitation)
+    shows(_which(invitation))
     known: dict[str, Any] = {
         "project": project,
         "code": code,
@@ -177,9 +179,11 @@ def quote(code: str) -> Any:
     amount, days, text = form.amount.data or ZERO, form.days.data or 0, form.text.data or ""
     try:
         if SEEN not in request.form:
+            require_unchanged(_which(invitation))
             procurement_actions.require_can_quote(by, project, amount, days, now())
             return _look_through(known, amount, own)
         with act() as at:
+            require_unchanged(_which(queries.procurement(project.id)))
             sealed = procurement_actions.quote(by, project, amount, days, text, at, request.form[SEEN])
     except Refused as refused:
         return page(lines(refused)), refused.refusal.status
@@ -190,6 +194,10 @@ def quote(code: str) -> Any:
         replaced=own is not None,
         words=in_words(amount),
     )
+
+
+def _which(invitation: Procurement | None) -> int:
+    return invitation.id if invitation else 0
 
 
 def _look_through(known: dict[str, Any], amount: Money, own: Quotation | None) -> str:

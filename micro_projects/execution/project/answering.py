@@ -13,7 +13,7 @@ from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.preparing import Prepared
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.models import Project, Reversal, Termination, Variation
 from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.web.access import NOT_ALLOWED, may
@@ -22,6 +22,7 @@ from micro_projects.web.answering import Unsaid, handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 _OF_ITS_FIRM = {"deliver", "request_acceptance", "mend_item", "reply_account", "say_its_side"}
 _OF_ITS_SUPERVISORS = {"inspect", "cosign"}
@@ -75,6 +76,22 @@ def answer(
         )
 
     return handle_form(form, do, page, back or url_for("projects.project", code=code), within=publish)
+
+
+def as_shown(
+    shown: Reversal | Termination | Variation | None,
+    there: Callable[[], Reversal | Termination | Variation | None],
+    do: Callable[[datetime], Any],
+) -> Callable[[datetime], Any]:
+    """`do` for the one that the page shows, and no later one. Where none is `there`, the act itself says so."""
+    shows(shown.id if shown else 0)
+
+    def guarded(at: datetime) -> Any:
+        if one := there():
+            require_unchanged(one.id)
+        return do(at)
+
+    return guarded
 
 
 def keep(
