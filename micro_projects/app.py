@@ -26,6 +26,7 @@ from micro_projects.settings import Settings, WrongSetting, from_environment
 from micro_projects.statements import Compiled
 from micro_projects.web import (
     access,
+    answering,
     language,
     numbers,
     once,
@@ -95,6 +96,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     show.init(app)
     security.init(app, settings.base_url)
     refusals.init(app)
+    answering.init(app)
     preview.init(app)
     once.init(app)
     unchanged.init(app)

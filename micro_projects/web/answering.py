@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import re
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime
 from functools import partial
 from html import unescape
-from typing import Any, NamedTuple, TypeVar, overload
+from typing import Any, TypeVar, overload
 
-from flask import Response, g, make_response, redirect, request
-from wtforms import Field, TextAreaField
+from flask import Flask, Response, g, make_response, redirect, render_template, request
 
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import pressed
+from micro_projects.kernel.text import prose
+from micro_projects.web.acting import ACTED, pressed
 from micro_projects.web.forms import Form, mistakes, said_wrong
 from micro_projects.web.refusals import PROBLEM, lines, words
 
@@ -21,6 +22,13 @@ T = TypeVar("T")
 A = TypeVar("A")
 Page = Callable[[Refused | None], Any]
 Within = Callable[[], AbstractContextManager[datetime]]
+
+_UNSAID = "<!--unsaid-->"
+"""Where a frame has room for what its page leaves unsaid; of several, the last."""
+_USUAL = re.compile(r"(text|reason|why|answer|explanation)(-\d+)?")
+"""What longer texts are mostly called: for those refused before any form was made, or read without one."""
+_CHOICE = re.compile(r"[\w.-]*", re.ASCII)
+_IDENTITY = re.compile(r"\d{17}[\dXx]")
 
 
 @overload
@@ -67,7 +75,7 @@ def handle_form(
         return page(None)
     if form is not None and not form.validate():
         wrong = [str(error) for _field, error in mistakes(form)]
-        return _again(partial(page, None), 422, form, wrong, said_wrong(form))
+        return _again(partial(page, None), 422, wrong, said_wrong(form))
     try:
         found = [ahead()] if ahead else []
         with within() as now:
@@ -76,34 +84,54 @@ def handle_form(
         if request.accept_mimetypes.best == PROBLEM:
             raise
         why, _then = words(refused.refusal, refused.facts)
-        return _again(partial(page, refused), refused.refusal.status, form, [why], lines(refused))
+        return _again(partial(page, refused), refused.refusal.status, [why], lines(refused))
     after = then if isinstance(then, str) else then(done)
     return redirect(after, 303) if isinstance(after, str) else after
 
 
-class Unsaid(NamedTuple):
-    """What the frame says above a page: why not, and the fields whose longer texts would be lost."""
-
-    lines: list[str]
-    written: list[Field]
-
-
-def _again(
-    page: Callable[[], Any], status: int, form: Form | None, why: list[str], said: list[str]
-) -> Response:
+def _again(page: Callable[[], Any], status: int, why: list[str], said: list[str]) -> Response:
     """A page says `why` beside its form. When somebody was quicker it has that form no more: then the frame does."""
     response = make_response(page())
-    if response.mimetype == "text/html" and response.status_code != 303:
-        shown = unescape(response.get_data(as_text=True))
-        if why and not any(one in shown for one in why):
-            texts = [one for one in form or () if _is_worth_keeping(one)]
-            g.unsaid = Unsaid(said, [one for one in texts if one.data.splitlines()[0] not in shown])
-            response = make_response(page())
+    if response.status_code != 303:
+        _complete(response, why, said)
     response.status_code = status
     return response
 
 
-def _is_worth_keeping(field: Field) -> bool:
-    """Not what the browser is told to forget: a share of a key."""
-    secret = (field.render_kw or {}).get("autocomplete") == "off"
-    return isinstance(field, TextAreaField) and bool(field.data) and not secret
+def _complete(response: Response, why: Sequence[str] = (), said: Sequence[str] = ()) -> None:
+    """Put in at `_UNSAID` what the page does not show itself: why not, and what was written."""
+    if response.mimetype != "text/html" or response.is_streamed:
+        return
+    before, place, after = response.get_data(as_text=True).rpartition(_UNSAID)
+    if not place:
+        return
+    shown = _squeezed(unescape(before + after))
+    told = () if any(_squeezed(one) in shown for one in why) else said
+    written = _written() if told or ACTED not in request.environ else ()  # else it may have been saved
+    lost = [(label, _IDENTITY.sub("……", typed)) for label, typed in written if _squeezed(typed) not in shown]
+    unsaid = render_template("_frame/_unsaid.html", lines=told, written=lost) if told or lost else ""
+    response.set_data(before + unsaid + after)
+
+
+def _squeezed(text: str) -> str:
+    return "".join(text.split())
+
+
+def _written() -> Iterator[tuple[str, str]]:
+    """The longer texts that were sent, each with its label where a form of this request knows one."""
+    known = g.get("long_texts", {})
+    for name, typed in request.form.items():
+        if name in known:
+            yield known[name].label.text, prose(typed)
+        elif _USUAL.fullmatch(name) and not _CHOICE.fullmatch(typed):
+            yield "", prose(typed)
+
+
+def init(app: Flask) -> None:
+    """Whoever refuses a form of ours, and with whichever page: what was written in it comes back."""
+
+    @app.after_request
+    def give_back(response: Response) -> Response:
+        if 400 <= response.status_code < 500 and g.get("csrf_valid"):
+            _complete(response)
+        return response

@@ -10,6 +10,7 @@ from typing import Any
 
 from babel import Locale
 from babel.support import NullTranslations, Translations
+from flask import g
 from flask_babel import lazy_gettext as _l
 from flask_wtf import FlaskForm
 from markupsafe import Markup
@@ -42,7 +43,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
     """Fields in which a day however far is as good as none."""
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]
-        """Clean every text field as it comes in."""
+        """Clean every text field as it comes in; note which a refusal gives back: no rows, no share of a key."""
 
         def get_translations(self, form: Any) -> Any:
             """WTForms' own messages and ours; Flask-WTF would read their file again for every request."""
@@ -53,7 +54,10 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             cleaner = next((f for kind, f in _CLEANERS if issubclass(unbound_field.field_class, kind)), None)
             if cleaner:
                 filters = [cleaner, *filters]
-            return unbound_field.bind(form=form, filters=filters, **options)
+            field = unbound_field.bind(form=form, filters=filters, **options)
+            if cleaner is _prose and (field.render_kw or {}).get("autocomplete") != "off":
+                g.setdefault("long_texts", {}).setdefault(field.name, field)
+            return field
 
     def validate(self, extra_validators: Any = None) -> bool:
         """As the fields say; besides, no figure that is none, no year that nobody means and nothing reckons with."""

@@ -49,14 +49,24 @@ def require_new(what: str, now: datetime) -> None:
     """Within an act: note the form in hand, or raise `SentBefore`. Programs, which send no number, may repeat."""
     if not has_request_context() or not request.form.get(ONCE):
         return
-    digest = _digest(what)
-    g.sent = digest.hex()
-    ask = db.session.connection().execute
-    before = ask(*_when(digest)).scalar()
-    if before and (what == PAGE or now - before < SAME):
+    if _is_known(what, now):
         raise SentBefore
+    digest, ask = bytes.fromhex(g.sent), db.session.connection().execute
     ask(*_forget(digest, now - KEPT))
     ask(_NOTE, {"digest": digest, "at": now})
+
+
+def was_done(now: datetime) -> bool:
+    """Outside an act: whether the form in hand was done before, which may be just why its page refuses it now."""
+    numbered = g.get("csrf_valid") and request.form.get(ONCE)
+    return bool(numbered) and (_is_known(PAGE, now) or _is_known(WORDS, now))
+
+
+def _is_known(what: str, now: datetime) -> bool:
+    digest = _digest(what)
+    g.sent = digest.hex()
+    before = db.session.connection().execute(*_when(digest)).scalar()
+    return before is not None and (what == PAGE or now - before < SAME)
 
 
 _SENT = cast(Table, SentForm.__table__)

@@ -15,9 +15,9 @@ from werkzeug.exceptions import HTTPException
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused
-from micro_projects.web.acting import ACTED
+from micro_projects.web.acting import ACTED, now
 from micro_projects.web.language import language
-from micro_projects.web.once import DONE_BEFORE, SentBefore, where_it_led
+from micro_projects.web.once import DONE_BEFORE, SentBefore, was_done, where_it_led
 from micro_projects.web.seats import AGAIN_SECONDS
 from micro_projects.web.security import came_from
 from micro_projects.web.show import day, last_minute, moment
@@ -145,11 +145,14 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(Refused)
     def refused(error: Refused) -> Any:
+        if error.refusal.status < 500 and ACTED not in request.environ and was_done(now()):
+            return sent_before(error)
         said = answer(error.refusal, error.facts)
         return (*said, {"Retry-After": str(AGAIN_SECONDS)}) if said[1] == 503 else said
 
     @app.errorhandler(SentBefore)
-    def sent_before(error: SentBefore) -> Any:
+    def sent_before(error: Exception) -> Any:
+        request.environ[ACTED] = True
         where = where_it_led()
         return redirect(where, 303) if where else answer(DONE_BEFORE)
 

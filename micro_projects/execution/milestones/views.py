@@ -20,11 +20,12 @@ from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.milestones.queries import Attached
 from micro_projects.execution.project import page_queries, queries, refusals, rules
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import answer, as_shown, keep, require_turn
+from micro_projects.execution.project.answering import answer, as_shown, keep
 from micro_projects.execution.project.forms import Check, Confirm, Inspect, Reason, Vary
 from micro_projects.execution.project.machine import LAPSES, MILESTONE_STATES, VARIATION_STATES
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, now
 from micro_projects.web.refusals import words
@@ -145,7 +146,7 @@ def _check(code: str, number: int, name: str) -> Any:
 def vary(code: str) -> Any:
     """Propose a variation."""
     project, form = queries.project(code), Vary()
-    require_turn(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN, form)
+    require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     contract = queries.contract(project.id)
     milestones = {m.id: m for m in (queries.milestones(contract.id) if contract else [])}
     form.milestone.choices = [SelectChoice(m.id, f"{m.number}. {m.title}") for m in milestones.values()]

@@ -21,7 +21,7 @@ from micro_projects.execution.procurement import rescope_actions as procurement_
 from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.project import asked_queries, page_queries, queries, refusals
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import answer, keep, require_turn
+from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
 from micro_projects.execution.project.models import Contractor, Procurement, Project, Quotation
 from micro_projects.kernel.machine import WRONG_STATE
@@ -267,7 +267,7 @@ def award(code: str) -> Any:
 def rescope(code: str) -> Any:
     """Less content, or more money, because nobody can do it for what was approved."""
     project, form = queries.project(code), Rescope()
-    require_turn(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN, form)
+    require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     return answer(
         project,
         "project.rescope",

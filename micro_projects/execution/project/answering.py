@@ -6,8 +6,7 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any
 
-from flask import g, render_template, request, url_for
-from wtforms import TextAreaField
+from flask import render_template, url_for
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.preparing import Prepared
@@ -15,10 +14,10 @@ from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project, Reversal, Termination, Variation
 from micro_projects.kernel.machine import WRONG_STATE
-from micro_projects.kernel.refusal import Refusal, Refused, require
+from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, may
-from micro_projects.web.acting import me, pressed
-from micro_projects.web.answering import Unsaid, handle_form
+from micro_projects.web.acting import me
+from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -36,16 +35,6 @@ def require_theirs(project: Project, name: str) -> None:
         parties.require_contractor(me(), project)
     elif act in _OF_ITS_SUPERVISORS:
         parties.require_supervisor(me(), project)
-
-
-def require_turn(condition: bool, refusal: Refusal, form: Form) -> None:
-    """`require` before a form is shown. Sent too late, its longer texts come back with the refusal."""
-    if not condition and request.method == "POST":
-        with pressed():  # sent before, it leads where it led then
-            if written := [one for one in form if isinstance(one, TextAreaField) and one.data]:
-                g.unsaid = Unsaid([], [*written])
-            raise Refused(refusal)
-    require(condition, refusal)
 
 
 def answer(
@@ -67,8 +56,8 @@ def answer(
     """
     code = project.code
     require_theirs(project, name)
-    require_turn(not step or MACHINE.can(project.state, step), WRONG_STATE, form)
-    require_turn(not states or project.state in states, WRONG_STATE, form)
+    require(not step or MACHINE.can(project.state, step), WRONG_STATE)
+    require(not states or project.state in states, WRONG_STATE)
 
     def page(refused: Refused | None) -> str:
         return render_template(

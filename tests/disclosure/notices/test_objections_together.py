@@ -98,6 +98,8 @@ def test_only_its_handler_sees_them_together(d1, client):
         assert client.get(f"/objections/{made.code}/together").status_code == 403
         answer = client.post(f"/objections/{made.code}/together", data={"chosen": made.code, **ANSWER})
         assert answer.status_code == 403
+        if login in others:  # as when it was handed to a colleague while they wrote
+            assert f"readonly>{ANSWER['answer']}</textarea>" in answer.text
     sign_in(client, handler(d1, made))
     answer = client.post(f"/objections/{made.code}/together", data=ANSWER)
     assert answer.status_code == 422

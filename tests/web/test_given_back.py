@@ -1,0 +1,59 @@
+"""Whichever page refuses a form, the longer texts that came with it are shown back; nothing secret is."""
+
+from __future__ import annotations
+
+import pytest
+from flask import Flask, Response, g
+
+from makers.projects import Works
+from makers.visits import Visits
+from micro_projects.community.people.forms import SignIn
+from micro_projects.founding.forms import Holidays
+from micro_projects.voting.keepers.forms import ReturnForm
+from micro_projects.web.acting import ACTED
+from micro_projects.web.forms import Form, pasted_rows
+
+WRITTEN = "地下发现<燃气>管线\n要等燃气公司迁改"
+SHOWN = "readonly>地下发现&lt;燃气&gt;管线\n要等燃气公司迁改</textarea>"
+
+
+class Roll(Form):
+    pasted = pasted_rows()
+
+
+def given_back(app: Flask, form: type[Form], page: str = "", acted: bool = False, **typed: str) -> str:
+    with app.test_request_context(method="POST", data=typed, environ_base={ACTED: True} if acted else {}):
+        g.csrf_valid = True
+        form()
+        return app.process_response(Response(f"<!--unsaid-->{page}", 409)).get_data(as_text=True)
+
+
+def test_only_what_the_page_does_not_show_and_was_not_saved(app: Flask) -> None:
+    assert SHOWN in given_back(app, Holidays, text=WRITTEN)
+    assert "没有保存" not in given_back(app, Holidays, "<textarea>放假</textarea>", text="放假")
+    assert "没有保存" not in given_back(app, Holidays, acted=True, text=WRITTEN)
+
+
+def test_nothing_secret(app: Flask) -> None:
+    assert given_back(app, ReturnForm, words="academic acid acne") == ""
+    assert given_back(app, Roll, pasted="张三\t11010519491231002X") == ""
+    assert (
+        given_back(app, SignIn, login="张三", password="一句很长很好记的话", code="12 34", why="moved") == ""
+    )
+    assert "readonly>证件……丢了<" in given_back(app, Holidays, text="证件11010519491231002X丢了")
+
+
+@pytest.mark.founded
+def test_a_quotation_while_none_is_taken(inside, clock, founded) -> None:
+    works, visits = Works(inside, clock, founded), Visits(inside, clock)
+    works.begin()
+    at = f"/projects/{works.born().code}/quote"
+    assert SHOWN in visits.sends("contractor1", at, 409, amount="100", days="3", text=WRITTEN)
+    assert "没有保存" not in visits.sees("contractor1", at, 409)
+
+
+@pytest.mark.founded
+def test_who_is_refused_before_any_form_is_read(inside, clock, founded) -> None:
+    visits, at = Visits(inside, clock), "/projects/FT-LH-2026-001/replace"
+    assert SHOWN in visits.sends("resident01", at, 403, reason=WRITTEN)
+    assert "没有保存" not in visits.sends("resident01", at, 400, reason=WRITTEN, csrf_token="of another site")
