@@ -35,7 +35,7 @@ PHASES = {
 }
 
 NO_CYCLE = Refusal("no_cycle", N_("没有这个周期。"), N_("请从社区主页选择年份。"), 404)
-CYCLE_EXISTS = Refusal("cycle_exists", N_("这个社区今年的周期已经建好。"), N_("请打开已有的周期。"))
+CYCLE_EXISTS = Refusal("cycle_exists", N_("这个社区这一年的周期已经建好。"), N_("请打开已有的周期。"))
 WRONG_PHASES = Refusal(
     "wrong_phases",
     N_("阶段的日期先后不对。"),

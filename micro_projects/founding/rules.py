@@ -46,7 +46,10 @@ UNKNOWN_CODE = Refusal(
     422,
 )
 WAIT = Refusal(
-    "founding_wait", N_("输错的次数太多了。"), N_("请 %(minutes)d 分钟后再试，或者重新启动程序。"), 429
+    "founding_wait",
+    N_("输错的次数太多了。"),
+    N_("请 %(minutes)d 分钟后再试；启动窗口里最后显示的那个码随时可以输入。"),
+    429,
 )
 NOT_OPEN = Refusal(
     "founding_not_open", N_("要先输入开启码。"), N_("请打开首页，输入启动窗口里显示的码。"), 403

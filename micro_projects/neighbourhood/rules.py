@@ -149,7 +149,7 @@ NO_TOPIC = Refusal("matter_no_topic", N_("还没有选是哪一类事。"), N_("
 HAS_CONTACT = Refusal(
     "matter_has_contact",
     N_("这段话会公开，里面有电话号码、证件号码或邮箱。"),
-    N_("请把它去掉再发；联系方式只写在下面不公开的那一栏。"),
+    N_("请把它去掉再发；页面上有不公开的联系方式一栏的，只写在那里。"),
     422,
 )
 TOO_MANY = Refusal(
@@ -180,7 +180,7 @@ OWN_ANSWER = Refusal(
 )
 RETURNED = Refusal(
     "matter_returned",
-    N_("这件事已经退回过一次，不能再退。"),
+    N_("这件事已经退回过一次，或者已经在区里，不能再退。"),
     N_("请办理并答复；办不了的，在答复里写明原因。"),
 )
 NO_FIRM = Refusal(

@@ -190,7 +190,7 @@ def reset_password(place: str) -> Any:
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
     with act() as at:
-        account = found(queries.account(form.login.data), rules.NO_ACCOUNT)
+        account = found(queries.account(form.login.data), rules.NO_SUCH_LOGIN)
         actions.reset_password(me(), found_place, account, new_hash, at)
     return _back(found_place)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from unicodedata import normalize
 
@@ -39,6 +39,7 @@ WAIT = Refusal(
     N_("请 %(minutes)d 分钟后再试；您的账号没有被锁定。"),
     429,
 )
+PHONE_WAIT = replace(WAIT, why=N_("改手机号试的次数太多，为保护您的账号需要稍等。"))
 WEAK_PASSWORD = Refusal(
     "weak_password", N_("密码太短。"), N_("请设至少 12 个字的密码，可以是一句好记的话。"), 422
 )
@@ -53,6 +54,7 @@ THROUGH_SEATS = Refusal(
     N_("请到本社区的“议事会成员”页面登记当选或离任；任期中间空出的席位，由补选产生。"),
 )
 WRONG_TERM = Refusal("wrong_term", N_("任期的结束日期早于开始日期。"), N_("请核对任期。"), 422)
+TERM_OF_NO_DAY = replace(WRONG_TERM, why=N_("任期的结束日期要晚于开始日期。"))
 FORM_INCOMPLETE = Refusal("form_incomplete", N_("有几项没有填好。"), N_("请照提示改好，再提交一次。"), 422)
 HOLDS_ALREADY = Refusal(
     "holds_already", N_("此人在这里已经任这个职务。"), N_("请先结束原来的任期，或核对账号。")
@@ -69,6 +71,7 @@ LAST_ADMINISTRATOR = Refusal(
     N_("请先在这一页把“管理员”授予接任的人，任期从那一天或更早开始，再来结束。"),
 )
 NO_ACCOUNT = Refusal("no_account", N_("没有这个账号。"), N_("请核对账号；没有账号的，填证件号码。"), 422)
+NO_SUCH_LOGIN = replace(NO_ACCOUNT, next=N_("请核对账号；还没有账号的，请先开通。"))
 WHO_IS_IT = Refusal(
     "who_is_it",
     N_("没有这个账号，也还没有登记过这个证件号码。"),

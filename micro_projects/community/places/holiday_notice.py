@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from datetime import date, timedelta
 
 from micro_projects.community.places.calendar_file import Day
@@ -17,6 +18,7 @@ NO_HOLIDAYS = Refusal(
     N_("请把通知里“一、元旦”到“国庆节”各条全部复制过来。"),
     422,
 )
+NO_SUCH_DAY = replace(NO_HOLIDAYS, why=N_("通知里有一个日期不存在。"))
 OTHER_YEAR = Refusal(
     "other_year",
     N_("通知里%(day)s是%(said)s，而%(year)s年的这一天不是。"),
@@ -87,7 +89,7 @@ def _day(said: tuple[str | None, ...], year: int, month: int) -> date:
     try:
         made = date(int(own_year or year), int(own_month or month), int(day or 0))
     except ValueError as wrong:
-        raise Refused(NO_HOLIDAYS, found=0, wanted=FEWEST) from wrong
+        raise Refused(NO_SUCH_DAY) from wrong
     weekday = re.search(rf"(?:周|星期)([{_WEEK}])", aside or "")  # zh only
     if weekday and _WEEK.index(weekday[1]) != made.weekday():
         raise Refused(OTHER_YEAR, day=made.isoformat(), said=weekday[0], year=str(year))

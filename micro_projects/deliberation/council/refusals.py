@@ -1,5 +1,7 @@
 """What the council refuses, in words."""
 
+from dataclasses import replace
+
 from micro_projects.kernel.refusal import N_, Refusal
 
 NO_SESSION = Refusal("no_session", N_("没有这次会议。"), N_("请从社区的会议列表查找。"), 404)
@@ -48,6 +50,7 @@ ORDINARY_IS_MODERATORS = Refusal(
     N_("请联系本社区议事会召集人。"),
     403,
 )
+FOR_ANOTHER = replace(ORDINARY_IS_MODERATORS, why=N_("只有本人或召集人能办这一步。"))
 ALREADY_STARTED = Refusal(
     "already_started", N_("已经到了开会时间，不能再取消。"), N_("人数不足时请宣布休会；到会够数就请开会。")
 )
@@ -57,13 +60,17 @@ NOT_MOVED_ANY_MORE = Refusal(
     N_("没有议完的，请把议题留待下次会议。"),
 )
 APOLOGY_LATE = Refusal(
-    "apology_late", N_("会议已经开了，不用再请假。"), N_("中途要走的，请登记退席；到了的，请签到。")
+    "apology_late",
+    N_("会议已经开了，或者不再举行，不用再请假。"),
+    N_("会议还在开的，中途要走请登记退席，到了请签到。"),
 )
 TOO_EARLY = Refusal(
     "too_early", N_("还没有到可以签到的时间。"), N_("开会前2小时起可以签到，会议时间是%(starts)s。")
 )
 NOT_YET_DUE = Refusal(
-    "not_yet_due", N_("还没有到会议时间，不能宣布休会。"), N_("会议时间是%(starts)s，请到时再看到会人数。")
+    "not_yet_due",
+    N_("还没有到会议时间，不能宣布开会或休会。"),
+    N_("会议时间是%(starts)s，请到时再看到会人数。"),
 )
 NO_QUORUM = Refusal(
     "no_quorum",
@@ -115,12 +122,13 @@ HAS_MAIN = Refusal("has_main", N_("这个议题已经有一个动议。"), N_("�
 NO_MAIN = Refusal("no_main", N_("这个议题还没有可以修改的动议。"), N_("请先提出动议并有人附议。"))
 EMPTY_TEXT = Refusal("empty_text", N_("动议没有文字。"), N_("请写清楚要会议决定什么。"), 422)
 SAME_PERSON = Refusal("same_person", N_("附议人不能是动议人自己。"), N_("请另一位成员附议。"), 422)
-NOT_MOVER = Refusal("not_mover", N_("只有动议人可以撤回动议。"), N_("不同意可以投反对票。"), 403)
+NOT_MOVER = Refusal("not_mover", N_("只有动议人可以改写、拆开或撤回动议。"), N_("不同意可以投反对票。"), 403)
 VOTE_RUNNING = Refusal("vote_running", N_("还有一项表决没有宣布结果。"), N_("请先宣布那一项的结果。"))
 FIRST_OTHERS = Refusal(
     "first_others", N_("还有修正案或程序动议没有处理，要先表决它们。"), N_("请先表决，或由动议人撤回。")
 )
 NOT_VOTING = Refusal("not_voting", N_("这一项现在不在表决。"), N_("请刷新页面；结果宣布后不能再改。"))
+TOO_LATE_FOR_SECRET = replace(NOT_VOTING, why=N_("这一项已经付表决或者已经结束，不能再要求无记名。"))
 OWN_VOTE = Refusal("own_vote", N_("这位成员已经自己表决了。"), N_("要改，请由本人在自己的手机上改。"))
 VOTES_ONLINE = Refusal(
     "votes_online", N_("线上参会的成员要自己表决。"), N_("请成员在自己的手机上按赞成、反对或弃权。")
@@ -132,19 +140,24 @@ OFFICE_INTERESTED = Refusal(
     "office_interested", N_("您与这件事有利害关系，不能由您决定。"), N_("请由另一位专员，或由区里决定。"), 403
 )
 EMPTY_REASON = Refusal("empty_reason", N_("没有写理由。"), N_("理由会公开，请写清楚。"), 422)
-LOT_NAMED = Refusal("lot_named", N_("签署人的抽签已经约定。"), N_("请按约定录入号码。"))
+LOT_NAMED = Refusal(
+    "lot_named",
+    N_("签署人的抽签已经约定，或者不需要抽签。"),
+    N_("请看纪要页面；约定了还没有抽的，按约定录入号码。"),
+)
 NO_LOT = Refusal("no_lot", N_("还没有约定签署人的抽签。"), N_("请召集人先约定号码的来源和时间。"))
 NUMBER_PAST = Refusal("number_past", N_("约定的号码必须在以后产生。"), N_("请填写一个将来的时间。"), 422)
 NOT_ATTENDEE = Refusal(
     "not_attendee", N_("只有议事会成员和召集人可以对纪要提更正。"), N_("可以向召集人反映。"), 403
 )
 NO_PARAGRAPH = Refusal("no_paragraph", N_("纪要里没有这一段。"), N_("请按段落编号填写。"), 422)
-ALREADY_DECIDED = Refusal("already_decided", N_("这条更正已经处理。"), N_("请看处理结果。"))
+ALREADY_DECIDED = Refusal("already_decided", N_("这条更正已经处理，或者纪要已经生效。"), N_("请看处理结果。"))
 OPEN_SUGGESTIONS = Refusal(
     "open_suggestions", N_("还有%(open)d条更正没有处理，暂不能签署。"), N_("请召集人先逐条处理。")
 )
 NOT_SIGNER = Refusal("not_signer", N_("纪要由召集人和抽签产生的两位成员签署。"), N_("不需要您办理。"), 403)
 ALREADY_SIGNED = Refusal("already_signed", N_("您已经签署了。"), N_("不需要再办。"))
+MINUTES_STAND = replace(ALREADY_SIGNED, why=N_("纪要已经生效，或者还没有起草，现在不用签署。"))
 NO_REQUIREMENT = Refusal(
     "no_requirement", N_("没有这份开会要求，或者它已经办结。"), N_("请从会议列表查看。"), 404
 )
@@ -192,7 +205,9 @@ NOTHING_TO_ADD = Refusal(
     "nothing_to_add", N_("没有选要补充的事项，也没有写其他议题。"), N_("请至少选一项或写一项。"), 422
 )
 OBSERVERS_CLOSED = Refusal(
-    "observers_closed", N_("这次会议已经不能再报名旁听。"), N_("可以到会场看看是否还有空位。")
+    "observers_closed",
+    N_("这次会议的旁听报名已经结束，不能再报名或取消。"),
+    N_("可以到会场看看是否还有空位。"),
 )
 NO_OBSERVER_SEATS = Refusal(
     "no_observer_seats", N_("这次会议不预留旁听席，不用报名。"), N_("可以到会场看看是否还有空位。")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
@@ -54,6 +54,7 @@ MERGE_NEEDS_OTHERS = Refusal(
 )
 NO_MERGE = Refusal("no_merge", N_("没有这个合并建议。"), N_("请从提案页查找。"), 404)
 MERGE_CLOSED = Refusal("merge_closed", N_("这个合并建议已经结束。"), N_("请查看提案页上的最新情况。"))
+MERGE_ANSWERED = replace(MERGE_CLOSED, why=N_("这件提案已经答复过这个合并建议，或者与它无关。"))
 MERGE_OPEN = Refusal(
     "merge_open", N_("其中一件提案还有没结束的合并建议。"), N_("请等那个建议有了结果，再提新的。")
 )

@@ -17,13 +17,15 @@ NO_SUBJECT = Refusal(
     422,
 )
 NO_MODERATOR = Refusal(
-    "forum_no_moderator", N_("没有写谁主持。"), N_("请至少写一名主持人和一名记录人。"), 422
+    "forum_no_moderator", N_("没有写谁主持，或者没有写谁记录。"), N_("请至少写一名主持人和一名记录人。"), 422
 )
 NOBODY_INVITED = Refusal(
     "forum_nobody_invited", N_("没有写邀请谁。"), N_("请一行写一位，并写明为什么邀请。"), 422
 )
 NO_PLACES = Refusal("forum_no_places", N_("名额要在1和200之间。"), N_("请改名额。"), 422)
-CLOSED = Refusal("forum_closed", N_("现在不能再报名。"), N_("可以在公开的反馈里看结果。"))
+CLOSED = Refusal(
+    "forum_closed", N_("报名已经结束，参加人不能再变动。"), N_("举行过的协商会，反馈会公开在它的页面上。")
+)
 NOT_BY_SIGN_UP = Refusal(
     "forum_not_by_sign_up", N_("这场协商会不是报名参加的。"), N_("怎样产生参加人，见协商会页面。")
 )
@@ -38,7 +40,7 @@ NOT_LOT = Refusal("forum_not_lot", N_("这场协商会不抽签。"), N_("怎样
 TOO_FEW = Refusal(
     "forum_too_few",
     N_("名册上只有%(people)d人，抽不出%(places)d人。"),
-    N_("请减少名额，或改为公开报名。"),
+    N_("请取消这场协商会，减少名额或改为公开报名后重新通知。"),
     422,
 )
 NUMBER_PAST = Refusal(

@@ -7,7 +7,7 @@ from datetime import date, datetime, time
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.rules import NO_ACCOUNT
+from micro_projects.community.people.rules import NO_SUCH_LOGIN
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
@@ -42,7 +42,7 @@ def draft(
     today = now.astimezone(ZONE).date()
     fits = today < until_on and from_on < until_on and until_on - from_on <= rules.LONGEST_TERM
     require(fits, rules.WRONG_TERM)
-    account = found(people.account(login), NO_ACCOUNT)
+    account = found(people.account(login), NO_SUCH_LOGIN)
     contacts.require_none(name, terms)
     subject = journal.new_subject("partner", queries.next_code("partner", place, "P"), place.id, place.path)
     partner = Partner(
@@ -73,7 +73,7 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
     """The partner agrees: disclosed, and in force until its last day."""
     permit(by, "partner.sign", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
-    require(partner.until_on > now.astimezone(ZONE).date(), rules.WRONG_TERM)
+    require(partner.until_on > now.astimezone(ZONE).date(), rules.TERM_OVER)
     move(partner, PARTNER, "sign", by=by, at=now)
     partner.signed_at = now
     partner.due_at = datetime.combine(partner.until_on, time(), ZONE)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date, timedelta
 from typing import NamedTuple
 
@@ -126,6 +127,7 @@ WRONG_TERM = Refusal(
     N_("请核对开始和结束的日期。"),
     422,
 )
+TERM_OVER = replace(WRONG_TERM, why=N_("这份协议的期限已经到了，不能再签。"), next=N_("请社区重新起草一份。"))
 NOT_THE_PARTNER = Refusal(
     "not_the_partner",
     N_("这一步由签约单位的代表办理。"),
@@ -134,7 +136,7 @@ NOT_THE_PARTNER = Refusal(
 )
 NOT_IN_FORCE = Refusal(
     "partner_not_in_force",
-    N_("只有协议有效的单位可以认领。"),
+    N_("只有协议有效的单位可以提供资源或认领。"),
     N_("想参加的单位，请联系社区签约；协议到期的，可以续签；还没有开始的，请等到开始那天。"),
     403,
 )

@@ -15,7 +15,7 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import NewHousehold, NewName, NewPhone, PhoneCode
-from micro_projects.community.people.rules import NO_ENTRY, WAIT, WINDOW, wait
+from micro_projects.community.people.rules import NO_ENTRY, PHONE_WAIT, WINDOW, wait
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require
@@ -68,7 +68,7 @@ def _count(what: str) -> None:
     key = queries.vault().index("attempt", f"{what}|{me().id}")
     with act() as at:
         minutes = wait(queries.attempts([key], at - WINDOW), at, rules.PER_NUMBER)
-        require(minutes == 0, WAIT, minutes=minutes)
+        require(minutes == 0, PHONE_WAIT, minutes=minutes)
         actions.note_tries([key], at)
 
 

@@ -50,7 +50,7 @@ def come_after_all(by: Actor, session: CouncilSession, people: Sequence[int], no
 
 def _require_may(by: Actor, session: CouncilSession, people: Sequence[int]) -> None:
     require(session.state in BEFORE, refusals.APOLOGY_LATE)
-    require(chairs(by, session) or set(people) == {by.id}, refusals.ORDINARY_IS_MODERATORS)
+    require(chairs(by, session) or set(people) == {by.id}, refusals.FOR_ANOTHER)
 
 
 def drop(session: CouncilSession) -> None:

@@ -235,7 +235,7 @@ def hash_of(text: str) -> bytes:
 def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
     """A signer signs the minutes as corrected; True when with it they stand."""
     permit(by, "minutes.sign", session.place_id, session.path)
-    require(session.state == "minutes_drafted", refusals.ALREADY_SIGNED)
+    require(session.state == "minutes_drafted", refusals.MINUTES_STAND)
     minutes = minutes_of(session)
     corrections = queries.suggestions(session.id)
     waiting = sum(c.row.state == "open" for c in corrections)

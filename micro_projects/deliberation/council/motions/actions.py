@@ -309,7 +309,7 @@ def ask_secret(by: Actor, session: CouncilSession, motion: Motion, now: datetime
     permit(by, "motion.ask_secret", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
     _speaking(by, session, item, None)
-    require(motion.state in ("moved", "seconded"), refusals.NOT_VOTING)
+    require(motion.state in ("moved", "seconded"), refusals.TOO_LATE_FOR_SECRET)
     require(vote_rules.may_be_secret(motion.kind, item.purpose), vote_refusals.NOT_SECRET)
     motion.secret_asked_by = motion.secret_asked_by or by.id
     journal.write(by, "motion.ask_secret", session.ref, now, motion=motion.number)

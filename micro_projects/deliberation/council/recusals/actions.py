@@ -51,7 +51,7 @@ def recuse(
     require(item.purpose not in rules.NO_RECUSAL, refusals.NOBODY_RECUSED)
     require(
         queries.chairs(by, session) or by.id == person_id,
-        refusals.ORDINARY_IS_MODERATORS,
+        refusals.FOR_ANOTHER,
     )
     hall = halls.hall(session)
     require(person_id in hall.names, refusals.NO_SUCH_MEMBER)

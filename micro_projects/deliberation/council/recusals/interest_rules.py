@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -46,6 +47,7 @@ NO_MAP = Refusal(
     N_("申报仍然有效；涉及您住处附近的议题，请自己登记回避。"),
     404,
 )
+OFF_THE_MAP = replace(NO_MAP, why=N_("这个位置不在本社区的地图范围里，没有标上。"))
 
 
 def is_credit_code(code: str) -> bool:

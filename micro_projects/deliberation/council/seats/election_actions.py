@@ -11,7 +11,7 @@ from datetime import date, datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.rules import WRONG_TERM
+from micro_projects.community.people.rules import TERM_OF_NO_DAY
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.seats import member_actions
@@ -62,7 +62,7 @@ def announce(
     require(seat_queries.running(vacancy.id) is None, seat_rules.BY_ELECTION_RUNS)
     require(how in rules.CHOSEN, refusals.WRONG_CHOICE)
     require(held_on > today, seat_rules.HELD_IN_PAST)
-    require(until_on > held_on, WRONG_TERM)
+    require(until_on > held_on, TERM_OF_NO_DAY)
     candidates = _eligible(place, seat, logins, today)
     row = ByElection(
         place_id=place.id,
@@ -139,7 +139,7 @@ def count(
     """The counts, by candidate's number (or the public number of a lot) are entered; False: void, nobody won."""
     permit(by, "seat.count", place.id, place.path)
     require(now.astimezone(ZONE).date() >= row.held_on, seat_rules.NOT_HELD_YET)
-    require(row.state == "announced", seat_rules.NO_BY_ELECTION)
+    require(row.state == "announced", seat_rules.NOT_ITS_TURN)
     standing = seat_queries.candidates(row.id)
     if row.how == "lot":
         require(seat_rules.is_six_dice(number), seat_rules.NOT_SIX_DICE)
@@ -167,7 +167,7 @@ def count(
 def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
     """The supervisors say that it was held as announced: disclosed with the counts, and the seat is filled."""
     permit(by, "seat.certify", place.id, place.path)
-    require(row.state == "counted", seat_rules.NO_BY_ELECTION)
+    require(row.state == "counted", seat_rules.NOT_ITS_TURN)
     require(by.id != row.counted_by, seat_rules.SAME_CERTIFIER)
     require(by.id != row.winner_id, seat_rules.OWN_ELECTION)
     assert row.winner_id is not None

@@ -11,7 +11,7 @@ from datetime import date, datetime, timedelta
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.rules import WRONG_TERM
+from micro_projects.community.people.rules import TERM_OF_NO_DAY
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.seats import member_queries
@@ -67,7 +67,7 @@ def seat_member(
     now: datetime,
 ) -> CouncilMember:
     """A member takes a seat for a term: the role, the public row, the disclosure. Called by acts that permit."""
-    require(until_on is None or until_on > from_on, WRONG_TERM)
+    require(until_on is None or until_on > from_on, TERM_OF_NO_DAY)
     require(person_id not in seat_queries.in_office(place.id, from_on, until_on), refusals.ALREADY_MEMBER)
     require(not seat_queries.sits(seat.id, from_on, until_on), seat_rules.SEAT_TAKEN)
     holding = people_actions.hold(by, place.id, person_id, "council_member", from_on, until_on, now)
@@ -115,7 +115,7 @@ def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
 
 def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: datetime) -> None:
     holding = found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
-    require(on > holding.from_on, WRONG_TERM)
+    require(on > holding.from_on, TERM_OF_NO_DAY)
     if last := member_queries.last_attended(place.id, person_id):  # its base is the members of its day
         first = queries.day_of(last) + timedelta(days=last.ended_at is not None)
         require(on >= first, seat_rules.LEFT_BEFORE_SESSION, session=last.code)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from datetime import date, timedelta
 
 from micro_projects.kernel import lot
@@ -62,6 +63,9 @@ BY_ELECTION_RUNS = Refusal(
     "by_election_runs", N_("这个席位的补选已经公告。"), N_("请先办完已经公告的这一次。")
 )
 NO_BY_ELECTION = Refusal("no_by_election", N_("没有这次补选。"), N_("请从成员页面的席位表里查找。"), 404)
+NOT_ITS_TURN = replace(
+    NO_BY_ELECTION, why=N_("这次补选现在不能办这一步，可能别人刚刚办过。"), next=N_("请刷新页面。")
+)
 NO_CANDIDATES = Refusal(
     "no_candidates", N_("还没有候选人。"), N_("请至少写一位候选人的账号，一行一个。"), 422
 )

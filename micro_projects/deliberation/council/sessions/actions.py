@@ -148,7 +148,7 @@ def leave(by: Actor, session: CouncilSession, person_id: int, now: datetime) -> 
     """A member leaves: a vote not yet declared goes with them, so the chair notes it only of who has not voted yet."""
     permit(by, "session.leave", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
-    require(queries.chairs(by, session) or by.id == person_id, refusals.ORDINARY_IS_MODERATORS)
+    require(queries.chairs(by, session) or by.id == person_id, refusals.FOR_ANOTHER)
     hall = halls.hall(session)
     require(person_id in hall.here, refusals.NOT_HERE)
     require(by.id == person_id or not has_voted_now(hall, person_id), vote_refusals.VOTED_NOW)

@@ -101,7 +101,7 @@ def answer_merge(
     require(agreed or reason, rules.REASON_NEEDED)
     parts = queries.merge_parts(offer.id)
     part = next((m for m, p, _ in parts if p.id == proposal.id), None)
-    require(part is not None and part.agreed is None, rules.MERGE_CLOSED)
+    require(part is not None and part.agreed is None, rules.MERGE_ANSWERED)
     assert part is not None
     part.agreed, part.answered_at, part.reason = agreed, now, "" if agreed else reason
     db.session.flush()
