@@ -246,6 +246,7 @@ def d3_let_go() -> ScalarSelect[datetime | None]:
         select(NoticeSubject.released_at)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D3")
+        .where(Notice.posted_at >= Proposal.state_since)  # not that of a void round
         .order_by(Notice.id.desc())
         .limit(1)
         .correlate(Proposal)
@@ -253,17 +254,29 @@ def d3_let_go() -> ScalarSelect[datetime | None]:
     )
 
 
+def approval_key() -> ColumnElement[str]:
+    """Under which key the clock notes that a `Proposal`'s approval is overdue: another after each void."""
+    void = select(func.max(JournalEntry.id)).correlate(Proposal)
+    void = void.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.void")
+    return cast(Proposal.id, Text) + func.coalesce(":" + cast(void.scalar_subquery(), Text), "")
+
+
 def d3_released() -> list[Waiting]:
     """Selected proposals whose D3 let them go, and when."""
+    return list(approvals().values())
+
+
+def approvals() -> dict[str, Waiting]:
+    """The same, by `approval_key`."""
     released = d3_let_go()
     query = (
-        select(Proposal.id, released, Cycle)
+        select(Proposal.id, released, Cycle, approval_key())
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(Proposal.state == "selected", released.is_not(None))
         .order_by(Proposal.id)
     )
-    return [Waiting(row[0], _later(row[1]), row[2]) for row in db.session.execute(query)]
+    return {row[3]: Waiting(row[0], _later(row[1]), row[2]) for row in db.session.execute(query)}
 
 
 def _later(*instants: datetime | None) -> datetime:

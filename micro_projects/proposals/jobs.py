@@ -128,15 +128,16 @@ def expire(due: Due, now: datetime) -> None:
 def approval_late(now: datetime) -> Iterator[Due]:
     """Approvals the officer did not decide in time (P14)."""
     working_days, done = calendar(), queries.done_keys("proposal.approval_overdue")
-    for waiting in due_queries.d3_released():
+    for key, waiting in due_queries.approvals().items():
         until = add_working_days(waiting.since, waiting.cycle.pack.approval_days, working_days)
-        if until <= now and str(waiting.id) not in done:
-            yield Due(str(waiting.id), until)
+        if until <= now and key not in done:
+            yield Due(key, until)
 
 
 def note_approval(due: Due, now: datetime) -> None:
     """Disclose one."""
-    overdue_actions.note_overdue(CLOCK_ACTOR, queries.by_id(int(due.key)), "approval", due.due_at, now)
+    proposal = queries.by_id(int(due.key.partition(":")[0]))
+    overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "approval", due.due_at, now)
 
 
 def refusals_over(now: datetime) -> Iterator[Due]:

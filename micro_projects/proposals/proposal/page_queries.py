@@ -21,7 +21,6 @@ from sqlalchemy import (
     select,
     union_all,
 )
-from sqlalchemy import cast as sql_cast
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
@@ -32,7 +31,7 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.proposals.due_queries import d3_let_go
+from micro_projects.proposals.due_queries import approval_key, d3_let_go
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.proposals.photos import queries as photos
@@ -374,7 +373,7 @@ def owed(path: str, now: datetime) -> Owed:
 
 @built_once
 def _owed(path: str, now: datetime) -> Select[Proposal, datetime]:
-    due = (DueWork.job == "proposal.approval_overdue") & (DueWork.key == sql_cast(Proposal.id, Text()))
+    due = (DueWork.job == "proposal.approval_overdue") & (DueWork.key == approval_key())
     late = (Proposal.state == "selected") & (DueWork.due_at <= now)
     return (
         select(Proposal, DueWork.due_at)

@@ -8,7 +8,9 @@ from datetime import date, datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.log.rules import NO_NOTICE
 from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -50,6 +52,8 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     """P14: approve, or refuse on a named legal ground; the district only once that is overdue."""
     permit(by, "proposal.decide", proposal.place_id, proposal.path)
     require(proposal.state == "selected", WRONG_STATE)
+    newest = notices.newest(proposal.id, "D3")
+    require(newest and newest[0].posted_at >= proposal.state_since, NO_NOTICE)  # not that of a void round
     notice = require_gate(proposal.ref, "D3", now)
     cycle = queries.cycle_of(proposal)
     released = page_queries.released_at(proposal.id, notice.id)

@@ -1,0 +1,68 @@
+"""What a second round selects waits for that round's notice, and has its own time to be approved."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.objecting import Objecting
+from micro_projects.disclosure.log.queries import entries_of
+from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal import page_queries
+from micro_projects.proposals.proposal import queries as proposals
+from support import voids
+from support.voting import Story
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def year(inside, clock, founded) -> Story:
+    story = Story(inside, clock, founded)
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+    story.freeze()
+    return story
+
+
+def selected_anew(story: Story, late: bool = False) -> str:
+    """The winner was let go, an objection to another voided the round, and the next is counted."""
+    a, _b, c = story.codes
+    notice = voids.adopted(story, [[a]] * 20)
+    story.to(notice.gate_unconfirmed_at)
+    story.pass_days(25 if late else 1)
+    visits = Objecting(story)
+    visits.decides(visits.takes_up(visits.letter(notice, c)), "procedure")
+    story.pass_days(1)
+    story.to(story.round.opens_at)
+    story.cast_many([[a]] * 20)
+    story.close()
+    assert (story.round.number, proposals.by_code(a).state) == (2, "selected")
+    return a
+
+
+def overdue(story: Story, code: str) -> tuple[int, int]:
+    """How often that was disclosed, and whether the home page says it."""
+    proposal = proposals.by_code(code)
+    said = sum(entry.kind == "proposal.overdue" for entry in entries_of(proposal.ref))
+    return said, len(page_queries.overdue_approvals(proposal.path, story.clock.now()))
+
+
+def test_the_void_rounds_notice_lets_nothing_be_approved_or_overdue(year: Story) -> None:
+    code = selected_anew(year)
+    with pytest.raises(Refused) as caught:
+        voids.approve(year, code)
+    assert caught.value.refusal.code == "no_notice"
+    year.pass_days(15)
+    assert overdue(year, code) == (0, 0)
+    year.adopt()
+    year.pass_days(21)
+    voids.approve(year, code)
+
+
+@pytest.mark.each_database
+def test_an_approval_that_is_late_a_second_time_is_disclosed_again(year: Story) -> None:
+    code = selected_anew(year, late=True)
+    assert overdue(year, code) == (1, 0)
+    year.adopt()
+    year.pass_days(45)
+    assert overdue(year, code) == (2, 1)
