@@ -8,8 +8,11 @@ from makers import conditions
 from makers.objecting import Objecting, newest
 from makers.proposals import Story
 from micro_projects.deliberation.discussion.council_actions import post_d2
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.moving import take
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -50,3 +53,36 @@ def test_a_vote_taken_anew_waits_for_its_own_notice(inside, clock, founded, how)
         )
         post_d2(SimpleNamespace(code="FT-LH-2026-S02"), [motion], story.as_("moderator"), now)
     story.pass_until(proposal, "on_ballot")
+
+
+def advanced_anew(story: Story, visits: Objecting, proposal) -> str:
+    """The first vote is void and a second is taken, of which no minutes stand; an objection that is still open."""
+    d2 = newest(proposal, "D2")
+    story.pass_days(20)
+    first, second = (visits.takes_up(visits.letter(d2, proposal.code)) for _ in range(2))
+    visits.decides(first, "procedure")
+    with act() as now:
+        conditions.meet(story.as_("officer"), queries.by_id(proposal.id), now)
+        calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
+    return second
+
+
+def test_a_correction_of_the_old_notice_is_no_notice_of_the_new_vote(inside, clock, founded):
+    story = Story(inside, clock, founded).begin()
+    visits, proposal = Objecting(story), story.advanced()
+    visits.decides(advanced_anew(story, visits, proposal), "fact")
+    for _ in range(6):
+        visits.days(10)
+    story.pass_days(1)
+    assert notices.newest(proposal.id, "D2")[1].released_at
+    assert queries.by_id(proposal.id).state == "advanced"
+
+
+def test_what_is_left_off_before_its_new_notice_is_not_said_to_lack_a_condition(inside, clock, founded):
+    story = Story(inside, clock, founded).begin()
+    visits, proposal = Objecting(story), story.advanced(days=20)
+    visits.decides(visits.takes_up(visits.letter(newest(proposal, "D2"), proposal.code)), "procedure")
+    with act() as now:
+        calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
+        take(queries.by_id(proposal.id), "defer", by=CLOCK_ACTOR, at=now)
+    assert "商议公开还没有期满" in visits.sees("", f"/proposals/{proposal.code}")

@@ -28,23 +28,25 @@ def why(proposal: Proposal) -> Sentence | None:
     """The reason of the newest deferral; None when it is not deferred."""
     if proposal.state != "deferred":
         return None
-    steps = [e for e in journal.history(proposal.ref) if e.act in ("proposal.defer", "proposal.defer_again")]
+    history = journal.history(proposal.ref)
+    steps = [e for e in history if e.act in ("proposal.defer", "proposal.defer_again")]
     facts: Any = canonical.load(steps[-1].facts.encode()) if steps else {}
     if facts.get("excluded"):
         return say(EXCLUDED)
     before = facts.get("from")
     if before == "selected":
         return say(RESULT_UPHELD)
-    return _left_off(proposal, steps[-1].at) if before == "advanced" else say(BY_COUNCIL)
+    voted = [e.at for e in history if e.act == "proposal.advance"]
+    return _left_off(proposal, voted, steps[-1].at) if before == "advanced" else say(BY_COUNCIL)
 
 
-def _left_off(proposal: Proposal, then: datetime) -> Sentence:
-    """What kept it off the list when that was fixed."""
+def _left_off(proposal: Proposal, voted: list[datetime], then: datetime) -> Sentence:
+    """What kept it off the list when that was fixed; a notice from before the last vote is none."""
     held = holds.at(proposal.id, "D2", then)
     if held:
         return say(OBJECTED, codes={"names": [one.code for one in held]})
     newest = notices.newest(proposal.id, "D2")
-    released = newest[1].released_at if newest else None
+    released = newest[1].released_at if newest and all(at <= newest[0].posted_at for at in voted) else None
     return say(INCOMPLETE if released and released <= then else ON_NOTICE)
 
 
