@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.clockwork import tick
 from micro_projects.deliberation.discussion import queries, rules
@@ -121,3 +122,18 @@ def test_an_amended_proposal_ends_the_offer(story: Story) -> None:
     db.session.rollback()
     db.session.expire_all()
     assert queries.merge_by_id(offer.id).outcome == "stale"
+
+
+def test_what_an_objection_holds_is_merged_away_only_once_that_is_over(story: Story) -> None:
+    _, second, offer = offered(story)
+    visits = Objecting(story)
+    at = visits.letter(newest(second, "D1"), second.code)
+    assert refusal(story, offer, second, True) == "held"
+    visits.decides(visits.takes_up(at), "fact")
+    assert refusal(story, offer, second, True) == "notice_running"
+    story.pass_days(21)
+    with act() as now:
+        first = proposals.by_id(offer.survivor_id)
+        offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
+        text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
+    assert second.state == "merged"

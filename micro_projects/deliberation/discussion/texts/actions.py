@@ -10,6 +10,10 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.discussion import letters, queries, rules
 from micro_projects.deliberation.discussion.models import Merge, MergePart
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.rules import HELD
+from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -121,6 +125,9 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
         _end(by, offer, "stale", now)
         return
     require_no_vote(*(p for _, p, _ in parts))
+    for _, p, _ in parts:
+        if p.id != offer.survivor_id:
+            _require_free(p, now)
     offer.outcome, offer.closed_at = "agreed", now
     survivor = proposals.by_id(offer.survivor_id)
     proposal_actions.add_version(survivor, words_of(offer), offer.offered_by, now)
@@ -131,6 +138,14 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
             p.merged_into_id = survivor.id
             take(p, "merge", by=by, at=now, into=survivor.code)
         letters.send([p.author_id], letters.MERGED, p, now)
+
+
+def _require_free(proposal: Proposal, now: datetime) -> None:
+    """What is merged away would be beyond an objection's reach: not while one is open, or can still be made."""
+    held = sum(notices.open_objections(proposal.id, kind) for kind in ("D1", "D2"))
+    require(not held, HELD, open=held)
+    if opinion_queries.held(proposal):
+        require_gate(proposal.ref, "D1", now)
 
 
 def _fresh(parts: Sequence[tuple[MergePart, Proposal, str]]) -> bool:
