@@ -136,12 +136,19 @@ def select_releasable(now: Moment) -> Select[int, int, datetime]:
 
 
 def _replaced() -> ColumnElement[bool]:
-    """Whether a later notice of the same kind speaks of the subject: the newest is the one in force."""
-    later, of = aliased(Notice), aliased(NoticeSubject)
+    """Whether a later notice of the same kind speaks of the subject: the newest is the one in force.
+
+    A project's suspensions (E7) stand side by side: only its own correction replaces one.
+    """
+    later, of, entry = aliased(Notice), aliased(NoticeSubject), aliased(LogEntry)
+    corrects = exists().where(
+        entry.log_id == later.log_id, entry.index == later.log_index, entry.supersedes == Notice.log_index
+    )
     return (
         select(later.id)
         .join(of, of.notice_id == later.id)
         .where(later.kind == Notice.kind, later.id > Notice.id, of.subject_id == NoticeSubject.subject_id)
+        .where(or_(Notice.kind != "E7", corrects.correlate_except(entry)))
         .correlate(Notice, NoticeSubject)
         .exists()
     )

@@ -17,6 +17,7 @@ from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import records as firm_records
 from micro_projects.execution.firms import rules as firm_rules
+from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
@@ -127,6 +128,16 @@ def test_evidence_that_is_not_true_puts_the_firm_on_notice_once(works: Works) ->
     (suspension, _, notice) = firm_queries.suspensions(firm.id)[0]
     assert (suspension.ground, notice.kind) == ("false_evidence", "E7")
     assert len(firm_queries.suspensions(firm.id)) == 1
+
+
+def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Works) -> None:
+    works.to_execution()
+    for ground in ("false_evidence", "replaced"):
+        with act() as now:
+            suspend(works.as_("officer"), works.project, ground, "经查属实。", now)
+    works.pass_days(21)
+    made = firm_queries.suspensions(queries.contractor(credit(1)).id)
+    assert [one.state for one, _, _ in made] == ["imposed", "imposed"]
 
 
 @pytest.mark.each_database
