@@ -38,6 +38,23 @@ def test_whose_term_ends_during_the_session_is_named_for_what_they_did(council: 
     assert [found for check in checks.CHECKS for found in check()] == []
 
 
+def test_who_stood_aside_and_has_left_since_is_not_minuted_as_silent(council: Council) -> None:
+    council.convene("楼道堆物")
+    council.open(17)
+    council.open_item()
+    council.recuse(17)
+    council.move("main", "请物业每周清理。")
+    council.second(1)
+    council.call()
+    council.vote(yes=range(1, 16))
+    council.declare()
+    council.clock.forward(timedelta(minutes=5))
+    done(member_actions.resign, council.member(17), council.founded.place(), today(council))
+    council.close()
+    minutes = Objecting(council).sees("", f"/sessions/{council.code}/minutes")
+    assert f"在场未表态：{council.member(16).name}。" in minutes
+
+
 def test_signers_are_drawn_among_those_who_can_still_sign(council: Council) -> None:
     council.convene("楼道堆物")
     council.open()

@@ -178,7 +178,8 @@ def _by_name(hall: Hall, item: AgendaItem, motion: Motion) -> list[Sentence]:
         names = [v.name for v in votes if v.choice == choice]
         if names:
             said.append(say(words.BY_NAME[choice], names={"names": names}))
-    out = {v.person_id for v in votes} | hall.aside(item, motion)
+    aside = hall.recusals.get(item.id, ())  # also those who are members no more
+    out = {v.person_id for v in votes} | {one.person_id for one in aside} | {motion.target_id}
     at = motion.declared_at
     assert at is not None
     silent = [
