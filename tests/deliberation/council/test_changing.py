@@ -55,6 +55,25 @@ def test_who_stood_aside_and_has_left_since_is_not_minuted_as_silent(council: Co
     assert f"在场未表态：{council.member(16).name}。" in minutes
 
 
+def test_whose_term_ends_while_the_quorum_is_waited_for_is_minuted_as_leaving(council: Council) -> None:
+    council.convene("楼道堆物")
+    council.open(14)
+    council.clock.forward(timedelta(minutes=5))
+    council.go(14)
+    council.clock.forward(timedelta(minutes=1))
+    leaves = council.member(13)
+    done(member_actions.resign, leaves, council.founded.place(), today(council))
+    council.clock.forward(timedelta(hours=2))
+    council.tick()
+    minutes = Objecting(council).sees("", f"/sessions/{council.code}/minutes")
+    for words in ("现场到会14人", f"09:06，{leaves.name}离会", "应到20人，法定人数14人，在场12人"):
+        assert words in minutes
+    council.draw()
+    council.sign()
+    assert council.session.state == "stood"
+    assert [found for check in checks.CHECKS for found in check()] == []
+
+
 def test_signers_are_drawn_among_those_who_can_still_sign(council: Council) -> None:
     council.convene("楼道堆物")
     council.open()

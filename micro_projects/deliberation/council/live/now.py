@@ -91,9 +91,12 @@ def state(session: CouncilSession) -> dict[str, Any]:
 
 
 def members_changed(holding: RoleHolding, now: datetime) -> None:
-    """Somebody's seat began or ended while a session runs: its base is another."""
+    """Somebody's seat began or ended while a session runs: its base is another, and who is no member has left it."""
+    from micro_projects.deliberation.council.sessions.actions import without_former_members
+
     if holding.role == "council_member":
         for session in live_queries.running_in(holding.place_id):
+            without_former_members(halls.hall(session), now)
             settle(CLOCK_ACTOR, session, now)
 
 
