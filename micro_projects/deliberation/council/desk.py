@@ -7,9 +7,12 @@ from datetime import datetime, timedelta
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import desk_queries
 from micro_projects.deliberation.council.convening.actions import undecided
+from micro_projects.deliberation.council.motions.vote_effects import barred_choice
 from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.council.sessions.models import Motion
 from micro_projects.deliberation.council.sessions.rules import COLLECTING
 from micro_projects.disclosure.desk import ENTRANTS, NOT_YET
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
@@ -58,8 +61,15 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         items += [
             DeskItem(OFFICE, "council.session", {"code": line.code}, line.due_at, {"session": line.code})
             for line in desk_queries.passed_on(actor)
+            if not (line.own and _is_anothers(actor, line, now))
         ]
     return items
+
+
+def _is_anothers(actor: Actor, line: desk_queries.PassedOn, now: datetime) -> bool:
+    """Whether another officer is there to review what they decided."""
+    motion = db.session.get_one(Motion, line.motion_id)
+    return bool(barred_choice(actor, queries.session(line.code), motion, now))
 
 
 def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:

@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, ScalarSelect, exists, func, select
+from sqlalchemy import Executable, ScalarSelect, case, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute
 from sqlalchemy.sql.elements import ColumnElement
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
@@ -18,9 +18,9 @@ from micro_projects.deliberation.council.apologies.models import Apology
 from micro_projects.deliberation.council.committee.models import CommitteeMember
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
-from micro_projects.deliberation.council.sessions.models import CouncilSession, Motion
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.sessions.queries import LIVE, is_unmet
-from micro_projects.deliberation.council.sessions.rules import head_count, share
+from micro_projects.deliberation.council.sessions.rules import REVIEWS, head_count, share
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -213,6 +213,9 @@ class PassedOn(NamedTuple):
 
     code: str
     due_at: datetime | None
+    motion_id: int = 0
+    own: bool = False
+    """Whether it reviews something that this person decided."""
 
 
 def passed_on(actor: Actor) -> Sequence[PassedOn]:
@@ -222,9 +225,16 @@ def passed_on(actor: Actor) -> Sequence[PassedOn]:
 
 @built_once
 def _passed_on(actor: Actor) -> Executable:
+    reviewed = case({purpose: act for purpose, (act, _) in REVIEWS.items()}, value=AgendaItem.purpose)
+    own = exists().where(
+        JournalEntry.subject_id == AgendaItem.subject_id,
+        JournalEntry.person_id == actor.person_id,
+        JournalEntry.act == reviewed,
+    )
     return (
-        select(SubjectRow.code, Motion.due_at)
+        select(SubjectRow.code, Motion.due_at, Motion.id, own.correlate(AgendaItem))
         .join(SubjectRow, SubjectRow.id == Motion.session_id)
+        .join(AgendaItem, AgendaItem.id == Motion.item_id)
         .where(Motion.state == "to_office", in_or_below(SubjectRow.path, actor.paths("officer", "district")))
         .order_by(Motion.id)
     )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 from deliberation.council.test_passed_on import too_few
@@ -10,6 +10,7 @@ from neighbourhood.troubles.test_urgent import ordered
 
 from makers.council import Council
 from makers.objecting import Objecting
+from makers.proposals import Story
 from makers.resolving import carries, minuted, priced
 from makers.troubles import Neighbourhood
 from micro_projects.community.people import queries as people
@@ -17,7 +18,10 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.screening import actions as screening_actions
+from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
 URGENT = "/proposals/FT-LH-2026-001"
@@ -71,14 +75,65 @@ def test_nothing_says_that_the_council_ratified_or_refused(
         assert [words for words in untrue if words in page] == [], path
 
 
+def asked(council: Council) -> list[str]:
+    """On whose desk it is."""
+    return [who for who in ("officer", "officer2") if desk_lines(council.as_(who), council.now, "交街道决定")]
+
+
+def alone(council: Council) -> None:
+    """The sub-district has no officer but `officer`."""
+    with act() as now:
+        for other in people.holders(council.session.path, now, ("officer",)):
+            if other.person_id != council.as_("officer").id:
+                db.session.get_one(RoleHolding, other[0]).until_on = date(2026, 1, 2)
+
+
 def test_who_ordered_it_ratifies_it_only_where_the_sub_district_has_nobody_else(
     council: Council, urgent: Objecting
 ) -> None:
     with pytest.raises(Refused, match="own_order"):
         decides(council, "officer", True)
-    with act() as now:
-        for other in people.holders(council.session.path, now, ("officer",)):
-            if other.person_id != council.as_("officer").id:
-                db.session.get_one(RoleHolding, other[0]).until_on = date(2026, 1, 2)
+    assert asked(council) == ["officer2"]
+    assert 'value="grant"' not in urgent.browser("officer").get(f"/sessions/{council.code}").text
+    alone(council)
+    assert "officer" in asked(council)
     decides(council, "officer", True)
     assert "已追认" in urgent.sees("", URGENT)
+
+
+def contested(council: Council, what: str) -> Objecting:
+    """An appeal against what `officer` screened out, or a review of their refusal, lies with the sub-district."""
+    story = Story(council.app, council.clock, council.founded).begin()
+    proposal = story.screened(False) if what == "appeal" else story.selected()
+    with act() as now:
+        if what == "appeal":
+            screening_actions.appeal(story.as_("resident01"), proposal, "不在负面清单里。", now)
+        else:
+            ruling = decision_actions.Ruling(False, "纪12号", date(2026, 6, 1), "不符合消防标准。", "safety")
+            decision_actions.decide(story.as_("officer"), proposal, ruling, now)
+    assert too_few(council) == "to_office"
+    return Objecting(story)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("what", ["appeal", "review"])
+def test_who_decided_confirms_it_only_where_the_sub_district_has_nobody_else(
+    council: Council, what: str
+) -> None:
+    page = contested(council, what).browser("officer").get(f"/sessions/{council.code}").text
+    assert ('value="grant"' in page, 'value="deny"' in page) == (True, False)
+    with pytest.raises(Refused, match="own_decision"):
+        decides(council, "officer", False)
+    assert asked(council) == ["officer2"]
+    alone(council)
+    assert "officer" in asked(council)
+    decides(council, "officer", False)
+    assert council.motion().state == "denied"
+
+
+def test_a_review_whose_time_ran_out_is_closed_by_any_officer(council: Council) -> None:
+    contested(council, "review")
+    council.clock.forward(timedelta(days=60))
+    assert asked(council) == ["officer", "officer2"]
+    decides(council, "officer", False)
+    assert council.motion().state == "denied"

@@ -151,7 +151,8 @@ def decide_in_office(
     decides = item.purpose != rules.FREE and motion.kind != "recuse" and motion.state == "to_office"
     overtaken = decides and not papers_fresh(item, session.place_id, now)
     require(not (overtaken and grant), vote_refusals.NOT_GRANTED_ANY_MORE)
-    require(not (decides and grant and _ratifies_own(by, session, item, now)), vote_refusals.OWN_ORDER)
+    own = vote_refusals.OWN_ORDER if grant else vote_refusals.OWN_DECISION
+    require(barred_choice(by, session, motion, now) != ("grant" if grant else "deny"), own)
     motion.reason = reason
     journal.move(motion, rules.MOTION, "grant" if grant else "deny", by=by, at=now, session=session.code)
     facts = {"session": session.code, "item": item.number, "reason": reason}
@@ -161,14 +162,17 @@ def decide_in_office(
         calls("motion_decided", item.purpose, item.subject_id, "carry" if grant else "lose", by, now)
 
 
-def _ratifies_own(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime) -> bool:
-    """Whether they ordered the urgent project themselves, and the sub-district has another who may decide."""
-    if item.purpose != "proposal.ratify" or item.subject_id is None:
-        return False
-    if queries.who_took(Subject("proposal", item.subject_id), "proposal.urge").person_id != by.id:
-        return False
+def barred_choice(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> str:
+    """The choice by which they would confirm their own decision while another officer may decide; else empty."""
+    item = db.session.get_one(AgendaItem, motion.item_id)
+    act, choice = rules.REVIEWS.get(item.purpose, ("", ""))
+    if not act or item.subject_id is None or motion.kind == "recuse" or motion.state != "to_office":
+        return ""
+    if queries.who_took(Subject("proposal", item.subject_id), act).person_id != by.id:
+        return ""
     others = {one.person_id for one in people.holders(session.path, now, ("officer",))} - {by.id}
-    return bool(others - recusal_actions.interests(session, item, others, now.astimezone(ZONE).date()).keys())
+    free = others - recusal_actions.interests(session, item, others, now.astimezone(ZONE).date()).keys()
+    return choice if free and papers_fresh(item, session.place_id, now) else ""
 
 
 def void(by: Actor, motions: list[Motion], now: datetime) -> None:

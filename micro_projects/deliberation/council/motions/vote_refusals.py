@@ -140,3 +140,6 @@ NOT_GRANTED_ANY_MORE = Refusal(
 OWN_ORDER = Refusal(
     "own_order", N_("这个应急项目是您立的，不能由您自己追认。"), N_("请由另一位专员，或由区里决定。"), 403
 )
+OWN_DECISION = Refusal(
+    "own_decision", N_("这项动议针对的是您作出的决定，不能由您自己驳回。"), OWN_ORDER.next, 403
+)

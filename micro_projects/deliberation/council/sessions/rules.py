@@ -136,6 +136,12 @@ FREE = "free"
 """The purpose of motions members move themselves; the only ones whose text may be amended."""
 PROCEDURAL = {"proposal.advance": ("defer", "refer", "table"), FREE: ("table",)}
 """What else than yes or no the council may decide, by separate motions voted first (P8)."""
+REVIEWS = {
+    "proposal.ratify": ("proposal.urge", "grant"),
+    "proposal.readmit": ("proposal.screen_out", "deny"),
+    "proposal.ask_district": ("proposal.refuse", "deny"),
+}
+"""Purposes that review an officer's decision → its act, and the sub-district's choice that would confirm it."""
 TO_RESIDENTS = frozenset({"proposal.advance"})
 """Purposes that go on without a vote when too few are left to decide; all others go to the sub-district."""
 OVERTAKEN = "overtaken"
