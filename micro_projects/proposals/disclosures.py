@@ -90,7 +90,7 @@ CODES = {
     "party": condition_rules.PARTIES,
     "step": overdue_actions.STEPS | {"appeal": N_("初审申诉")},
     "supplement": {
-        "readmitted": N_("议事会准予重新列入"),
+        "readmitted": N_("申诉成立，重新列入"),
         "fact": N_("事实有误"),
         "substance": N_("实质内容"),
         "procedure": N_("程序"),

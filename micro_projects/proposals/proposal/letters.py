@@ -49,6 +49,10 @@ CARRIED = N_("“%(title)s”按应急立项，由您经办。公示一天以后
 RATIFIED = N_("议事会追认了应急立项“%(title)s”。")
 NOT_RATIFIED = N_("议事会没有追认应急立项“%(title)s”；本周期不能再按应急立项。")
 BY_OFFICE = {
+    DISTRICT_ASKED: N_(
+        "议事会应到不足五人，由街道代为决定：把提案《%(title)s》提请区里复议，区里决定以后再告诉您。"
+    ),
+    DISTRICT_NOT_ASKED: N_("议事会应到不足五人，由街道代为决定：不把提案《%(title)s》提请区里复议。"),
     RATIFIED: N_("议事会应到不足五人，由街道代为决定：追认应急立项“%(title)s”。"),
     NOT_RATIFIED: N_(
         "议事会应到不足五人，由街道代为决定：不追认应急立项“%(title)s”；本周期不能再按应急立项。"

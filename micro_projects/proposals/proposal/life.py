@@ -49,6 +49,10 @@ STEPS = {
     f"proposal.not_fund{OFFICE}": N_("街道代为决定：未入选"),
     f"proposal.ratify{OFFICE}": N_("街道代为决定：追认"),
     f"proposal.not_ratify{OFFICE}": N_("街道代为决定：不追认"),
+    f"proposal.readmit{OFFICE}": N_("街道代为决定：申诉成立"),
+    f"proposal.not_readmit{OFFICE}": N_("街道代为决定：申诉不成立"),
+    f"proposal.ask_district{OFFICE}": N_("街道代为决定：提请区里复议"),
+    f"proposal.not_ask_district{OFFICE}": N_("街道代为决定：不提请复议"),
 }
 """Journal act → what people read; other acts are not steps of a life."""
 
@@ -130,6 +134,15 @@ AFTER = {
     ),
     ("lapsed", "proposal.expire"): N_("异议成立以后，到期没有新的文本，提案失效。"),
     ("refused", "proposal.not_ask_district"): N_("不予审定，依据和理由见下；议事会表决过，不提请区里复议。"),
+    ("refused", f"proposal.not_ask_district{OFFICE}"): N_(
+        "不予审定，依据和理由见下；议事会应到不足五人，由街道代为决定，不提请区里复议。"
+    ),
+    ("reconsidering", f"proposal.ask_district{OFFICE}"): N_(
+        "议事会应到不足五人，由街道代为决定提请区里复议，等待区里决定。"
+    ),
+    ("screened_out", f"proposal.not_readmit{OFFICE}"): N_(
+        "初审没有通过；提案人申诉过，议事会应到不足五人，由街道代为决定，维持了结果。"
+    ),
     ("on_ballot", "proposal.void"): N_("上一轮投票作废，这件提案重新交付表决。"),
 }
 """A state, and a step that was taken → the first sentence, where the usual one would tell of another way."""

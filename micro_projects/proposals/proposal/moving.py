@@ -31,6 +31,10 @@ STEPPED = {
     "lapse": N_("提案%(code)s《%(title)s》到周期结束时没有交付表决，随周期终止；下一周期可以重新提出。"),
 }
 """Steps that no other disclosure tells."""
+BY_OFFICE = STEPPED | {
+    "ask_district": N_("议事会应到不足五人，由街道代为决定：提案%(code)s《%(title)s》提请区里复议。")
+}
+"""The same where the sub-district decided in the council's place."""
 TOLD_BY = {
     "submit": "notice.D1",
     "second": "notice.D1",
@@ -80,7 +84,7 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
     journal.move_all(proposals, MACHINE, act, by=by, at=at, **facts)
     for proposal in proposals:
         if act in STEPPED and (before, act) not in QUIET:
-            _disclose(proposal, STEPPED[act], before, at)
+            _disclose(proposal, (BY_OFFICE if "by_office" in facts else STEPPED)[act], before, at)
         elif act in MINUTED_ELSEWHERE and calls("minuted_elsewhere", "proposal", proposal):
             _disclose(proposal, MINUTED_ELSEWHERE[act], before, at)
         calls.emit("proposal_moved", "proposal", proposal, act, at)

@@ -234,7 +234,7 @@ def first_sentence(
         text = CARRIED_ON
     elif sheet.proposal.state == "lapsed" and queries.may_yet_be_carried(sheet.proposal, now):
         text = MAY_BE_CARRIED
-    elif sheet.proposal.state == "screened_out" and sheet.appeal:
+    elif sheet.proposal.state == "screened_out" and sheet.appeal and text == usual:
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}
     return said(Sentence(text, needed))

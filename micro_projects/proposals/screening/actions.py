@@ -14,7 +14,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import disclosure_actions, letters, queries, rules
 from micro_projects.proposals.proposal.grounds import NEGATIVE_LIST
 from micro_projects.proposals.proposal.models import Proposal, Screening, ScreeningAppeal
-from micro_projects.proposals.proposal.moving import require_author, require_no_interest, take
+from micro_projects.proposals.proposal.moving import require_author, require_no_interest, take, who_decides
 from micro_projects.web.access import permit
 
 
@@ -84,10 +84,10 @@ def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) ->
     row.readmitted, row.decided_at = carried, now
     db.session.flush()
     if not carried:
-        journal.write(by, "proposal.not_readmit", proposal.ref, now)
+        journal.write(by, "proposal.not_readmit", proposal.ref, now, **who_decides(proposal, now))
         letters.send([proposal.author_id], letters.NOT_READMITTED, proposal, now)
         return
-    take(proposal, "readmit", by=by, at=now)
+    take(proposal, "readmit", by=by, at=now, **who_decides(proposal, now))
     letters.send([proposal.author_id], letters.READMITTED, proposal, now)
     if queries.first_notice(proposal.cycle_id, "D1") is not None:
         disclosure_actions.supplement(by, "D1", proposal, now, why="readmitted")

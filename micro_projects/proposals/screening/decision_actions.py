@@ -22,7 +22,7 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.proposal import letters, page_queries, queries, rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Decision, Proposal
-from micro_projects.proposals.proposal.moving import require_no_interest, take
+from micro_projects.proposals.proposal.moving import require_no_interest, take, who_decides
 from micro_projects.proposals.screening.actions import require_turn
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
@@ -82,14 +82,14 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
 def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
     """The council's motion to ask the district (P14) was declared; lost, the refusal runs out by itself."""
     proposal = queries.by_id(proposal_id)
-    until = ask_until(proposal)
-    if not carried:
-        journal.write(by, "proposal.not_ask_district", proposal.ref, now)
-        letters.send([proposal.author_id], letters.DISTRICT_NOT_ASKED, proposal, now)
-        return
-    require(now < until, rules.ASK_OVER)
-    take(proposal, "ask_district", by=by, at=now)
-    letters.send([proposal.author_id], letters.DISTRICT_ASKED, proposal, now)
+    by_office = who_decides(proposal, now)
+    if carried:
+        require(now < ask_until(proposal), rules.ASK_OVER)
+        take(proposal, "ask_district", by=by, at=now, **by_office)
+    else:
+        journal.write(by, "proposal.not_ask_district", proposal.ref, now, **by_office)
+    told = letters.DISTRICT_ASKED if carried else letters.DISTRICT_NOT_ASKED
+    letters.send([proposal.author_id], letters.BY_OFFICE[told] if by_office else told, proposal, now)
 
 
 def ask_until(proposal: Proposal) -> datetime:

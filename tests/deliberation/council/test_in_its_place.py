@@ -137,3 +137,25 @@ def test_a_review_whose_time_ran_out_is_closed_by_any_officer(council: Council) 
     assert asked(council) == ["officer", "officer2"]
     decides(council, "officer", False)
     assert council.motion().state == "denied"
+
+
+@pytest.mark.parametrize("what", ["appeal", "review"])
+@pytest.mark.parametrize(("who", "grant"), [("officer", True), ("officer2", False)])
+def test_an_appeal_or_a_review_is_not_told_as_the_councils_decision(
+    council: Council, what: str, who: str, grant: bool
+) -> None:
+    visits, own = contested(council, what), "/proposals/FT-LH-2026-001"
+    decides(council, who, grant)
+    assert "街道代为决定" in visits.sees("", own)
+    untrue = (
+        "议事会：",
+        "议事会维持",
+        "议事会已",
+        "议事会提请",
+        "议事会不提请",
+        "议事会表决过",
+        "议事会准予",
+    )
+    for path in (own, "/letters", "/log/QH/entries"):
+        page = visits.sees("resident01", path)
+        assert [words for words in untrue if words in page] == [], path
