@@ -247,7 +247,8 @@ def post_result(
     assert round_.cycle_id is not None
     owner = db.session.get_one(SubjectRow, round_.cycle_id)
     lines = queries.result(round_.id)
-    telling.result(round_, _outcome(round_)[0], now)
+    with_office = round_.resolve_by == "council" and _by_office(round_) > 0
+    telling.result(round_, _outcome(round_)[0], now, with_office=with_office)
     subjects = [round_.ref] + [
         Subject("proposal", line.project.proposal_id) for line in lines if line.project.proposal_id
     ]

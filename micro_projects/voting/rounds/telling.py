@@ -28,6 +28,9 @@ LAST_BEFORE = N_("%(place)s的居民投票到%(closes)s截止，您还没有投�
 """Letters of the first release say so; a slip of paper must not."""
 RESULT = N_("%(place)s的投票结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
 RESOLVED = N_("%(place)s的议事会表决结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
+RESOLVED_WITH_OFFICE = N_(
+    "%(place)s的项目决定完毕，议事会应到不足五人的由街道代为决定，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。"
+)
 VOIDED = N_("%(place)s第%(number)d轮居民投票已经作废，这一轮的选票都不算数。")
 VOIDED_AGAIN = N_(
     "%(place)s第%(number)d轮居民投票已经作废，这一轮的选票都不算数。重新投票开始时会另行通知；投过的，到时也请再投一次。"
@@ -51,10 +54,11 @@ def _to_vote(round_: Round) -> str:
     return f"/rounds/{round_.code}/vote" if round_.on_web else f"/rounds/{round_.code}"
 
 
-def result(round_: Round, winners: int, now: datetime) -> None:
-    """What was chosen."""
+def result(round_: Round, winners: int, now: datetime, *, with_office: bool = False) -> None:
+    """What was chosen; `with_office`: the sub-district decided on some in the council's place."""
     place = db.session.get_one(Place, round_.place_id)
-    sentence = say(RESOLVED if round_.resolve_by == "council" else RESULT, place=place.name, winners=winners)
+    resolved = RESOLVED_WITH_OFFICE if with_office else RESOLVED
+    sentence = say(resolved if round_.resolve_by == "council" else RESULT, place=place.name, winners=winners)
     url = f"/rounds/{round_.code}/result"
     delivery.announce(place, round_.ref, "result", sentence, url, now + RESULT_IS_NEWS, now)
 

@@ -50,6 +50,9 @@ def test_page_letter_and_result_say_who_resolved(council: Council, grant: bool) 
         assert "街道代为决定" in page, path
         untrue = ("议事会表决入选", "议事会表决未入选", "议事会表决通过", "议事会表决没有", "议事会表决，您")
         assert [words for words in untrue if words in page] == []
+    story.pass_days(1)
+    told = visits.sees("resident20", "/letters")
+    assert ("由街道代为决定" in told, "议事会表决结果" in told) == (True, False)
 
 
 @pytest.fixture
