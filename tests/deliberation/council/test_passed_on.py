@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from datetime import date, timedelta
 from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
+from verification.verifying.bench import with_manifest, zipped
+from verification.verifying.conftest import asked, found
 
 from makers import conditions
 from makers.council import Council, Waiting
@@ -154,6 +157,24 @@ def test_d3_says_what_the_sub_district_decided_in_the_councils_place(
     )
     assert "逐项表决完毕" not in visits.sees("", "/log/QH/entries")
     assert faults(council, "FT-LH/2026", tmp_path) == []
+
+
+def test_open_data_has_the_result_of_a_round_that_the_council_resolved(
+    council: Council, tmp_path: Path
+) -> None:
+    story, proposal = priced(council)
+    carries(council)
+    story.pass_until(proposal, "on_ballot")
+    carries(council)
+    (row,) = table("rounds.csv")
+    assert (row["winners"], row["spent_cny"], bool(row["adopted_at"])) == ("1", "18000.00", True)
+    assert faults(council, "FT-LH/2026", tmp_path) == []
+
+    with ZipFile(tmp_path / "b.zip") as opened:
+        files = {name: opened.read(name) for name in opened.namelist()}
+    before = files["data/rounds.csv"].replace(f",1,18000.00,,{row['adopted_at']},".encode(), b",,,,,")
+    ended, report = asked(zipped(with_manifest(files | {"data/rounds.csv": before}), tmp_path / "older.zip"))
+    assert (ended, ("readable", "table_earlier") in found(report, "cannot")) == (0, True)
 
 
 def test_what_the_council_chose_and_is_deferred_tells_of_no_residents_vote(council: Council) -> None:

@@ -27,10 +27,12 @@ class Dataset:
     """As the versions after those: a new firm had the progress of the one before, and advances were told by size."""
     rough: bool = field(default=False, kw_only=True)
     """As the versions after those: blind to moved days, supplements, which invitation won, and withheld facts."""
+    only_counted: bool = field(default=False, kw_only=True)
+    """As the versions after those: a round that the council resolved had no result."""
 
     @property
     def exact(self) -> bool:
-        """Whether it is read as this version reads it."""
+        """Whether it is read as the versions since `rough` read it."""
         return not (self.earlier or self.firms_mixed or self.rough)
 
     @cached_property

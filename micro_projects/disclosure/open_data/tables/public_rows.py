@@ -94,7 +94,19 @@ def rounds(data: Dataset) -> Iterator[Row]:
             "resolve_by": facts.get("resolve_by"),
             "url": f"{data.where.base}/rounds/{code}",
         }
-        yield row | _after_closing(data, code, mine)
+        yield row | _adopted(data, mine) | _after_closing(data, code, mine)
+
+
+def _adopted(data: Dataset, mine: dict[str, Disclosure]) -> Row:
+    """The result of a round that the council resolved: no count tells it."""
+    told = mine.get("round.adopted")
+    if told is None or data.only_counted or not data.exact:
+        return {}
+    return {
+        "winners": told.facts.get("winners"),
+        "spent_cny": yuan(told.facts.get("spent")),
+        "adopted_at": instant(told.at),
+    }
 
 
 _CLOSES = ("round.extended", "round.opened")

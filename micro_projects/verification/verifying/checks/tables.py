@@ -55,16 +55,22 @@ def tables(case: Case) -> Iterator[Line]:
         except Broken as broken:
             yield broken.fault
     data = _dataset(case, given)
-    earlier = (
-        (replace(data, rough=True), replace(data, firms_mixed=True), replace(data, earlier=True))
-        if data
-        else ()
-    )
+    earlier = _as_earlier(data) if data else ()
     for name, body in sorted(given.items()):
         line = _compared(FOLDER + name, body, _made(data, name))
         if isinstance(line, Fault) and any(_is_of(one, name, body) for one in earlier):
             line = cannot(FOLDER + name, "table_earlier")
         yield line
+
+
+def _as_earlier(data: Dataset) -> tuple[Dataset, ...]:
+    """As each earlier version read it."""
+    return (
+        replace(data, only_counted=True),
+        replace(data, rough=True),
+        replace(data, firms_mixed=True),
+        replace(data, earlier=True),
+    )
 
 
 def _is_of(data: Dataset, name: str, body: bytes) -> bool:
