@@ -59,6 +59,9 @@ ASKED = {
     "an entry's corrections": lambda: correcting.chain(SimpleNamespace(log_id=1, index=1)),
     "entries of a kind": lambda: page_queries.entries(1, None, 30, "redaction"),
     "the last redaction": evidence.last_redaction,
+    "whether a cycle has a bundle": lambda: evidence._begun(
+        SimpleNamespace(cycle_id=1), SimpleNamespace(log_id=1, size=9)
+    ),
     "who of some seconds it": lambda: proposal_queries.seconding(1, [1, 2]),
     "seconds to carry on": lambda: proposal_queries.seconding_entries(1, 3),
     "a proposal's authors": lambda: proposals.authors(1),

@@ -18,7 +18,13 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.tlog import merkle
 from micro_projects.statements import another
-from micro_projects.verification.evidence.refusals import BEFORE_REDACTION, NO_SIZE, NO_SUCH, NOT_SIGNED
+from micro_projects.verification.evidence.refusals import (
+    BEFORE_REDACTION,
+    NO_SIZE,
+    NO_SUCH,
+    NOT_SIGNED,
+    NOTHING_YET,
+)
 
 ALWAYS = ("calendar.%", "log.%", "uptime.%")
 """Kinds that belong to no subject and that checks rest on."""
@@ -86,8 +92,8 @@ class _Named(Head):
 def heads(about: Scope, size: int | None = None) -> list[Head]:
     """Every log with something about the scope in it, each at its newest signed head (the newest log: at `size`).
 
-    Three statements, two more for a log that ended unsigned; one that never had a head stands at size 0. Refused when
-    nothing is signed, when no head of `size` was, or when a redaction came after it.
+    Four statements, two more for a log that ended unsigned; one that never had a head stands at size 0. Refused when
+    nothing is signed, or nothing of the cycle, when no head of `size` was, or when a redaction came after it.
     """
     every = another(LogCheckpoint, "every")
     newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
@@ -109,6 +115,7 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     covered = (log_id, redacted) < (rows[-1][0].id, rows[-1][1].size)
     require(covered or size is not None, NOT_SIGNED)
     require(covered, BEFORE_REDACTION, least=redacted + 1)
+    require(_begun(about, rows[-1][1]), NOTHING_YET)
     keys = db.session.scalars(select(LogKey).where(LogKey.log_id.in_([log.id for log, _ in rows]))).all()
     made = [Head(log, signed, [key.public for key in keys if _signs(key, signed)]) for log, signed in rows]
     proven = made[-1:]
@@ -117,6 +124,15 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
         if named.size:
             proven.insert(0, named)
     return proven
+
+
+def _begun(about: Scope, head: LogCheckpoint) -> bool:
+    """Whether anything of the cycle was disclosed up to a head."""
+    query = select(LogEntry.index).join(SubjectRow, SubjectRow.id == LogEntry.subject_id)
+    before = or_(
+        LogEntry.log_id < head.log_id, and_(LogEntry.log_id == head.log_id, LogEntry.index < head.size)
+    )
+    return db.session.scalar(query.where(SubjectRow.cycle_id == about.cycle_id, before).limit(1)) is not None
 
 
 def _or_empty(log: Log, signed: LogCheckpoint | None) -> LogCheckpoint:

@@ -15,8 +15,11 @@ from click.testing import CliRunner
 from verification.verifying.bench import with_manifest, zipped
 from verification.verifying.conftest import asked, found
 
+from makers.cycles import dates
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from micro_projects.cycles import actions as cycle_actions
+from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log import queries as log
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import actions as redactions
@@ -100,6 +103,18 @@ def test_withheld_words_are_named_by_their_number_and_that_is_no_forgery(
     entry = log.entry_of(log.notice("FT-LH-2026-D1"))
     withhold(works, entry, [part.name for part in log.parts(entry) if part.name.startswith("said-")])
     assert verify(YEAR)["findings"] == []
+
+
+@pytest.mark.each_database
+def test_a_year_that_is_only_planned_has_no_bundle_and_no_broken_one(
+    works: Works, verify: Verify, client
+) -> None:
+    with act() as at:
+        phases = dates(at + timedelta(days=365))
+        cycle_actions.plan(works.as_("moderator"), works.founded.place(), 2027, Pack(), phases, at)
+    assert verify(YEAR)["findings"] == []
+    answer = client.get("/evidence/FT-LH/2027.zip")
+    assert (answer.status_code, "还没有公开过任何内容" in answer.text) == (404, True)
 
 
 def test_a_contract_withheld_whole_makes_no_forgery_of_the_final_account(
