@@ -115,6 +115,7 @@ def test_a_year_that_is_only_planned_has_no_bundle_and_no_broken_one(
     assert verify(YEAR)["findings"] == []
     answer = client.get("/evidence/FT-LH/2027.zip")
     assert (answer.status_code, "还没有公开过任何内容" in answer.text) == (404, True)
+    assert ["/evidence/" in client.get(f"/c/FT-LH/{y}/proof").text for y in (2026, 2027)] == [True, False]
 
 
 def test_a_contract_withheld_whole_makes_no_forgery_of_the_final_account(
