@@ -114,7 +114,7 @@ def _draft(project: Project, now: datetime) -> None:
 
 
 def _disclose_draft(project: Project, contract: Contract, due: datetime, now: datetime) -> None:
-    late, plan = settlement_queries.penalty(contract, now), settlement_queries.plan(contract.id)
+    late, plan = claims.penalty_taken(contract, now), settlement_queries.plan(contract.id)
     known: dict[str, Any] = {
         "code": project.code,
         "title": project.title,
@@ -144,8 +144,7 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
     permit(by, "project.settle", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E3", now)
     contract = parties.contract_in_force(project)
-    late = settlement_queries.penalty(contract, now)
-    late = late._replace(stands=min(late.stands, owed(contract)))  # a reduction may have left less
+    late = claims.penalty_taken(contract, now)
     draft = found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     for one in conditions(project, late.stands, draft, now):
         require(one.met, one.refusal, **one.facts)

@@ -35,6 +35,12 @@ def earned(contract: Contract) -> Money:
     return queries.verified_worth(contract.id) + share
 
 
+def penalty_taken(contract: Contract, now: datetime) -> settlement_queries.Penalty:
+    """The penalty of a final account: no more than the firm still gets, of which a reduction may have left less."""
+    late = settlement_queries.penalty(contract, now)
+    return late._replace(stands=min(late.stands, owed(contract))) if late.stands else late
+
+
 def claim(project: Project, contract: Contract, now: datetime) -> Money:
     """The same less what the contract in force lost by delay: what the firm still gets when it asks."""
     lost = ZERO

@@ -24,8 +24,8 @@ from micro_projects.execution.project.letters import (
     PENALTY_WAIVED,
 )
 from micro_projects.execution.project.models import PenaltyWaiver, Project, SettlementDraft, SettlementPoint
+from micro_projects.execution.settlement import claims, rules
 from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.execution.settlement import rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -199,7 +199,7 @@ def _reply(
 
 
 def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    late = settlement_queries.penalty(parties.contract_in_force(project), now)
+    late = claims.penalty_taken(parties.contract_in_force(project), now)
     facts: dict[str, Any] = {"penalty": late.stands.fen, "reply": draft.state}
     if draft.state in ("disputed", "answered"):
         facts["disagreements"] = [

@@ -6,14 +6,17 @@ The sums are made by hand: a contract of ¥16,000 with an advance of ¥4,000 and
 from __future__ import annotations
 
 import pytest
+from sqlalchemy import select
 
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.bank.statements import back_queries
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.project import asked_queries, queries
 from micro_projects.execution.settlement.actions import settle
+from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
@@ -92,6 +95,17 @@ def test_a_penalty_is_taken_from_nothing_but_what_the_firm_still_gets(
     pages.press("officer", "/payments/2/reverse/confirm")
     works.paid("milestone", 3_000, 1)
     assert contracted(works) == ZERO
+
+
+def test_the_draft_and_the_reply_disclose_the_penalty_that_is_then_taken(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
+    struck_out(works, pages, 6_500).pass_days(14)
+    pages.press("contractor1", "/account/agree")
+    for kind in ("project.account_drafted", "project.account_reply"):
+        parts = select(ContentPart.body).join(LogEntry).where(LogEntry.kind == kind)
+        assert any(b'"penalty":50000,' in body for body in db.session.scalars(parts))
 
 
 def test_nor_from_what_the_firm_before_can_ask_for_again(works: Works, pages: ProjectPages) -> None:
