@@ -30,6 +30,7 @@ def note_overdue(by: Actor, matter: Matter, now: datetime) -> None:
 
 def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> None:
     """The same for all that one office let lie of one duty in one place, due at the same moment."""
+    require(matters, rules.NOT_DUE)
     first = matters[0]
     place = places.by_id(first.place_id)  # held here, so that no disclosure has to read it again
     permit(by, "matter.note_overdue", place.id, first.path)
