@@ -19,12 +19,12 @@ from threading import Event
 from typing import Any
 
 from flask import Flask, current_app
-from sqlalchemy import Exists, TextClause, exists, select, text
+from sqlalchemy import Exists, TextClause, exists, func, select, text
 from sqlalchemy.exc import IntegrityError
 
 from micro_projects import packages
 from micro_projects.community.journal import waiting
-from micro_projects.community.journal.models import DueWork
+from micro_projects.community.journal.models import DueWork, JournalEntry
 from micro_projects.extensions import Overtaken, db
 from micro_projects.kernel.due import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
@@ -33,6 +33,8 @@ from micro_projects.web.acting import CLOCK_LEAPT, act, leapt, now
 
 log = logging.getLogger(__name__)
 MOST_ROUNDS = 1000
+TRIES = 5
+"""How often one tick asks whether a thing is still due, when each time another act comes before its turn."""
 PACE = 5.0
 """Seconds between two signs of life of a tick that takes long."""
 RELIED_ON = ("cycle.postpone", "notice.unposted", "objection.lapse", "notice.gate")
@@ -129,6 +131,8 @@ class _Going:
     done: int = 0
     seen: float = field(default_factory=time.monotonic)
     unasked: dict[str, Exception] = field(default_factory=dict)
+    asked: dict[str, tuple[int | None, set[str]]] = field(default_factory=dict)
+    """By kind of work: a row of the journal, and the keys that are due for as long as it is the newest."""
 
     def show_life(self) -> bool:
         """Whether it was time to."""
@@ -187,6 +191,7 @@ def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
 
 def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
     db.session.rollback()
+    going.asked.clear()
     every = []
     for job in awake():
         try:
@@ -241,11 +246,10 @@ def _do(job: Job, due: Due) -> bool:
             return False
         with _set(meanwhile, partial(going.pause, job)):
             found = [job.ahead(due)] if job.ahead else []
+        if job.only_if_due:
+            return _do_if_due(going, job, due, found)
         with act(first=job.first(due, *found) if job.first else None) as at:
-            if _is_done(job, due):
-                return False
-            _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
-            job.run(due, at, *found)
+            return _run(job, due, at, found)
     except Refused as refused:
         log.info("not yet: %s %s: %s", job.name, due.key, refused.refusal.code)
         return False
@@ -255,7 +259,38 @@ def _do(job: Job, due: Due) -> bool:
     except Exception:
         log.exception("due work failed: %s %s", job.name, due.key)
         return False
+
+
+def _run(job: Job, due: Due, at: datetime, found: list[Any]) -> bool:
+    if _is_done(job, due):
+        return False
+    _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
+    job.run(due, at, *found)
     return True
+
+
+def _do_if_due(going: _Going, job: Job, due: Due, found: list[Any]) -> bool:
+    """Ask outside the lock; under it, see only that nobody acted since. Things of one kind share an answer."""
+    for _ in range(TRIES):
+        db.session.rollback()
+        newest = _newest()
+        if job.name not in going.asked or going.asked[job.name][0] != newest:
+            going.asked[job.name] = newest, {one.key for one in job.due(now())}
+        keys = going.asked[job.name][1]
+        if due.key not in keys:
+            return False
+        with act(first=job.first(due, *found) if job.first else None) as at:
+            if _newest() != newest:
+                continue
+            done = _run(job, due, at, found)
+            newest = _newest()
+        going.asked[job.name] = newest, keys
+        return done
+    return False
+
+
+def _newest() -> int | None:
+    return db.session.scalar(select(func.max(JournalEntry.id)))
 
 
 def _is_done(job: Job, due: Due) -> bool:

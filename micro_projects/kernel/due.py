@@ -37,6 +37,9 @@ class Job:
     `turns_on` is for a `due` that goes through years and whose instants are whole hours: it reads, at little cost,
     what is different whenever an act may have made something due. Once nothing was due, the clock asks again when
     that is different, or in the next hour.
+
+    `only_if_due` is for a `run` that does not see for itself whether its work is still due: it is called only while
+    no act of anybody else is in the journal since `due` last named it. While acts come without a gap, it waits.
     """
 
     name: str
@@ -48,6 +51,7 @@ class Job:
     first: Callable[[Due, Any], Any] | None = None
     piece_first: Callable[[Due], Any] | None = None
     turns_on: Callable[[datetime], object] | None = None
+    only_if_due: bool = False
 
 
 meanwhile: ContextVar[Callable[[], None] | None] = ContextVar("meanwhile", default=None)

@@ -45,4 +45,4 @@ def forgotten(now: datetime) -> Iterator[Due]:
         yield Due(str(person_id), now)
 
 
-JOB = Job("matter.forget", forgotten, forget, among=any_of(select_forgotten(NOW - KEPT)))
+JOB = Job("matter.forget", forgotten, forget, among=any_of(select_forgotten(NOW - KEPT)), only_if_due=True)

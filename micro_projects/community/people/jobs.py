@@ -104,5 +104,6 @@ JOBS = (
         forgotten,
         forget,
         among=any_of(select(true()).where(_RESIDENTS | _STAFF)),
+        only_if_due=True,
     ),
 )

@@ -101,9 +101,21 @@ def destroy_key(due: Due, now: datetime) -> None:
 JOBS = (
     Job("secret_vote.key", keys_left, destroy_key),
     *seat_jobs.JOBS,
-    Job("session.forgotten", forgotten, adjourn, among=CouncilSession.state.in_(queries.LIVE)),
+    Job(
+        "session.forgotten",
+        forgotten,
+        adjourn,
+        among=CouncilSession.state.in_(queries.LIVE),
+        only_if_due=True,
+    ),
     Job("session.unrecalled", unrecalled, adjourn_unrecalled, among=CouncilSession.state == "open"),
-    Job("minutes.deadline", unsigned, minutes_deadline, among=Minutes.stood_at.is_(None)),
-    Job("requirement.overdue", overdue, disclose_overdue, among=Requirement.state == "reached"),
+    Job("minutes.deadline", unsigned, minutes_deadline, among=Minutes.stood_at.is_(None), only_if_due=True),
+    Job(
+        "requirement.overdue",
+        overdue,
+        disclose_overdue,
+        among=Requirement.state == "reached",
+        only_if_due=True,
+    ),
     Job("requirement.lapse", unsupported, lapse, among=Requirement.state == "open"),
 )

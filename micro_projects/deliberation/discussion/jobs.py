@@ -71,7 +71,7 @@ def end_merge(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job(OPINION, late_opinions, note_opinion, among=any_of(opinion_queries.unassessed())),
+    Job(OPINION, late_opinions, note_opinion, among=any_of(opinion_queries.unassessed()), only_if_due=True),
     Job(
         SILENCE,
         silent_committees,

@@ -48,7 +48,7 @@ def pass_on(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("forum.silent", silent, pass_on, among=ForumParticipant.state == "asked"),
+    Job("forum.silent", silent, pass_on, among=ForumParticipant.state == "asked", only_if_due=True),
     Job("forum.forgotten", forgotten, end, among=Forum.state.in_(queries.COMING)),
-    Job("forum.overdue", owing, disclose_overdue, among=Forum.state == "held"),
+    Job("forum.overdue", owing, disclose_overdue, among=Forum.state == "held", only_if_due=True),
 )

@@ -104,5 +104,5 @@ JOBS = (
     Job(END, ending, remind_of_end, among=any_of(queries.select_ending(NOW))),
     Job(SHEET, sheets, remind_of_sheet, among=any_of(queries.select_unposted(NOW))),
     Job(BOX, boxes, remind_of_box, among=any_of(queries.select_unconfirmed(NOW))),
-    Job(CLOCK, clocks, remind_of_clock, among=Objection.state.in_(OPEN_STATES)),
+    Job(CLOCK, clocks, remind_of_clock, among=Objection.state.in_(OPEN_STATES), only_if_due=True),
 )

@@ -60,6 +60,6 @@ def note(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job(REMIND, near, remind, among=ScreeningAppeal.decided_at.is_(None)),
+    Job(REMIND, near, remind, among=ScreeningAppeal.decided_at.is_(None), only_if_due=True),
     Job(OVERDUE, late, note, among=ScreeningAppeal.decided_at.is_(None)),
 )

@@ -38,6 +38,6 @@ def remind_look(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("audit.heard", heard, remind_heard, among=Audit.state == "hearing"),
+    Job("audit.heard", heard, remind_heard, among=Audit.state == "hearing", only_if_due=True),
     Job("audit.look", looks, remind_look, among=FollowUp.done_at.is_(None)),
 )

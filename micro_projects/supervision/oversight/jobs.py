@@ -77,8 +77,20 @@ def ask_report(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("oversight.lot_overdue", late_lots, disclose_late_lot, among=Supervision.lot_due_at.is_not(None)),
-    Job("oversight.finding_overdue", late_findings, disclose_late_finding, among=Finding.state != "closed"),
+    Job(
+        "oversight.lot_overdue",
+        late_lots,
+        disclose_late_lot,
+        among=Supervision.lot_due_at.is_not(None),
+        only_if_due=True,
+    ),
+    Job(
+        "oversight.finding_overdue",
+        late_findings,
+        disclose_late_finding,
+        among=Finding.state != "closed",
+        only_if_due=True,
+    ),
     Job("oversight.discharge", over, discharge, among=Supervisor.state == "serving"),
     Job("oversight.report", reports, ask_report, among=Supervisor.reminded_at.is_(None)),
 )

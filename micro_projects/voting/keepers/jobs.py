@@ -88,6 +88,6 @@ def _ask(due: Due, step: str, now: datetime) -> None:
 JOBS = (
     Job("round.give_up_key", on_paper, give_up, among=Round.state == "frozen"),
     Job("round.restore_key", two_back, restore, among=KeySplit.restored_at.is_(None)),
-    Job(UNTAKEN, untaken, ask_to_take, among=Round.state == "frozen"),
-    Job(UNRETURNED, unreturned, ask_back, among=KeySplit.restored_at.is_(None)),
+    Job(UNTAKEN, untaken, ask_to_take, among=Round.state == "frozen", only_if_due=True),
+    Job(UNRETURNED, unreturned, ask_back, among=KeySplit.restored_at.is_(None), only_if_due=True),
 )

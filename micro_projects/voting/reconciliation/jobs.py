@@ -159,11 +159,23 @@ def move_void(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job(ENTERING_REMIND, entering_remind, remind_to_enter, among=Round.state == "entering"),
-    Job(ENTERING_LATE, entering_late, note_entering_late, among=Round.state == "entering"),
-    Job("round.differ", differing, note_difference, among=Round.state == "entering"),
-    Job(EXPLAINING_REMIND, explaining_remind, remind_to_explain, among=Round.state == "entering"),
-    Job("round.explaining_late", explaining_late, note_explaining_late, among=Round.state == "entering"),
+    Job(ENTERING_REMIND, entering_remind, remind_to_enter, among=Round.state == "entering", only_if_due=True),
+    Job(ENTERING_LATE, entering_late, note_entering_late, among=Round.state == "entering", only_if_due=True),
+    Job("round.differ", differing, note_difference, among=Round.state == "entering", only_if_due=True),
+    Job(
+        EXPLAINING_REMIND,
+        explaining_remind,
+        remind_to_explain,
+        among=Round.state == "entering",
+        only_if_due=True,
+    ),
+    Job(
+        "round.explaining_late",
+        explaining_late,
+        note_explaining_late,
+        among=Round.state == "entering",
+        only_if_due=True,
+    ),
     Job("round.reconcile", to_reconcile, reconcile, among=Round.state == "entering"),
     Job(
         "round.prove",
@@ -172,5 +184,11 @@ JOBS = (
         ahead=lambda due: reconcile_actions.judged(_round(due)),
         among=Round.state == "counted",
     ),
-    Job("round.move_void", to_void, move_void, among=Round.state.in_(("entering", "counted"))),
+    Job(
+        "round.move_void",
+        to_void,
+        move_void,
+        among=Round.state.in_(("entering", "counted")),
+        only_if_due=True,
+    ),
 )

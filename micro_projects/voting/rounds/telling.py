@@ -99,4 +99,10 @@ def tell(due: Due, now: datetime) -> None:
     delivery.announce(place, round_.ref, _ends(round_), sentence, url, round_.closes_at, now, VOTERS)
 
 
-JOB = Job("round.remind", ending, tell, among=(Round.state == "open") & (Round.closes_at <= NOW + A_DAY))
+JOB = Job(
+    "round.remind",
+    ending,
+    tell,
+    among=(Round.state == "open") & (Round.closes_at <= NOW + A_DAY),
+    only_if_due=True,
+)

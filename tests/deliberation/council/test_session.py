@@ -30,6 +30,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support.desks import desk_lines
+from support.overtaken import overtaken
 
 pytestmark = pytest.mark.founded
 
@@ -636,6 +637,14 @@ def ended(council: Council, waiting: Waiting) -> Council:
     council.declare()
     council.close()
     return council
+
+
+def test_minutes_signed_since_the_clock_looked_are_not_redrawn(ended: Council) -> None:
+    ended.draw()
+    minutes = minutes_actions.minutes_of(ended.session)
+    ended.clock.move_to(minutes.due_at)
+    overtaken(ended.app, "minutes.deadline", ended.sign)
+    assert (ended.session.state, minutes.round) == ("stood", 1)
 
 
 def test_unsigned_minutes_are_redrawn_once_then_stand(ended: Council) -> None:

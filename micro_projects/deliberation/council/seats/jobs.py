@@ -77,8 +77,8 @@ def settle(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("seat.vacant", empty, note, among=any_of(seat_queries.select_unnoted(TODAY))),
-    Job("seat.overdue", late, disclose_late, among=Vacancy.filled_at.is_(None)),
+    Job("seat.vacant", empty, note, among=any_of(seat_queries.select_unnoted(TODAY)), only_if_due=True),
+    Job("seat.overdue", late, disclose_late, among=Vacancy.filled_at.is_(None), only_if_due=True),
     Job(
         "seat.remind",
         ending,

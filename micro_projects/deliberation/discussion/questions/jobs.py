@@ -47,4 +47,7 @@ def note_late(due: Due, now: datetime) -> None:
 
 
 _UNANSWERED = Question.id.not_in(select(Answer.question_id))
-JOBS = (Job(SOON, near, remind, among=_UNANSWERED), Job(LATE, over, note_late, among=_UNANSWERED))
+JOBS = (
+    Job(SOON, near, remind, among=_UNANSWERED, only_if_due=True),
+    Job(LATE, over, note_late, among=_UNANSWERED, only_if_due=True),
+)

@@ -1,0 +1,44 @@
+"""Somebody acts after the clock found its work, and before it does it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from flask import Flask
+
+from micro_projects import clockwork
+from micro_projects.extensions import db
+from micro_projects.kernel.due import Due, Job
+from micro_projects.web.acting import now
+
+
+def job_of(name: str) -> Job:
+    return next(job for job in clockwork.jobs() if job.name == name)
+
+
+def carry_out(app: Flask, job: Job, found: list[Due]) -> int:
+    """How many of these the clock does."""
+    with clockwork._set(clockwork._going, clockwork._Going(app, lambda: None, clockwork.PACE)):
+        done = sum(clockwork._do(job, due) for due in found)
+    db.session.rollback()
+    db.session.expire_all()
+    return done
+
+
+def overtaken(app: Flask, name: str, other: Callable[[], object]) -> int:
+    """`other` comes at the worst moment: after the clock's last look at that kind of work. How much of it is done."""
+    job, left = job_of(name), [other]
+    db.session.rollback()
+    found = list(job.due(now()))
+    assert found
+
+    def looks(at):
+        due = list(job.due(at))
+        while left:
+            left.pop()()
+        return due
+
+    if not job.only_if_due:
+        left.pop()()
+    return carry_out(app, replace(job, due=looks), found)
