@@ -8,7 +8,7 @@ from datetime import datetime
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.disclosure.log import drawing, queries
-from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.notices import actions, reminder_jobs
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
@@ -20,6 +20,8 @@ from micro_projects.disclosure.redactions.jobs import JOBS as REDACTION_JOBS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.machine import WRONG_STATE
+from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 
 
@@ -30,8 +32,10 @@ def gates(now: datetime) -> Iterator[Due]:
 
 
 def open_gate(due: Due, now: datetime) -> None:
-    """Open one; refused, and left for the next tick, when an objection came in first."""
+    """Open one; refused, and left for the next tick, when an objection or a newer notice came in first."""
     notice_id, subject_id = map(int, due.key.split(":"))
+    this = (NoticeSubject.notice_id == notice_id) & (NoticeSubject.subject_id == subject_id)
+    require(db.session.execute(queries.select_releasable(now).where(this)).first(), WRONG_STATE)
     subject = db.session.get_one(SubjectRow, subject_id)
     actions.release(
         CLOCK_ACTOR, db.session.get_one(Notice, notice_id), Subject(subject.kind, subject.id), now

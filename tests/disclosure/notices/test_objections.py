@@ -25,6 +25,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support.desks import desk_lines
 from support.founded import PASSWORD
+from support.overtaken import overtaken
 
 pytestmark = pytest.mark.founded
 
@@ -455,6 +456,13 @@ def test_a_replaced_notice_lets_nothing_go(d1, heard):
     d1.at(NOON)
     d1.tick()
     assert d1.things[0].id not in {i for i, _ in heard.opened}
+
+
+def test_nor_does_one_replaced_since_the_clock_looked(d1, heard):
+    confirm(d1)
+    d1.at(NOON)
+    overtaken(d1.app, "notice.gate", lambda: d1.post("D1", [d1.things[0]]))
+    assert {i for i, _ in heard.opened} == {one.id for one in d1.things[1:]}
 
 
 def test_a_rejection_holds_until_the_appeals_time_has_run(d1, heard):
