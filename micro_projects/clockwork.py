@@ -143,6 +143,10 @@ class _Going:
         self.seen = time.monotonic()
         return True
 
+    def is_gone(self, job: Job, due: Due) -> bool:
+        """Whether it was due no more when asked again: it may be so anew within the tick."""
+        return job.name in self.asked and due.key not in self.asked[job.name][1]
+
     def pause(self, job: Job) -> None:
         """Where it is time to, all that is due of other kinds."""
         if self.show_life() and not self.without and leapt(self.app) is None:
@@ -170,7 +174,7 @@ def _tick(going: _Going) -> int:
                 before, done = going.done, _do(job, due)
                 paused = going.done > before
                 going.done += done
-                if not done:
+                if not done and not going.is_gone(job, due):
                     left.add((job.name, due.key))
                     if due.due_at == at:
                         until[job.name] = at
