@@ -120,3 +120,20 @@ def test_the_committees_page_names_those_who_are_on_it_still(council: Council) -
     council.clock.forward(timedelta(days=1))
     page = Objecting(council).sees("", "/c/FT-LH/council/committee")
     assert ("由6位成员" in page, gone in page) == (True, False)
+
+
+@pytest.mark.parametrize("form", ["roll_call", "secret"])
+def test_whose_term_ends_during_a_vote_takes_their_vote_along(council: Council, form: str) -> None:
+    council.convene("楼道堆物")
+    council.open()
+    council.open_item()
+    council.move("main", "请物业每周清理。")
+    council.second(1)
+    council.call(form=form)
+    council.vote(yes=range(1, 6))
+    done(member_actions.resign, council.member(3), council.founded.place(), today(council))
+    council.vote(yes=range(6, 17))
+    assert council.declare() == "carried"
+    assert (council.motion().ayes, council.motion().entitled) == (15, 15)
+    council.close()
+    assert [found for check in checks.CHECKS for found in check()] == []
