@@ -12,6 +12,7 @@ from micro_projects.founding.forms import Holidays
 from micro_projects.voting.keepers.forms import ReturnForm
 from micro_projects.web.acting import ACTED
 from micro_projects.web.forms import Form, pasted_rows
+from micro_projects.web.preview import SEEN
 
 WRITTEN = "地下发现<燃气>管线\n要等燃气公司迁改"
 SHOWN = "readonly>地下发现&lt;燃气&gt;管线\n要等燃气公司迁改</textarea>"
@@ -50,6 +51,17 @@ def test_a_quotation_while_none_is_taken(inside, clock, founded) -> None:
     at = f"/projects/{works.born().code}/quote"
     assert SHOWN in visits.sends("contractor1", at, 409, amount="100", days="3", text=WRITTEN)
     assert "没有保存" not in visits.sees("contractor1", at, 409)
+
+
+@pytest.mark.founded
+def test_a_receipt_loaded_again_does_not_deny_that_the_quotation_was_saved(inside, clock, founded) -> None:
+    works, visits = Works(inside, clock, founded), Visits(inside, clock)
+    works.begin()
+    at = f"/projects/{works.born().registered(1, 2, 3).procuring().code}/quote"
+    sealed = {"amount": "16000", "days": "30", "text": WRITTEN, SEEN: ""}
+    visits.sends("contractor1", at, 200, **sealed)
+    works.quoted(contractor2=17_000, contractor3=17_500).awarded().contracted()
+    assert "“包含什么”这一次没有保存" in visits.sends("contractor1", at, 409, **sealed)
 
 
 @pytest.mark.founded
