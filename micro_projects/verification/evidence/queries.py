@@ -128,7 +128,8 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
 
 def _begun(about: Scope, head: LogCheckpoint) -> bool:
     """Whether anything of the cycle was disclosed up to a head."""
-    query = select(LogEntry.index).join(SubjectRow, SubjectRow.id == LogEntry.subject_id)
+    its = and_(SubjectRow.kind == LogEntry.subject_kind, SubjectRow.id == LogEntry.subject_id)
+    query = select(LogEntry.index).join(SubjectRow, its)
     before = or_(
         LogEntry.log_id < head.log_id, and_(LogEntry.log_id == head.log_id, LogEntry.index < head.size)
     )
