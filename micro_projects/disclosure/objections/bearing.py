@@ -9,6 +9,7 @@ from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.log.queries import gate_to_come
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
 from micro_projects.disclosure.objections.rules import AT_ONCE
 from micro_projects.extensions import db
@@ -59,6 +60,7 @@ def let_go() -> ColumnElement[datetime | None]:
         select(func.min(of.released_at))
         .join(later, later.id == of.notice_id)
         .where(of.subject_id == NoticeSubject.subject_id, later.kind == Notice.kind, later.id > Notice.id)
+        .where(~gate_to_come())  # a second suspension's is not in its place
         .correlate(Notice, NoticeSubject)
     )
     return func.coalesce(NoticeSubject.released_at, instead.scalar_subquery())

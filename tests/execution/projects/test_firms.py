@@ -7,8 +7,10 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from makers.objecting import Objecting
 from makers.projects import SUPERVISOR, Works, credit
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.notices.actions import confirm_letter_box
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections.actions import Said
@@ -138,6 +140,22 @@ def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Wo
     works.pass_days(21)
     made = firm_queries.suspensions(queries.contractor(credit(1)).id)
     assert [one.state for one, _, _ in made] == ["imposed", "imposed"]
+
+
+@pytest.mark.each_database
+def test_a_letter_against_one_suspension_is_in_time_though_another_was_let_go(works: Works) -> None:
+    works.to_execution()
+    with act() as now:
+        for ground in ("false_evidence", "replaced"):
+            suspend(works.as_("officer"), works.project, ground, "经查属实。", now)
+    first, second = notices.of_subject(works.project.id)[-2:]
+    works.clock.forward(second.gate_confirmed_at - works.clock.now())
+    with act() as now:
+        confirm_letter_box(works.as_("worker2"), second, now)
+    works.pass_days(0)
+    visits = Objecting(works)
+    visits.letter(second, works.project.code, 409)
+    visits.letter(first, works.project.code)
 
 
 @pytest.mark.each_database
