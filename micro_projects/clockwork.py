@@ -19,12 +19,12 @@ from threading import Event
 from typing import Any
 
 from flask import Flask, current_app
-from sqlalchemy import Exists, TextClause, exists, func, select, text
+from sqlalchemy import Exists, TextClause, exists, select, text
 from sqlalchemy.exc import IntegrityError
 
 from micro_projects import packages
 from micro_projects.community.journal import waiting
-from micro_projects.community.journal.models import DueWork, JournalEntry
+from micro_projects.community.journal.models import DueWork
 from micro_projects.extensions import Overtaken, db
 from micro_projects.kernel.due import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
@@ -33,8 +33,6 @@ from micro_projects.web.acting import CLOCK_LEAPT, act, leapt, now
 
 log = logging.getLogger(__name__)
 MOST_ROUNDS = 1000
-TRIES = 5
-"""How often one tick asks whether a thing is still due, when each time another act comes before its turn."""
 PACE = 5.0
 """Seconds between two signs of life of a tick that takes long."""
 RELIED_ON = ("cycle.postpone", "notice.unposted", "objection.lapse", "notice.gate")
@@ -131,8 +129,6 @@ class _Going:
     done: int = 0
     seen: float = field(default_factory=time.monotonic)
     unasked: dict[str, Exception] = field(default_factory=dict)
-    asked: dict[str, tuple[int | None, set[str]]] = field(default_factory=dict)
-    """By kind of work: a row of the journal, and the keys that are due for as long as it is the newest."""
 
     def show_life(self) -> bool:
         """Whether it was time to."""
@@ -142,10 +138,6 @@ class _Going:
         self.alive()
         self.seen = time.monotonic()
         return True
-
-    def is_gone(self, job: Job, due: Due) -> bool:
-        """Whether it was due no more when asked again: it may be so anew within the tick."""
-        return job.name in self.asked and due.key not in self.asked[job.name][1]
 
     def pause(self, job: Job) -> None:
         """Where it is time to, all that is due of other kinds."""
@@ -158,12 +150,12 @@ _going: ContextVar[_Going] = ContextVar("tick")
 
 
 def _tick(going: _Going) -> int:
-    left: set[tuple[str, str]] = set()
+    left: set[tuple[str, Due]] = set()  # what was put off meanwhile is due anew, since another time
     until: dict[str, datetime] = {}  # what is due "now" and was left may come under a new key in each round
     with going.app.app_context(), _set(_going, going), _set(meanwhile, None):
         for _ in range(MOST_ROUNDS):
             at = now()
-            waiting = [(due, job) for due, job in _due(going, at) if (job.name, due.key) not in left]
+            waiting = [(due, job) for due, job in _due(going, at) if (job.name, due) not in left]
             waiting = [(due, job) for due, job in waiting if job.name != going.without]
             waiting = [(due, job) for due, job in waiting if due.due_at <= until.get(job.name, due.due_at)]
             if not waiting:
@@ -174,8 +166,8 @@ def _tick(going: _Going) -> int:
                 before, done = going.done, _do(job, due)
                 paused = going.done > before
                 going.done += done
-                if not done and not going.is_gone(job, due):
-                    left.add((job.name, due.key))
+                if not done:
+                    left.add((job.name, due))
                     if due.due_at == at:
                         until[job.name] = at
                 going.show_life()
@@ -195,7 +187,6 @@ def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
 
 def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
     db.session.rollback()
-    going.asked.clear()
     every = []
     for job in awake():
         try:
@@ -250,10 +241,11 @@ def _do(job: Job, due: Due) -> bool:
             return False
         with _set(meanwhile, partial(going.pause, job)):
             found = [job.ahead(due)] if job.ahead else []
-        if job.only_if_due:
-            return _do_if_due(going, job, due, found)
         with act(first=job.first(due, *found) if job.first else None) as at:
-            return _run(job, due, at, found)
+            if _is_done(job, due):
+                return False
+            _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
+            job.run(due, at, *found)
     except Refused as refused:
         log.info("not yet: %s %s: %s", job.name, due.key, refused.refusal.code)
         return False
@@ -263,38 +255,7 @@ def _do(job: Job, due: Due) -> bool:
     except Exception:
         log.exception("due work failed: %s %s", job.name, due.key)
         return False
-
-
-def _run(job: Job, due: Due, at: datetime, found: list[Any]) -> bool:
-    if _is_done(job, due):
-        return False
-    _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
-    job.run(due, at, *found)
     return True
-
-
-def _do_if_due(going: _Going, job: Job, due: Due, found: list[Any]) -> bool:
-    """Ask outside the lock; under it, see only that nobody acted since. Things of one kind share an answer."""
-    for _ in range(TRIES):
-        db.session.rollback()
-        newest = _newest()
-        if job.name not in going.asked or going.asked[job.name][0] != newest:
-            going.asked[job.name] = newest, {one.key for one in job.due(now())}
-        keys = going.asked[job.name][1]
-        if due.key not in keys:
-            return False
-        with act(first=job.first(due, *found) if job.first else None) as at:
-            if _newest() != newest:
-                continue
-            done = _run(job, due, at, found)
-            newest = _newest()
-        going.asked[job.name] = newest, keys
-        return done
-    return False
-
-
-def _newest() -> int | None:
-    return db.session.scalar(select(func.max(JournalEntry.id)))
 
 
 def _is_done(job: Job, due: Due) -> bool:

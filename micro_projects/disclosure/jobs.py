@@ -19,9 +19,7 @@ from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.redactions.jobs import JOBS as REDACTION_JOBS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
-from micro_projects.kernel.machine import WRONG_STATE
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.kernel.subject import Subject
 
 
@@ -35,7 +33,7 @@ def open_gate(due: Due, now: datetime) -> None:
     """Open one; refused, and left for the next tick, when an objection or a newer notice came in first."""
     notice_id, subject_id = map(int, due.key.split(":"))
     this = (NoticeSubject.notice_id == notice_id) & (NoticeSubject.subject_id == subject_id)
-    require(db.session.execute(queries.select_releasable(now).where(this)).first(), WRONG_STATE)
+    require_due(db.session.execute(queries.select_releasable(now).where(this)).first())
     subject = db.session.get_one(SubjectRow, subject_id)
     actions.release(
         CLOCK_ACTOR, db.session.get_one(Notice, notice_id), Subject(subject.kind, subject.id), now

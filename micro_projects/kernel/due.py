@@ -8,6 +8,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from micro_projects.kernel.machine import WRONG_STATE
+from micro_projects.kernel.refusal import require
+
 
 @dataclass(frozen=True, slots=True)
 class Due:
@@ -37,9 +40,6 @@ class Job:
     `turns_on` is for a `due` that goes through years and whose instants are whole hours: it reads, at little cost,
     what is different whenever an act may have made something due. Once nothing was due, the clock asks again when
     that is different, or in the next hour.
-
-    `only_if_due` is for a `run` that does not see for itself whether its work is still due: it is called only while
-    no act of anybody else is in the journal since `due` last named it. While acts come without a gap, it waits.
     """
 
     name: str
@@ -51,7 +51,11 @@ class Job:
     first: Callable[[Due, Any], Any] | None = None
     piece_first: Callable[[Due], Any] | None = None
     turns_on: Callable[[datetime], object] | None = None
-    only_if_due: bool = False
+
+
+def require_due(still: object) -> None:
+    """In a `run`: refuse unless its own subject still waits. Others may have acted since the clock looked."""
+    require(still, WRONG_STATE)
 
 
 meanwhile: ContextVar[Callable[[], None] | None] = ContextVar("meanwhile", default=None)

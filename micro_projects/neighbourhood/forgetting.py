@@ -8,12 +8,14 @@ from datetime import datetime
 from sqlalchemy import Select, exists, func, select
 
 from micro_projects.community.journal.waiting import NOW, Moment, any_of
-from micro_projects.community.people.jobs import AT_ONCE, forget
+from micro_projects.community.people.jobs import AT_ONCE
 from micro_projects.community.people.models import Account, PersonSecret, RoleHolding, RollEntry
+from micro_projects.community.people.own_data.actions import forget_person
 from micro_projects.community.people.own_data.rules import KEPT
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.neighbourhood.actions import FOLLOW_CODE
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.queries import OPEN
@@ -45,4 +47,11 @@ def forgotten(now: datetime) -> Iterator[Due]:
         yield Due(str(person_id), now)
 
 
-JOB = Job("matter.forget", forgotten, forget, among=any_of(select_forgotten(NOW - KEPT)), only_if_due=True)
+def forget(due: Due, now: datetime) -> None:
+    """One of them."""
+    this = PersonSecret.person_id == int(due.key)
+    require_due(db.session.scalar(select_forgotten(now - KEPT).where(this)))
+    forget_person(CLOCK_ACTOR, int(due.key), now)
+
+
+JOB = Job("matter.forget", forgotten, forget, among=any_of(select_forgotten(NOW - KEPT)))

@@ -5,12 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
+from sqlalchemy import select
+
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.cycles import queries as cycles
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals import due_queries, postponing
 from micro_projects.proposals.conditions import reminding
 from micro_projects.proposals.proposal import actions, disclosure_actions, queries, rules
@@ -27,7 +30,10 @@ def stale_drafts(now: datetime) -> Iterator[Due]:
 
 def lapse_draft(due: Due, now: datetime) -> None:
     """Lapse one."""
-    actions.lapse(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
+    proposal = queries.by_id(int(due.key))
+    window = cycles.phases(queries.cycle_of(proposal).id)["proposing"]
+    require_due(proposal.state == "draft" and window.ends_at == due.due_at)
+    actions.lapse(CLOCK_ACTOR, proposal, now)
 
 
 def not_seconded(now: datetime) -> Iterator[Due]:
@@ -60,7 +66,9 @@ def screening_late(now: datetime) -> Iterator[Due]:
 
 def note_screening(due: Due, now: datetime) -> None:
     """Disclose one."""
-    overdue_actions.note_overdue(CLOCK_ACTOR, queries.by_id(int(due.key)), "screening", due.due_at, now)
+    proposal = queries.by_id(int(due.key))
+    require_due(proposal.state == "seconded")
+    overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "screening", due.due_at, now)
 
 
 def d1_ready(now: datetime) -> Iterator[Due]:
@@ -82,7 +90,9 @@ def appeals_over(now: datetime) -> Iterator[Due]:
 
 def close_appeals(due: Due, now: datetime) -> None:
     """Note it for one; the claim itself is what the cycle's end asks for."""
-    disclosure_actions.close_appeals(CLOCK_ACTOR, cycles.by_id(int(due.key)), now)
+    cycle, notice = cycles.by_id(int(due.key)), queries.first_notice(int(due.key), "D1")
+    require_due(cycle.state == "open" and notice and notice.ends_at == due.due_at)
+    disclosure_actions.close_appeals(CLOCK_ACTOR, cycle, now)
 
 
 def ready_to_begin(now: datetime) -> Iterator[Due]:
@@ -137,6 +147,10 @@ def approval_late(now: datetime) -> Iterator[Due]:
 def note_approval(due: Due, now: datetime) -> None:
     """Disclose one."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
+    let_go = db.session.scalar(
+        select(due_queries.d3_let_go()).select_from(Proposal).filter_by(id=proposal.id)
+    )
+    require_due(proposal.state == "selected" and let_go)
     overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "approval", due.due_at, now)
 
 
@@ -156,38 +170,20 @@ def refusal_stands(due: Due, now: datetime) -> None:
 
 JOBS = (
     postponing.JOB,
-    Job("proposal.lapse_draft", stale_drafts, lapse_draft, among=Proposal.state == "draft", only_if_due=True),
+    Job("proposal.lapse_draft", stale_drafts, lapse_draft, among=Proposal.state == "draft"),
     Job(
         "proposal.fail_seconding",
         not_seconded,
         fail_seconding,
         among=any_of(due_queries.select_short_of_seconds(NOW)),
     ),
-    Job(
-        "proposal.screening_overdue",
-        screening_late,
-        note_screening,
-        among=Proposal.state == "seconded",
-        only_if_due=True,
-    ),
+    Job("proposal.screening_overdue", screening_late, note_screening, among=Proposal.state == "seconded"),
     Job("proposal.d1", d1_ready, post_d1, among=any_of(due_queries.select_without_d1(NOW))),
-    Job(
-        rules.APPEALS_CLOSED,
-        appeals_over,
-        close_appeals,
-        among=any_of(due_queries.select_d1_over(NOW)),
-        only_if_due=True,
-    ),
+    Job(rules.APPEALS_CLOSED, appeals_over, close_appeals, among=any_of(due_queries.select_d1_over(NOW))),
     Job("proposal.begin", ready_to_begin, begin, among=any_of(due_queries.select_not_begun(NOW))),
     Job("proposal.remind_version", version_owed, remind_version, among=Rerun.settled_at.is_(None)),
     Job("proposal.expire", versions_late, expire, among=Rerun.settled_at.is_(None)),
-    Job(
-        "proposal.approval_overdue",
-        approval_late,
-        note_approval,
-        among=Proposal.state == "selected",
-        only_if_due=True,
-    ),
+    Job("proposal.approval_overdue", approval_late, note_approval, among=Proposal.state == "selected"),
     Job("proposal.refusal_stands", refusals_over, refusal_stands, among=Proposal.state == "refused"),
     reminding.JOB,
     *appeal_jobs.JOBS,

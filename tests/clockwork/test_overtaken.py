@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import pytest
 
 from makers.council import Council
 from makers.proposals import Story
-from micro_projects.clockwork import TRIES, done_work, tick
+from micro_projects.clockwork import MOST_ROUNDS, done_work, tick
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council.sessions import actions as session_actions
 from micro_projects.deliberation.discussion.questions import actions as question_actions
-from micro_projects.proposals.proposal import actions
+from micro_projects.extensions import db
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.web.acting import act
 from support.overtaken import carry_out, job_of, overtaken
@@ -69,6 +71,34 @@ def test_an_answered_question_is_not_disclosed_as_unanswered(story):
     assert overtaken(story.app, "deliberation.answer_late", answer) == 0
 
 
+def test_opinions_are_not_called_late_on_what_was_just_withdrawn(story):
+    proposal = story.deliberating()
+    story.clock.forward(timedelta(days=30))
+
+    def withdraw():
+        with act() as now:
+            actions.withdraw(story.as_("resident01"), proposal, now)
+
+    assert overtaken(story.app, "deliberation.opinion_overdue", withdraw) == 0
+
+
+@pytest.mark.unhung
+def test_appeals_close_with_a_notice_that_the_same_tick_made_longer(story):
+    story.pass_days(10)  # the notice of the rules hangs nowhere either
+    story.screened()
+    story.clock.move_to(cycles.phases(story.cycle_id)["proposing"].ends_at)
+    tick(story.app)
+    db.session.rollback()
+    notice = queries.first_notice(story.cycle_id, "D1")
+    at_first = notice.ends_at
+    db.session.rollback()
+    story.clock.forward(timedelta(days=60))
+    tick(story.app)
+    db.session.rollback()
+    (closed,) = done_work("proposal.close_appeals")
+    assert closed.due_at == notice.ends_at > at_first
+
+
 def test_a_session_that_was_just_opened_is_not_adjourned_as_forgotten(inside, clock, founded):
     council = Council(inside, clock, founded)
     council.convene("三号楼的路灯")
@@ -84,12 +114,17 @@ def test_a_session_that_was_just_opened_is_not_adjourned_as_forgotten(inside, cl
     assert council.session.state == "open"
 
 
-def test_who_was_just_given_an_office_is_not_forgotten(inside, clock, founded):
-    person = founded.actor("resident07", clock.now()).id
+def leave_the_roll(founded, login: str, at: datetime) -> int:
+    person = founded.actor(login, at).id
     with act() as now:
-        people.account("resident07").closed_at = now
+        people.account(login).closed_at = now
         entry = people.entry_of(person)
         entry.removed_at, entry.removed_reason = now, "搬走"
+    return person
+
+
+def test_who_was_just_given_an_office_is_not_forgotten(inside, clock, founded):
+    person = leave_the_roll(founded, "resident07", clock.now())
     clock.forward(timedelta(days=3 * 365))
 
     def appoint():
@@ -101,28 +136,44 @@ def test_who_was_just_given_an_office_is_not_forgotten(inside, clock, founded):
     assert people.secret(person, "name")
 
 
-def test_one_question_serves_all_of_a_kind(story):
+class Running:
+    """A clock that is further each time it is read."""
+
+    def __init__(self, clock: ManualClock) -> None:
+        self.clock = clock
+
+    def now(self) -> datetime:
+        self.clock.forward(timedelta(milliseconds=1))
+        return self.clock.now()
+
+
+def test_work_is_done_though_others_act_without_a_gap(story):
     for who in ("resident01", "resident02", "resident03"):
-        story.draft(who=who)
-    story.clock.move_to(cycles.phases(story.cycle_id)["proposing"].ends_at)
-    job, asked = job_of("proposal.lapse_draft"), []
-    counted = replace(job, due=lambda at: asked.append(at) or job.due(at))
-    assert carry_out(story.app, counted, list(job.due(story.now))) == 3
-    assert len(asked) == 1
-
-
-def test_among_acts_without_a_gap_it_is_left_for_the_next_tick(story):
-    proposal = story.seconded()
+        story.seconded(who=who)
     story.clock.forward(timedelta(days=30))
-    job, asked = job_of("proposal.screening_overdue"), []
+    job, officer, asked = job_of("proposal.screening_overdue"), story.as_("officer"), []
 
     def looks(at):
         asked.append(at)
         with act() as now:
-            journal.write(story.as_("officer"), "proposal.show_similar", proposal.ref, now)
+            journal.write(officer, "people.sign_in", None, now)
         return job.due(at)
 
-    assert carry_out(story.app, replace(job, due=looks), list(job.due(story.now))) == 0
-    assert len(asked) == TRIES
+    assert carry_out(story.app, replace(job, due=looks), list(job.due(story.now))) == 3
+    assert not asked, "all that is due is read once, not for each thing"
+
+
+def test_by_a_running_clock_one_tick_does_it_all_and_ends(story, monkeypatch):
+    story.seconded()
+    draft = story.draft(who="resident02")
+    leave_the_roll(story.founded, "resident07", story.now)
+    story.clock.forward(timedelta(days=3 * 365))
+    began = story.now
+    monkeypatch.setitem(story.app.extensions, "clock", Running(story.clock))
     tick(story.app)
-    assert len(done_work(job.name)) == 1
+    assert story.now - began < timedelta(milliseconds=MOST_ROUNDS), "each round reads the clock"
+    assert tick(story.app) == 0
+    db.session.rollback()
+    assert draft.state == "lapsed"
+    assert done_work("proposal.screening_overdue")
+    assert done_work("people.forget")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
 
 from flask import Flask
 
@@ -27,18 +26,10 @@ def carry_out(app: Flask, job: Job, found: list[Due]) -> int:
 
 
 def overtaken(app: Flask, name: str, other: Callable[[], object]) -> int:
-    """`other` comes at the worst moment: after the clock's last look at that kind of work. How much of it is done."""
-    job, left = job_of(name), [other]
+    """`other` comes at the worst moment: after the clock's look at that kind of work. How much of it is done."""
+    job = job_of(name)
     db.session.rollback()
     found = list(job.due(now()))
     assert found
-
-    def looks(at):
-        due = list(job.due(at))
-        while left:
-            left.pop()()
-        return due
-
-    if not job.only_if_due:
-        left.pop()()
-    return carry_out(app, replace(job, due=looks), found)
+    other()
+    return carry_out(app, job, found)

@@ -10,7 +10,7 @@ from sqlalchemy import select, true
 
 from micro_projects import early
 from micro_projects.community.journal.waiting import NOW, TODAY, any_of
-from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.models import PersonKey, RollEntry
 from micro_projects.community.people.own_data import actions as data_actions
 from micro_projects.community.people.own_data import queries as data_queries
 from micro_projects.community.people.own_data import rules as data_rules
@@ -20,7 +20,7 @@ from micro_projects.community.people.requests.rules import LAPSES
 from micro_projects.community.people.roll import clues, seen
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.web.show import ZONE
 
 AT_ONCE = 150
@@ -84,6 +84,12 @@ def forgotten(now: datetime) -> Iterator[Due]:
 
 def forget(due: Due, now: datetime) -> None:
     """One of them."""
+    left = now - data_rules.KEPT
+    day, this = left.astimezone(ZONE).date(), PersonKey.person_id == int(due.key)
+    require_due(
+        db.session.scalar(data_queries.select_forgotten(left, day).where(this))
+        or db.session.scalar(data_queries.select_forgotten_staff(day).where(this))
+    )
     data_actions.forget_person(CLOCK_ACTOR, int(due.key), now)
 
 
@@ -104,6 +110,5 @@ JOBS = (
         forgotten,
         forget,
         among=any_of(select(true()).where(_RESIDENTS | _STAFF)),
-        only_if_due=True,
     ),
 )

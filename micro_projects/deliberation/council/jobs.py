@@ -18,7 +18,7 @@ from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel import kept_file
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
@@ -30,7 +30,10 @@ def forgotten(now: datetime) -> Iterator[Due]:
 
 def adjourn(due: Due, now: datetime) -> None:
     """Adjourn one."""
-    actions.adjourn_forgotten(CLOCK_ACTOR, db.session.get_one(CouncilSession, int(due.key)), now)
+    session = db.session.get_one(CouncilSession, int(due.key))
+    since = session.opened_at or session.starts_at
+    require_due(session.state in queries.LIVE and since + rules.FORGOTTEN <= now)
+    actions.adjourn_forgotten(CLOCK_ACTOR, session, now)
 
 
 def unrecalled(now: datetime) -> Iterator[Due]:
@@ -56,8 +59,10 @@ def unsigned(now: datetime) -> Iterator[Due]:
 
 def minutes_deadline(due: Due, now: datetime) -> None:
     """Redraw the signers once, then let the minutes stand with that reservation."""
-    session_id = int(due.key.split(":")[0])
-    minutes_actions.deadline(CLOCK_ACTOR, db.session.get_one(CouncilSession, session_id), now)
+    session = db.session.get_one(CouncilSession, int(due.key.split(":")[0]))
+    minutes = minutes_actions.minutes_of(session)
+    require_due(minutes.stood_at is None and minutes.due_at == due.due_at)
+    minutes_actions.deadline(CLOCK_ACTOR, session, now)
 
 
 def overdue(now: datetime) -> Iterator[Due]:
@@ -69,7 +74,9 @@ def overdue(now: datetime) -> Iterator[Due]:
 
 def disclose_overdue(due: Due, now: datetime) -> None:
     """Say so in public."""
-    requirement_actions.overdue(CLOCK_ACTOR, db.session.get_one(Requirement, int(due.key)), now)
+    requirement = db.session.get_one(Requirement, int(due.key))
+    require_due(requirement.state == "reached")
+    requirement_actions.overdue(CLOCK_ACTOR, requirement, now)
 
 
 def unsupported(now: datetime) -> Iterator[Due]:
@@ -101,21 +108,9 @@ def destroy_key(due: Due, now: datetime) -> None:
 JOBS = (
     Job("secret_vote.key", keys_left, destroy_key),
     *seat_jobs.JOBS,
-    Job(
-        "session.forgotten",
-        forgotten,
-        adjourn,
-        among=CouncilSession.state.in_(queries.LIVE),
-        only_if_due=True,
-    ),
+    Job("session.forgotten", forgotten, adjourn, among=CouncilSession.state.in_(queries.LIVE)),
     Job("session.unrecalled", unrecalled, adjourn_unrecalled, among=CouncilSession.state == "open"),
-    Job("minutes.deadline", unsigned, minutes_deadline, among=Minutes.stood_at.is_(None), only_if_due=True),
-    Job(
-        "requirement.overdue",
-        overdue,
-        disclose_overdue,
-        among=Requirement.state == "reached",
-        only_if_due=True,
-    ),
+    Job("minutes.deadline", unsigned, minutes_deadline, among=Minutes.stood_at.is_(None)),
+    Job("requirement.overdue", overdue, disclose_overdue, among=Requirement.state == "reached"),
     Job("requirement.lapse", unsupported, lapse, among=Requirement.state == "open"),
 )

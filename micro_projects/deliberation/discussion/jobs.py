@@ -17,7 +17,7 @@ from micro_projects.deliberation.discussion.opinions import queries as opinion_q
 from micro_projects.deliberation.discussion.questions import jobs as question_jobs
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals.proposal import queries as proposals
 
 OPINION = "deliberation.opinion_overdue"
@@ -42,6 +42,9 @@ def note_opinion(due: Due, now: datetime) -> None:
     """Disclose one."""
     proposal = proposals.by_id(int(due.key.partition(":")[0]))
     what = "legality" if due.key.endswith(_SUFFIX["legality"]) else "opinion"
+    given = opinion_queries.of(proposal)
+    require_due("legality" not in given.of if what == "legality" else given.assessed is None)
+    require_due(proposal.state == "deliberating" and opinion_queries.until(proposal) <= now)
     opinion_actions.note_overdue(CLOCK_ACTOR, proposal, what, due.due_at, now)
 
 
@@ -71,7 +74,7 @@ def end_merge(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job(OPINION, late_opinions, note_opinion, among=any_of(opinion_queries.unassessed()), only_if_due=True),
+    Job(OPINION, late_opinions, note_opinion, among=any_of(opinion_queries.unassessed())),
     Job(
         SILENCE,
         silent_committees,

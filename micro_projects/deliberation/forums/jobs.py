@@ -9,7 +9,7 @@ from micro_projects.deliberation.forums import actions, feedback_actions, part_a
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 
 
 def owing(now: datetime) -> Iterator[Due]:
@@ -21,7 +21,9 @@ def owing(now: datetime) -> Iterator[Due]:
 
 def disclose_overdue(due: Due, now: datetime) -> None:
     """Say so in public, with who holds it."""
-    feedback_actions.overdue(CLOCK_ACTOR, db.session.get_one(Forum, int(due.key)), now)
+    forum = db.session.get_one(Forum, int(due.key))
+    require_due(forum.state == "held")
+    feedback_actions.overdue(CLOCK_ACTOR, forum, now)
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
@@ -44,11 +46,13 @@ def silent(now: datetime) -> Iterator[Due]:
 
 def pass_on(due: Due, now: datetime) -> None:
     """Ask the next in order."""
-    part_actions.silent(CLOCK_ACTOR, db.session.get_one(ForumParticipant, int(due.key)), now)
+    row = db.session.get_one(ForumParticipant, int(due.key))
+    require_due(db.session.get_one(Forum, row.forum_id).state == "drawing")
+    part_actions.silent(CLOCK_ACTOR, row, now)
 
 
 JOBS = (
-    Job("forum.silent", silent, pass_on, among=ForumParticipant.state == "asked", only_if_due=True),
+    Job("forum.silent", silent, pass_on, among=ForumParticipant.state == "asked"),
     Job("forum.forgotten", forgotten, end, among=Forum.state.in_(queries.COMING)),
-    Job("forum.overdue", owing, disclose_overdue, among=Forum.state == "held", only_if_due=True),
+    Job("forum.overdue", owing, disclose_overdue, among=Forum.state == "held"),
 )

@@ -14,7 +14,7 @@ from micro_projects.disclosure.notices import reminder_queries as queries
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 
 END, SHEET, BOX, CLOCK = "notice.remind_end", "notice.remind_sheet", "notice.remind_box", "objection.remind"
 
@@ -83,6 +83,7 @@ def clocks(now: datetime) -> Iterator[Due]:
 def remind_of_clock(due: Due, now: datetime) -> None:
     """Tell whoever has the next step: the handler, the panel's members who did not vote, or the objector."""
     one = db.session.get_one(Objection, int(due.key.split(":")[0]))
+    require_due(one.state in OPEN_STATES and one.due_at == due.due_at + queries.BEFORE)
     if one.state == "rejected":
         reminder_letters.appeal([one.person_id], one, now)
     elif one.office == "panel":
@@ -104,5 +105,5 @@ JOBS = (
     Job(END, ending, remind_of_end, among=any_of(queries.select_ending(NOW))),
     Job(SHEET, sheets, remind_of_sheet, among=any_of(queries.select_unposted(NOW))),
     Job(BOX, boxes, remind_of_box, among=any_of(queries.select_unconfirmed(NOW))),
-    Job(CLOCK, clocks, remind_of_clock, among=Objection.state.in_(OPEN_STATES), only_if_due=True),
+    Job(CLOCK, clocks, remind_of_clock, among=Objection.state.in_(OPEN_STATES)),
 )

@@ -9,7 +9,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import ScreeningAppeal
@@ -50,6 +50,7 @@ def remind(due: Due, now: datetime) -> None:
     """Remind of one."""
     proposal = queries.by_id(int(due.key))
     until = queries.appeal_until(proposal)
+    require_due(until)
     assert until is not None
     appeal_actions.remind(CLOCK_ACTOR, proposal, until, now)
 
@@ -60,6 +61,6 @@ def note(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job(REMIND, near, remind, among=ScreeningAppeal.decided_at.is_(None), only_if_due=True),
+    Job(REMIND, near, remind, among=ScreeningAppeal.decided_at.is_(None)),
     Job(OVERDUE, late, note, among=ScreeningAppeal.decided_at.is_(None)),
 )

@@ -8,7 +8,7 @@ from datetime import datetime
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.supervision.audits import actions, follow_up_actions, queries
 from micro_projects.supervision.audits.models import Audit, FollowUp
 from micro_projects.web.show import ZONE
@@ -23,7 +23,9 @@ def heard(now: datetime) -> Iterator[Due]:
 
 def remind_heard(due: Due, now: datetime) -> None:
     """Tell whoever audits."""
-    actions.remind_heard(CLOCK_ACTOR, db.session.get_one(Audit, int(due.key.split(":")[0])), now)
+    audit = db.session.get_one(Audit, int(due.key.split(":")[0]))
+    require_due(audit.state == "hearing" and audit.hear_until == due.due_at)
+    actions.remind_heard(CLOCK_ACTOR, audit, now)
 
 
 def looks(now: datetime) -> Iterator[Due]:
@@ -38,6 +40,6 @@ def remind_look(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("audit.heard", heard, remind_heard, among=Audit.state == "hearing", only_if_due=True),
+    Job("audit.heard", heard, remind_heard, among=Audit.state == "hearing"),
     Job("audit.look", looks, remind_look, among=FollowUp.done_at.is_(None)),
 )

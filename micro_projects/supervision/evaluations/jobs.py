@@ -9,10 +9,11 @@ from micro_projects.community.journal.waiting import NOW
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.log.queries import disclosed
 from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.closing import ASKED_OF
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.supervision.evaluations import actions, clock_queries, rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw
 
@@ -31,6 +32,7 @@ def prepare_draw(due: Due, now: datetime, ahead: actions.Frozen | None = None) -
     """Freeze one."""
     project_id, number, asks_at = due.key.split(":", 2)
     project = projects.by_id(int(project_id))
+    require_due(project.state in (clock_queries.ACCEPTED if number == "1" else clock_queries.OVER))
     actions.prepare_draw(CLOCK_ACTOR, project, int(number), datetime.fromisoformat(asks_at), now, ahead)
 
 
@@ -42,7 +44,10 @@ def without_number(now: datetime) -> Iterator[Due]:
 
 def await_number(due: Due, now: datetime) -> None:
     """Say whom one waits for."""
-    actions.await_number(CLOCK_ACTOR, *_draw(due), now)
+    project, draw = _draw(due)
+    lot = db.session.get_one(Lot, draw.lot_id)
+    require_due(lot.drawn_at is None and lot.second_entered_by is None)
+    actions.await_number(CLOCK_ACTOR, project, draw, now)
 
 
 def openings(now: datetime) -> Iterator[Due]:
@@ -58,7 +63,9 @@ def begin(due: Due, now: datetime) -> None:
 
 def _draw(due: Due) -> tuple[Project, EvaluationDraw]:
     project_id, number = (int(part) for part in due.key.split(":"))
-    return projects.by_id(project_id), db.session.get_one(EvaluationDraw, (project_id, number))
+    project = projects.by_id(project_id)
+    require_due(project.state in ASKED_OF)
+    return project, db.session.get_one(EvaluationDraw, (project_id, number))
 
 
 def reminders(now: datetime) -> Iterator[Due]:
@@ -96,23 +103,14 @@ JOBS = (
         ahead=_frozen,
         among=Project.in_use_on.is_not(None),
         turns_on=disclosed,
-        only_if_due=True,
     ),
     Job(
         "evaluation.await_number",
         without_number,
         await_number,
         among=Lot.drawn_at.is_(None) & (Lot.number_due_at <= NOW),
-        only_if_due=True,
     ),
-    Job(
-        "evaluation.begin",
-        openings,
-        begin,
-        among=EvaluationDraw.asks_at <= NOW,
-        turns_on=disclosed,
-        only_if_due=True,
-    ),
+    Job("evaluation.begin", openings, begin, among=EvaluationDraw.asks_at <= NOW, turns_on=disclosed),
     Job("evaluation.remind", reminders, remind, among=Evaluation.closed_at.is_(None)),
     Job("evaluation.close", closings, close, among=Evaluation.closed_at.is_(None)),
 )

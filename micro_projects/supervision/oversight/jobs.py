@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
+from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
@@ -26,6 +28,7 @@ def late_lots(now: datetime) -> Iterator[Due]:
 def disclose_late_lot(due: Due, now: datetime) -> None:
     """Say one."""
     call = db.session.get_one(Supervision, int(due.key.split(":")[0]))
+    require_due(projects.by_id(call.project_id).state not in PROJECT.finals)
     if call.lot_due_at is not None and call.lot_due_at <= now and call.overdue_at is None:
         supervision_actions.disclose_overdue(CLOCK_ACTOR, call, now)
 
@@ -77,20 +80,8 @@ def ask_report(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job(
-        "oversight.lot_overdue",
-        late_lots,
-        disclose_late_lot,
-        among=Supervision.lot_due_at.is_not(None),
-        only_if_due=True,
-    ),
-    Job(
-        "oversight.finding_overdue",
-        late_findings,
-        disclose_late_finding,
-        among=Finding.state != "closed",
-        only_if_due=True,
-    ),
+    Job("oversight.lot_overdue", late_lots, disclose_late_lot, among=Supervision.lot_due_at.is_not(None)),
+    Job("oversight.finding_overdue", late_findings, disclose_late_finding, among=Finding.state != "closed"),
     Job("oversight.discharge", over, discharge, among=Supervisor.state == "serving"),
     Job("oversight.report", reports, ask_report, among=Supervisor.reminded_at.is_(None)),
 )

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals.proposal.queries import done_keys
 from micro_projects.voting.keepers import actions
 from micro_projects.voting.keepers import queries as keeper_queries
@@ -71,23 +71,32 @@ def _due(round_id: int, steps: dict[str, datetime | None], done: Set[str], now: 
 
 def ask_to_take(due: Due, now: datetime) -> None:
     """Before opening."""
-    _ask(due, "take", now)
+    round_, split = _round(due)
+    require_due(round_.state == "frozen" and not (split and split.given_up_at))
+    _ask(due, round_, "take", now)
 
 
 def ask_back(due: Due, now: datetime) -> None:
     """After closing."""
-    _ask(due, "return", now)
+    round_, split = _round(due)
+    require_due(round_.state in keeper_queries.AFTER and round_.resolve_by == "residents")
+    require_due(split and split.restored_at is None)
+    _ask(due, round_, "return", now)
 
 
-def _ask(due: Due, step: str, now: datetime) -> None:
-    key, what = due.key.split(":")
-    act = actions.late if what == LATE else actions.remind
-    act(CLOCK_ACTOR, queries.by_id(int(key)), step, now)
+def _round(due: Due) -> tuple[Round, KeySplit | None]:
+    round_id = int(due.key.partition(":")[0])
+    return queries.by_id(round_id), keeper_queries.split_of(round_id)
+
+
+def _ask(due: Due, round_: Round, step: str, now: datetime) -> None:
+    act = actions.late if due.key.endswith(LATE) else actions.remind
+    act(CLOCK_ACTOR, round_, step, now)
 
 
 JOBS = (
     Job("round.give_up_key", on_paper, give_up, among=Round.state == "frozen"),
     Job("round.restore_key", two_back, restore, among=KeySplit.restored_at.is_(None)),
-    Job(UNTAKEN, untaken, ask_to_take, among=Round.state == "frozen", only_if_due=True),
-    Job(UNRETURNED, unreturned, ask_back, among=KeySplit.restored_at.is_(None), only_if_due=True),
+    Job(UNTAKEN, untaken, ask_to_take, among=Round.state == "frozen"),
+    Job(UNRETURNED, unreturned, ask_back, among=KeySplit.restored_at.is_(None)),
 )

@@ -7,10 +7,11 @@ from datetime import datetime
 
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals.proposal.queries import done_keys
 from micro_projects.voting.counting.why.could_change import Verdict
 from micro_projects.voting.entry import queries as paper_entry_queries
+from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.reconciliation import actions as reconcile_actions
 from micro_projects.voting.reconciliation import letters as reconcile_letters
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -124,7 +125,9 @@ def reconcile(due: Due, now: datetime) -> None:
 
 def note_difference(due: Due, now: datetime) -> None:
     """Disclose one."""
-    reconcile_actions.note_difference(CLOCK_ACTOR, _round(due), now)
+    round_ = _round(due)
+    require_due(paper_queries.ready(round_) and not reconcile_queries.sheets_awaited(round_, now))
+    reconcile_actions.note_difference(CLOCK_ACTOR, round_, now)
 
 
 def remind_to_enter(due: Due, now: datetime) -> None:
@@ -135,17 +138,27 @@ def remind_to_enter(due: Due, now: datetime) -> None:
 
 def remind_to_explain(due: Due, now: datetime) -> None:
     """Write about one."""
-    reconcile_letters.explain(_round(due), reconcile_queries.in_force(int(due.key))[0].due_at, now)
+    round_ = _round(due)
+    reconcile_letters.explain(round_, _to_explain_by(round_), now)
 
 
 def note_entering_late(due: Due, now: datetime) -> None:
     """Disclose one."""
-    reconcile_actions.note_overdue(CLOCK_ACTOR, _round(due), "entering", due.due_at, now)
+    round_ = _round(due)
+    require_due(round_.state == "entering" and not paper_queries.ready(round_))
+    reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "entering", due.due_at, now)
 
 
 def note_explaining_late(due: Due, now: datetime) -> None:
     """Disclose one."""
-    reconcile_actions.note_overdue(CLOCK_ACTOR, _round(due), "explaining", due.due_at, now)
+    round_ = _round(due)
+    reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "explaining", _to_explain_by(round_), now)
+
+
+def _to_explain_by(round_: Round) -> datetime:
+    known = reconcile_queries.in_force(round_.id)
+    require_due(round_.state == "entering" and not reconcile_queries.explained(known))
+    return known[-1].due_at
 
 
 def prove(due: Due, now: datetime, ahead: Verdict) -> None:
@@ -155,27 +168,17 @@ def prove(due: Due, now: datetime, ahead: Verdict) -> None:
 
 def move_void(due: Due, now: datetime) -> None:
     """Put one on the agenda."""
-    reconcile_actions.move_void(CLOCK_ACTOR, _round(due), now)
+    round_ = _round(due)
+    require_due(round_.state in ("entering", "counted"))
+    reconcile_actions.move_void(CLOCK_ACTOR, round_, now)
 
 
 JOBS = (
-    Job(ENTERING_REMIND, entering_remind, remind_to_enter, among=Round.state == "entering", only_if_due=True),
-    Job(ENTERING_LATE, entering_late, note_entering_late, among=Round.state == "entering", only_if_due=True),
-    Job("round.differ", differing, note_difference, among=Round.state == "entering", only_if_due=True),
-    Job(
-        EXPLAINING_REMIND,
-        explaining_remind,
-        remind_to_explain,
-        among=Round.state == "entering",
-        only_if_due=True,
-    ),
-    Job(
-        "round.explaining_late",
-        explaining_late,
-        note_explaining_late,
-        among=Round.state == "entering",
-        only_if_due=True,
-    ),
+    Job(ENTERING_REMIND, entering_remind, remind_to_enter, among=Round.state == "entering"),
+    Job(ENTERING_LATE, entering_late, note_entering_late, among=Round.state == "entering"),
+    Job("round.differ", differing, note_difference, among=Round.state == "entering"),
+    Job(EXPLAINING_REMIND, explaining_remind, remind_to_explain, among=Round.state == "entering"),
+    Job("round.explaining_late", explaining_late, note_explaining_late, among=Round.state == "entering"),
     Job("round.reconcile", to_reconcile, reconcile, among=Round.state == "entering"),
     Job(
         "round.prove",
@@ -184,11 +187,5 @@ JOBS = (
         ahead=lambda due: reconcile_actions.judged(_round(due)),
         among=Round.state == "counted",
     ),
-    Job(
-        "round.move_void",
-        to_void,
-        move_void,
-        among=Round.state.in_(("entering", "counted")),
-        only_if_due=True,
-    ),
+    Job("round.move_void", to_void, move_void, among=Round.state.in_(("entering", "counted"))),
 )

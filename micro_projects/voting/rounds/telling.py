@@ -14,7 +14,7 @@ from micro_projects.community.delivery.rules import BEGAN as FIRST
 from micro_projects.community.journal.waiting import NOW
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
@@ -93,16 +93,11 @@ def ending(now: datetime) -> Iterator[Due]:
 def tell(due: Due, now: datetime) -> None:
     """Tell those who may still vote."""
     round_ = queries.by_id(int(due.key.partition(":")[0]))
+    require_due(round_.state == "open")
     place = db.session.get_one(Place, round_.place_id)
     sentence = say(LAST, place=place.name, closes=round_.closes_at)
     url = _to_vote(round_)
     delivery.announce(place, round_.ref, _ends(round_), sentence, url, round_.closes_at, now, VOTERS)
 
 
-JOB = Job(
-    "round.remind",
-    ending,
-    tell,
-    among=(Round.state == "open") & (Round.closes_at <= NOW + A_DAY),
-    only_if_due=True,
-)
+JOB = Job("round.remind", ending, tell, among=(Round.state == "open") & (Round.closes_at <= NOW + A_DAY))

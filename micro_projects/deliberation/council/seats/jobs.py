@@ -12,10 +12,10 @@ from micro_projects.deliberation.council.recusals.models import Challenge
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
-from micro_projects.deliberation.council.seats.models import Vacancy
+from micro_projects.deliberation.council.seats.models import CouncilSeat, Vacancy
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.web.show import ZONE
 
 
@@ -36,6 +36,8 @@ def empty(now: datetime) -> Iterator[Due]:
 def note(due: Due, now: datetime) -> None:
     """Note one, with the deadline of its by-election."""
     seat_id, since = due.key.split(":")
+    unnoted = seat_queries.select_unnoted(_day(now)).where(CouncilSeat.id == int(seat_id))
+    require_due(db.session.execute(unnoted).first())
     seat_actions.vacant(CLOCK_ACTOR, int(seat_id), date.fromisoformat(since), now)
 
 
@@ -47,7 +49,9 @@ def late(now: datetime) -> Iterator[Due]:
 
 def disclose_late(due: Due, now: datetime) -> None:
     """Say so in public."""
-    seat_actions.overdue(CLOCK_ACTOR, db.session.get_one(Vacancy, int(due.key)), now)
+    vacancy = db.session.get_one(Vacancy, int(due.key))
+    require_due(vacancy.filled_at is None)
+    seat_actions.overdue(CLOCK_ACTOR, vacancy, now)
 
 
 def ending(now: datetime) -> Iterator[Due]:
@@ -77,8 +81,8 @@ def settle(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("seat.vacant", empty, note, among=any_of(seat_queries.select_unnoted(TODAY)), only_if_due=True),
-    Job("seat.overdue", late, disclose_late, among=Vacancy.filled_at.is_(None), only_if_due=True),
+    Job("seat.vacant", empty, note, among=any_of(seat_queries.select_unnoted(TODAY))),
+    Job("seat.overdue", late, disclose_late, among=Vacancy.filled_at.is_(None)),
     Job(
         "seat.remind",
         ending,

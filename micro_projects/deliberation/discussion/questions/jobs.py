@@ -10,7 +10,7 @@ from sqlalchemy import select
 from micro_projects.deliberation.discussion.questions import actions, queries
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals.proposal.queries import done_keys
 
 SOON = "deliberation.answer_soon"
@@ -43,11 +43,9 @@ def over(now: datetime) -> Iterator[Due]:
 
 def note_late(due: Due, now: datetime) -> None:
     """Disclose one."""
+    require_due(not queries.is_answered(int(due.key)) and not queries.is_hidden(int(due.key)))
     actions.note_unanswered(CLOCK_ACTOR, *queries.by_id(int(due.key)), now)
 
 
 _UNANSWERED = Question.id.not_in(select(Answer.question_id))
-JOBS = (
-    Job(SOON, near, remind, among=_UNANSWERED, only_if_due=True),
-    Job(LATE, over, note_late, among=_UNANSWERED, only_if_due=True),
-)
+JOBS = (Job(SOON, near, remind, among=_UNANSWERED), Job(LATE, over, note_late, among=_UNANSWERED))
