@@ -36,7 +36,7 @@ def signed_in(client: Client, login: str) -> Client:
 def text(client: Client, path: str, status: int = 200) -> str:
     answer = client.get(path)
     assert answer.status_code == status, path
-    return str(answer.get_data(as_text=True))
+    return re.sub(r"\?v=\w+", "", answer.get_data(as_text=True))  # a file's fingerprint may hold any digits
 
 
 def upload(client: Client, data: bytes, **more: str):  # type: ignore[no-untyped-def]
