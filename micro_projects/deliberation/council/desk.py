@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta
+from functools import partial
 
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import desk_queries
@@ -60,16 +61,15 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     if roles & {"officer", "district"}:
         items += [
             DeskItem(OFFICE, "council.session", {"code": line.code}, line.due_at, {"session": line.code})
-            for line in desk_queries.passed_on(actor)
-            if not (line.own and _is_anothers(actor, line, now))
+            for line in desk_queries.passed_on(actor, partial(_is_anothers, actor, now))
         ]
     return items
 
 
-def _is_anothers(actor: Actor, line: desk_queries.PassedOn, now: datetime) -> bool:
+def _is_anothers(actor: Actor, now: datetime, session: str, motion_id: int) -> bool:
     """Whether another officer is there to review what they decided."""
-    motion = db.session.get_one(Motion, line.motion_id)
-    return bool(barred_choice(actor, queries.session(line.code), motion, now))
+    motion = db.session.get_one(Motion, motion_id)
+    return bool(barred_choice(actor, queries.session(session), motion, now))
 
 
 def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
@@ -213,14 +213,18 @@ class PassedOn(NamedTuple):
 
     code: str
     due_at: datetime | None
-    motion_id: int = 0
-    own: bool = False
-    """Whether it reviews something that this person decided."""
 
 
-def passed_on(actor: Actor) -> Sequence[PassedOn]:
-    """Motions of the actor's places that wait for an officer."""
-    return [PassedOn(*row) for row in db.session.execute(*_passed_on(actor))]
+def passed_on(actor: Actor, is_anothers: Callable[[str, int], bool] | None = None) -> Sequence[PassedOn]:
+    """Motions of the actor's places that wait for an officer.
+
+    `is_anothers` is asked, with session and motion, of each that reviews a decision of the actor's own.
+    """
+    return [
+        PassedOn(code, due_at)
+        for code, due_at, motion_id, own in db.session.execute(*_passed_on(actor)).all()
+        if not (own and is_anothers and is_anothers(code, motion_id))
+    ]
 
 
 @built_once
