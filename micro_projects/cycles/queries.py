@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, exists, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.journal.waiting import Moment
@@ -16,7 +15,7 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 
 
 def cycle(community: str, year: int) -> Cycle:
@@ -98,7 +97,7 @@ _before = built_once(_last_before)
 
 def before_code(code: str) -> Cycle | None:
     """The same, for a cycle's code: one statement."""
-    own = aliased(SubjectRow)
+    own = another(SubjectRow, "own")
     community, year = (
         select(own.place_id).where(own.kind == "cycle", own.code == code),
         code.rpartition("-")[2],

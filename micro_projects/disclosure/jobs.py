@@ -8,7 +8,7 @@ from datetime import datetime
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.disclosure.log import drawing, queries
-from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions, reminder_jobs
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
@@ -32,8 +32,7 @@ def gates(now: datetime) -> Iterator[Due]:
 def open_gate(due: Due, now: datetime) -> None:
     """Open one; refused, and left for the next tick, when an objection or a newer notice came in first."""
     notice_id, subject_id = map(int, due.key.split(":"))
-    this = (NoticeSubject.notice_id == notice_id) & (NoticeSubject.subject_id == subject_id)
-    require_due(db.session.execute(queries.select_releasable(now).where(this)).first())
+    require_due(queries.is_releasable(notice_id, subject_id, now))
     subject = db.session.get_one(SubjectRow, subject_id)
     actions.release(
         CLOCK_ACTOR, db.session.get_one(Notice, notice_id), Subject(subject.kind, subject.id), now

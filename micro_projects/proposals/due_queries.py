@@ -18,7 +18,6 @@ from sqlalchemy import (
     literal,
     select,
 )
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.journal.waiting import Moment
@@ -221,7 +220,7 @@ def may_begin(now: datetime) -> list[tuple[int, datetime]]:
 
 def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
     """The statement for it."""
-    newer, listed = aliased(Notice), aliased(NoticeSubject)
+    newer, listed = another(Notice, "newer D1"), another(NoticeSubject, "newer D1")
     superseded = exists().where(
         listed.subject_id == Proposal.id,
         listed.notice_id == newer.id,

@@ -7,7 +7,6 @@ from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import Executable, Select, case, exists, func, literal, or_, select
-from sqlalchemy.orm import aliased
 from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.community.journal.models import SubjectRow
@@ -27,7 +26,7 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 
 
 def notice(code: str) -> Notice:
@@ -117,6 +116,17 @@ def releasable(now: datetime) -> Sequence[Release]:
     return [Release(*row) for row in db.session.execute(select_releasable(now))]
 
 
+def is_releasable(notice_id: int, subject_id: int, now: datetime) -> bool:
+    """The same of one gate."""
+    return db.session.execute(*_releasable(notice_id, subject_id, now)).first() is not None
+
+
+@built_once
+def _releasable(notice_id: int, subject_id: int, now: datetime) -> Select[int, int, datetime]:
+    this = (NoticeSubject.notice_id == notice_id) & (NoticeSubject.subject_id == subject_id)
+    return select_releasable(now).where(this)
+
+
 def select_releasable(now: Moment) -> Select[int, int, datetime]:
     """The statement for it."""
     gate = case(
@@ -140,7 +150,8 @@ def _replaced() -> ColumnElement[bool]:
 
     A project's suspensions (E7) stand side by side: only its own correction replaces one.
     """
-    later, of, entry = aliased(Notice), aliased(NoticeSubject), aliased(LogEntry)
+    later, of = another(Notice, "replacing"), another(NoticeSubject, "replacing")
+    entry = another(LogEntry, "replacing")
     corrects = exists().where(
         entry.log_id == later.log_id, entry.index == later.log_index, entry.supersedes == Notice.log_index
     )

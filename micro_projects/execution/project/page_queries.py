@@ -43,7 +43,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.renamed import renamed
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 from micro_projects.web.show import named
 
 
@@ -269,7 +269,7 @@ class PaymentLine(NamedTuple):
 
 
 def _payments(project_id: int) -> Any:
-    verified, released = aliased(Person), aliased(Person)
+    verified, released = another(Person, "verified"), another(Person, "released")
     return (
         select(PaymentRequest, Milestone.title, verified.public_name, released.public_name)
         .select_from(PaymentRequest)

@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from sqlalchemy import Executable, func, or_, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
@@ -177,7 +176,7 @@ def said(ids: Sequence[int]) -> dict[int, Said]:
 
 
 def _newest_number() -> Any:
-    inner = aliased(CommentText)
+    inner = another(CommentText, "newest")
     newest = select(func.max(inner.number)).where(inner.comment_id == CommentText.comment_id)
     return newest.correlate(CommentText).scalar_subquery()
 

@@ -151,7 +151,12 @@ def blocked(proposal: Proposal) -> str | None:
 
 def held(proposal: Proposal) -> bool:
     """Whether D1 holds it again: by a timely letter that was found later, or by the supplement that followed."""
-    return bool(db.session.scalar(select(notices.holding("D1", proposal.id))))
+    return bool(db.session.scalar(*_held(proposal.id)))
+
+
+@built_once
+def _held(proposal_id: int) -> Select[bool]:
+    return select(notices.holding("D1", proposal_id))
 
 
 def may_advance(proposal: Proposal) -> bool:
