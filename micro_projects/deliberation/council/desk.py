@@ -115,7 +115,7 @@ def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) 
         if line.lot and not line.drawn and not line.entered and roles & ENTRANTS:
             early = (NOT_YET,) if line.number_due_at and now < line.number_due_at else ()
             items.append(DeskItem(NUMBER, "council.minutes", named, line.due_at, facts, early))
-        if line.must_sign:
+        if line.must_sign and roles & {"moderator", "council_member"}:
             items.append(DeskItem(SIGN, "council.minutes", named, line.due_at, facts))
     elif "council_member" in roles and line.called:
         if line.state == "convened":

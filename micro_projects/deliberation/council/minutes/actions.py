@@ -11,6 +11,7 @@ from typing import Any
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
+from micro_projects.community.people.queries import actor
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.minutes import drafting, drafting_record
@@ -20,7 +21,7 @@ from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.deliberation.council.sessions.wording import chinese
+from micro_projects.deliberation.council.sessions.wording import chinese, without_chair
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.disclosing import disclose_about
@@ -30,7 +31,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, found, require
-from micro_projects.web.access import permit
+from micro_projects.web.access import may, permit
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
 
@@ -42,6 +43,10 @@ STOOD = N_(
 RESERVED = N_(
     "居民议事会会议%(session)s的纪要公开：议决%(decided)d项，其中通过%(carried)d项；两次期限内签署不全，"
     "附此保留意见。"
+)
+WITHOUT_CHAIR = N_(
+    "居民议事会会议%(session)s的纪要公开：议决%(decided)d项，其中通过%(carried)d项；抽签成员已经签署，"
+    "主持会议的召集人已经离任，没有签署，附此保留意见。"
 )
 SOON = timedelta(minutes=5)
 
@@ -247,18 +252,25 @@ def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
     db.session.add(Signature(session_id=session.id, person_id=by.id, text_hash=text_hash, at=now))
     db.session.flush()
     journal.write(by, "minutes.sign", session.ref, now, text=text_hash.hex())
-    if not _all_signed(session, minutes, text_hash):
-        return False
-    _stand(by, session, minutes, "sign", now)
-    return True
+    return _stand_if_signed(by, session, minutes, text_hash, "sign", now)
 
 
-def _all_signed(session: CouncilSession, minutes: Minutes, text_hash: bytes) -> bool:
+def _stand_if_signed(
+    by: Actor, session: CouncilSession, minutes: Minutes, text_hash: bytes, act: str, now: datetime
+) -> bool:
+    """Whether all have signed, or all but a chair who has left office: then they stand, with that reservation."""
     lines = [s for s in queries.sign_lines(session.id) if s.round == minutes.round]
-    drawn = sum(line.part == "member" for line in lines)
-    return all(line.text_hash == text_hash for line in lines) and (
-        drawn >= rules.SIGNERS or drawn >= len(_drawable(halls.hall(session), minutes))
-    )
+    drawn, missing = sum(s.part == "member" for s in lines), [s for s in lines if s.text_hash != text_hash]
+    if any(s.part == "member" for s in missing):
+        return False
+    if drawn < rules.SIGNERS and drawn < len(_drawable(halls.hall(session), minutes)):
+        return False
+    for chair in missing:
+        if not drawn or may(actor(chair.person_id, now), "minutes.sign", session.place_id, session.path):
+            return False
+    minutes.reservation = bool(missing)
+    _stand(by, session, minutes, act, now)
+    return True
 
 
 def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
@@ -268,6 +280,13 @@ def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
     if minutes.round > 1:
         minutes.reservation = True
         _stand(by, session, minutes, "stand", now)
+        return
+    corrections = queries.suggestions(session.id)
+    settled, text_hash = (
+        all(c.row.state != "open" for c in corrections),
+        hash_of(text_of(minutes, corrections)),
+    )
+    if settled and _stand_if_signed(by, session, minutes, text_hash, "stand", now):
         return
     minutes.round, minutes.due_at, minutes.lot_id = 2, _deadline(session, now), None
     db.session.flush()
@@ -294,10 +313,11 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
         "decided": len(decided),
         "carried": sum(m.choice == "carry" for m in decided),
     }
+    words = WITHOUT_CHAIR if without_chair(minutes) else RESERVED if minutes.reservation else STOOD
     disclose_about(
         session,
         "session.minutes",
-        say(RESERVED if minutes.reservation else STOOD, **counts),
+        say(words, **counts),
         at=now,
         facts={
             "corrections": [_correction_facts(c) for c in corrections],

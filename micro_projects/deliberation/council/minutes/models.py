@@ -25,7 +25,7 @@ class Minutes(Base):
     lot_id: Mapped[int | None] = mapped_column(ForeignKey("lot.id"))
     stood_at: Mapped[datetime | None] = mapped_column(index=True)
     reservation: Mapped[bool]
-    """They stand although a signature was missing at the second deadline."""
+    """They stand although a signature was missing at the second deadline, or that of a chair who has left office."""
 
 
 class Signer(Base):

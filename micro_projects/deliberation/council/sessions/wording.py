@@ -64,11 +64,21 @@ def standing(minutes: Minutes, drafted: bool) -> str:
     if drafted:
         until = last_minute(minutes.due_at)
         return str(_("这是系统按会议记录起草的纪要，正在核对、签署，期限到%(until)s。", until=until))
+    if without_chair(minutes):
+        return str(
+            _("纪要已公开，有效；抽签成员已经签署，主持会议的召集人已经离任，没有签署，附此保留意见。")
+        )
     if minutes.reservation:
         return str(_("纪要已公开，有效；但两次期限内签署不全，附此保留意见。"))
     return str(_("纪要已由召集人和抽签成员签署并公开。"))
 
 
+def without_chair(minutes: Minutes) -> bool:
+    """Whether they stand with a reservation before the second deadline: their chair had left office."""
+    early = minutes.round == 1 or (minutes.stood_at is not None and minutes.stood_at < minutes.due_at)
+    return minutes.reservation and early
+
+
 def is_late(minutes: Minutes, drafted: bool) -> bool:
     """Whether they were not signed in time."""
-    return minutes.reservation or (drafted and minutes.round > 1)
+    return minutes.round > 1 and (minutes.reservation or drafted)

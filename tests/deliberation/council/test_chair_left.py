@@ -1,0 +1,82 @@
+"""Minutes do not wait for the signature of a chair who has left office."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.council import Council, Waiting
+from makers.visits import Visits
+from micro_projects.deliberation.council.minutes import actions
+from micro_projects.deliberation.council.sessions import queries
+from micro_projects.web.acting import act
+from support.desks import desk_lines
+from support.terms import leaves, takes_office
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def drawn(council: Council, waiting: Waiting) -> Council:
+    """A session has closed, and its signers are known."""
+    council.convene()
+    council.open()
+    council.put_off()
+    council.close()
+    council.draw()
+    return council
+
+
+def members_sign(council: Council) -> None:
+    for line in queries.sign_lines(council.session.id):
+        if line.part == "member":
+            with act() as now:
+                actions.sign(council._actor(line.person_id), council.session, now)
+
+
+def seen(council: Council, path: str = "") -> str:
+    return Visits(council.app, council.clock).sees("", path or f"/sessions/{council.code}/minutes")
+
+
+def stand_without_the_chair(council: Council) -> None:
+    minutes = actions.minutes_of(council.session)
+    assert (council.session.state, minutes.round, minutes.reservation) == ("stood", 1, True)
+    for page in (seen(council), seen(council, "/log/QH/entries")):
+        assert ("主持会议的召集人已经离任" in page, "两次期限" in page) == (True, False)
+    assert "未按期签署" not in seen(council)
+
+
+@pytest.mark.each_database
+def test_they_stand_when_the_members_have_signed(drawn: Council) -> None:
+    leaves(drawn.founded, "moderator", "moderator")
+    members_sign(drawn)
+    stand_without_the_chair(drawn)
+
+
+def test_they_stand_at_the_first_deadline_when_the_chair_left_after_that(drawn: Council) -> None:
+    members_sign(drawn)
+    leaves(drawn.founded, "moderator", "moderator")
+    drawn.pass_days(8)
+    stand_without_the_chair(drawn)
+
+
+def test_a_correction_that_waits_is_not_cut_short(drawn: Council) -> None:
+    members_sign(drawn)
+    with act() as now:
+        actions.suggest(drawn.member(1), drawn.session, 1, "会议在三楼召开。", now)
+    leaves(drawn.founded, "moderator", "moderator")
+    drawn.pass_days(8)
+    assert drawn.session.state == "minutes_drafted"
+
+
+def test_a_chair_in_office_is_waited_for_and_the_members_are_not_blamed(drawn: Council) -> None:
+    members_sign(drawn)
+    drawn.pass_days(8)
+    assert (drawn.session.state, actions.minutes_of(drawn.session).round) == ("minutes_drafted", 2)
+    assert "成员没有在期限内" not in seen(drawn)
+
+
+def test_who_has_another_office_now_is_not_asked_to_sign(drawn: Council) -> None:
+    assert desk_lines(drawn.moderator, drawn.now, "签署纪要")
+    leaves(drawn.founded, "moderator", "moderator")
+    takes_office(drawn.founded, "moderator", "worker", "FT-LH")
+    assert not desk_lines(drawn.founded.actor("moderator", drawn.now), drawn.now, "签署纪要")

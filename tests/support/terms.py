@@ -1,0 +1,31 @@
+"""Staff change: a term ends, another begins, as an administrator registers it."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from micro_projects.community.people import actions, queries
+from micro_projects.community.places import queries as places
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
+
+
+def leaves(founded, login: str, role: str) -> None:
+    """From today."""
+    with act() as now:
+        for held in queries.holdings(founded.actor(login, now).id, now):
+            if held.role == role:
+                term = queries.holding(held.id)
+                place, today = places.by_id(term.place_id), now.astimezone(ZONE).date()
+                actions.end_role(founded.actor("admin", now), place, term, today, now)
+    db.session.expire_all()
+
+
+def takes_office(founded, login: str, role: str, place: str, in_days: int = 0) -> None:
+    """In the place of that code, without an end."""
+    with act() as now:
+        by, who = founded.actor("admin", now), founded.actor(login, now).id
+        first = now.astimezone(ZONE).date() + timedelta(days=in_days)
+        actions.give_role(by, places.place(place), who, role, first, None, now)
+    db.session.expire_all()
