@@ -299,6 +299,10 @@ class Past(NamedTuple):
     notice: str | None
 
 
+_IN_ITS_PLACE = '"by_office":true'
+"""In a step's facts. Nothing typed reads so: in JSON a quote within a text is escaped, and only a key has the colon."""
+
+
 def past(proposal_id: int) -> list[Past]:
     """The steps and the notices of a proposal, oldest first; of one instant, the steps as taken: one statement."""
     return [Past(row[0], row[1], row[2]) for row in db.session.execute(*_past(proposal_id))]
@@ -307,7 +311,7 @@ def past(proposal_id: int) -> list[Past]:
 @built_once
 def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     unvoted = (JournalEntry.act == "proposal.not_fund") & ~JournalEntry.facts.contains('"round"')
-    in_its_place = JournalEntry.facts.contains('"by_office"')
+    in_its_place = JournalEntry.facts.contains(_IN_ITS_PLACE, autoescape=True)
     acts = select(
         JournalEntry.at.label("at"),
         case(
@@ -334,7 +338,7 @@ def decided_by_office(ids: Sequence[int]) -> set[int]:
     query = select(JournalEntry.subject_id, JournalEntry.facts).order_by(JournalEntry.id)
     query = query.where(JournalEntry.subject_id.in_(ids), JournalEntry.subject_kind == "proposal")
     last = {row[0]: row[1] for row in db.session.execute(query.where(JournalEntry.act.in_(DECIDING)))}
-    return {one for one in ids if '"by_office"' in last.get(one, "")}
+    return {one for one in ids if _IN_ITS_PLACE in last.get(one, "")}
 
 
 def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, ProposalVersion | None]:

@@ -18,6 +18,7 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal.page_queries import past
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.acting import act
@@ -162,3 +163,15 @@ def test_an_appeal_or_a_review_is_not_told_as_the_councils_decision(
     for path in (own, "/letters", "/log/QH/entries"):
         page = visits.sees("resident01", path)
         assert [words for words in untrue if words in page] == [], path
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("typed", ["by_office", '纪"BY OFFICE'])
+def test_nothing_that_an_officer_types_reads_as_a_decision_in_its_place(council: Council, typed: str) -> None:
+    story = Story(council.app, council.clock, council.founded).begin()
+    proposal = story.selected()
+    with act() as now:
+        ruling = decision_actions.Ruling(False, typed, date(2026, 6, 1), "不符合消防标准。", "safety")
+        decision_actions.decide(story.as_("officer"), proposal, ruling, now)
+    assert past(proposal.id)[-1].act == "proposal.refuse"
+    assert "街道代为决定" not in Objecting(story).sees("", f"/proposals/{proposal.code}")
