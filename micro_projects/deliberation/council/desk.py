@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta
-from functools import partial
 
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import desk_queries
 from micro_projects.deliberation.council.convening.actions import undecided
-from micro_projects.deliberation.council.motions.vote_effects import barred_choice
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.deliberation.council.sessions.models import Motion
 from micro_projects.deliberation.council.sessions.rules import COLLECTING
 from micro_projects.disclosure.desk import ENTRANTS, NOT_YET
-from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
@@ -61,15 +57,9 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     if roles & {"officer", "district"}:
         items += [
             DeskItem(OFFICE, "council.session", {"code": line.code}, line.due_at, {"session": line.code})
-            for line in desk_queries.passed_on(actor, partial(_is_anothers, actor, now))
+            for line in desk_queries.passed_on(actor, now)
         ]
     return items
-
-
-def _is_anothers(actor: Actor, now: datetime, session: str, motion_id: int) -> bool:
-    """Whether another officer is there to review what they decided."""
-    motion = db.session.get_one(Motion, motion_id)
-    return bool(barred_choice(actor, queries.session(session), motion, now))
 
 
 def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:

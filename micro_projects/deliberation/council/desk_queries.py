@@ -2,28 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, ScalarSelect, case, exists, func, select
+from sqlalchemy import Executable, ScalarSelect, exists, func, or_, select
 from sqlalchemy.orm import InstrumentedAttribute
 from sqlalchemy.sql.elements import ColumnElement
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.apologies.models import Apology
 from micro_projects.deliberation.council.committee.models import CommitteeMember
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
+from micro_projects.deliberation.council.motions.office_queries import barred_choices, reviewed
+from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.sessions.queries import LIVE, is_unmet
-from micro_projects.deliberation.council.sessions.rules import REVIEWS, head_count, share
+from micro_projects.deliberation.council.sessions.rules import head_count, share
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.proposals.proposal.author_queries import select_written
 from micro_projects.statements import built_once, in_or_below
 from micro_projects.web.acting import now
 from micro_projects.web.show import ZONE
@@ -215,28 +218,28 @@ class PassedOn(NamedTuple):
     due_at: datetime | None
 
 
-def passed_on(actor: Actor, is_anothers: Callable[[str, int], bool] | None = None) -> Sequence[PassedOn]:
-    """Motions of the actor's places that wait for an officer.
-
-    `is_anothers` is asked, with session and motion, of each that reviews a decision of the actor's own.
-    """
-    return [
-        PassedOn(code, due_at)
-        for code, due_at, motion_id, own in db.session.execute(*_passed_on(actor)).all()
-        if not (own and is_anothers and is_anothers(code, motion_id))
-    ]
+def passed_on(actor: Actor, at: datetime | None = None) -> Sequence[PassedOn]:
+    """Motions of the actor's places that wait for an officer, but for those that are another's to decide."""
+    rows = db.session.execute(*_passed_on(actor)).all()
+    barred = barred_choices(actor, [motion_id for *_, motion_id, maybe in rows if maybe], at or now())
+    return [PassedOn(code, due_at) for code, due_at, motion_id, _ in rows if motion_id not in barred]
 
 
 @built_once
 def _passed_on(actor: Actor) -> Executable:
-    reviewed = case({purpose: act for purpose, (act, _) in REVIEWS.items()}, value=AgendaItem.purpose)
-    own = exists().where(
-        JournalEntry.subject_id == AgendaItem.subject_id,
-        JournalEntry.person_id == actor.person_id,
-        JournalEntry.act == reviewed,
+    """With whether the actor may have to do with it: only of those more is asked."""
+    declared = exists().where(
+        Interest.place_id == SubjectRow.place_id,
+        or_(Interest.person_id == actor.person_id, Interest.kin_id == actor.person_id),
+    )
+    maybe = or_(
+        reviewed() == actor.person_id,
+        AgendaItem.subject_kind == "project",
+        AgendaItem.subject_id.in_(select_written(actor.person_id)),
+        declared.correlate(SubjectRow),
     )
     return (
-        select(SubjectRow.code, Motion.due_at, Motion.id, own.correlate(AgendaItem))
+        select(SubjectRow.code, Motion.due_at, Motion.id, maybe)
         .join(SubjectRow, SubjectRow.id == Motion.session_id)
         .join(AgendaItem, AgendaItem.id == Motion.item_id)
         .where(Motion.state == "to_office", in_or_below(SubjectRow.path, actor.paths("officer", "district")))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, timedelta
 
 import pytest
-from deliberation.council.test_passed_on import too_few
+from deliberation.council.test_passed_on import OTHER, too_few
 from neighbourhood.troubles.test_urgent import ordered
 
 from makers.council import Council
@@ -15,6 +15,7 @@ from makers.resolving import carries, minuted, priced
 from makers.troubles import Neighbourhood
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RoleHolding
+from micro_projects.deliberation.council.desk import desk
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -23,6 +24,8 @@ from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.acting import act
 from support.desks import desk_lines
+from support.statements import counted
+from support.terms import takes_office
 
 pytestmark = pytest.mark.founded
 URGENT = "/proposals/FT-LH-2026-001"
@@ -163,6 +166,41 @@ def test_an_appeal_or_a_review_is_not_told_as_the_councils_decision(
     for path in (own, "/letters", "/log/QH/entries"):
         page = visits.sees("resident01", path)
         assert [words for words in untrue if words in page] == [], path
+
+
+@pytest.mark.each_database
+def test_an_officer_with_an_interest_is_not_asked(council: Council) -> None:
+    visits = contested(council, "appeal")
+    takes_office(council.founded, "resident01", "officer", "FT")
+    author = council.founded.actor("resident01", council.now)
+    assert not desk_lines(author, council.now, "交街道决定")
+    page = visits.browser("resident01").get(f"/sessions/{council.code}").text
+    assert ('value="grant"' in page, 'value="deny"' in page, "有利害关系" in page) == (False, False, True)
+    assert asked(council) == ["officer2"]
+
+
+def test_a_desk_asks_no_more_for_a_second_review_of_ones_own_decision(council: Council) -> None:
+    story = Story(council.app, council.clock, council.founded).begin()
+    for proposal in (story.screened(False), story.screened(False, OTHER, "resident02")):
+        with act() as now:
+            screening_actions.appeal(people.actor(proposal.author_id, now), proposal, "不在清单里。", now)
+
+    def statements(who: str) -> int:
+        actor = council.as_(who)
+        db.session.rollback()
+        with counted() as every:
+            desk(actor, council.now)
+        return len(every)
+
+    without = statements("officer2")
+    assert too_few(council) == "to_office"
+    one = statements("officer")
+    council.open_item(2)
+    for n in range(1, 18):
+        council.recuse(n, 2)
+    assert council.call(2) == "to_office"
+    assert asked(council) == ["officer2"]
+    assert (statements("officer"), statements("officer2")) == (one, without)
 
 
 @pytest.mark.each_database

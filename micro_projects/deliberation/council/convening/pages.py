@@ -9,7 +9,7 @@ from flask import render_template
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council.convening import supplement as convening_supplement
-from micro_projects.deliberation.council.motions.vote_effects import barred_choice
+from micro_projects.deliberation.council.motions.office_queries import barred_choices
 from micro_projects.deliberation.council.observers import actions as observer_actions
 from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.requirements.models import Requirement
@@ -119,7 +119,7 @@ def session_page(code: str, **forms: Any) -> str:
     }
     at, before_open = now(), one.state in observer_actions.OPEN
     decides = may(who, "motion.decide_in_office", place.id, place.path)
-    waiting = [m for m in hall.motions if m.state == "to_office"]
+    waiting = [m.id for m in hall.motions if m.state == "to_office"]
     return render_template(
         "deliberation/council/convening/session.html",
         session=one,
@@ -131,7 +131,7 @@ def session_page(code: str, **forms: Any) -> str:
         chairs=may(who, "session.open", place.id, place.path),
         seated=bool(who and who.person_id in hall.names),
         decides=decides,
-        barred={m.number: barred_choice(who, one, m, at) for m in waiting} if who and decides else {},
+        barred=barred_choices(who, waiting, at) if who and decides else {},
         before=at < one.starts_at,
         before_open=before_open,
         observers=observer_queries.places(one, who.person_id if who else None) if before_open else None,

@@ -25,7 +25,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import fill, say
+from micro_projects.web.sentence import AgendaDue, fill, say
 
 DEFER = N_("本件顺延到下次会议再议。")
 REFER = N_("本件不作为提案表决，转为诉求交有关单位办理。")
@@ -70,10 +70,14 @@ def papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
         waiting = calls("agenda_due_of", item.purpose, place_id, now, item.subject_id)
     else:
         waiting = calls("agenda_due", item.purpose, place_id, now)
+    return is_among(item, waiting)
+
+
+def is_among(item: AgendaItem, waiting: Sequence[AgendaDue]) -> bool:
+    """The same, where what waits for its purpose was read already."""
     for due in waiting:
         if due.subject.id == item.subject_id:
-            fresh: bool = due.text.chinese() == item.text_zh and due.text_hash == item.paper_hash
-            return fresh
+            return due.text.chinese() == item.text_zh and due.text_hash == item.paper_hash
     return False
 
 

@@ -7,11 +7,10 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.live.now import in_session
-from micro_projects.deliberation.council.motions import vote_refusals
+from micro_projects.deliberation.council.motions import office_queries, vote_refusals
 from micro_projects.deliberation.council.motions.actions import new_motion, papers_fresh
 from micro_projects.deliberation.council.motions.vote_leaving import lapse
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
@@ -25,10 +24,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, fill, say
-from micro_projects.web.show import ZONE
 
 TO_RESIDENTS = N_(
     "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，不经议事会表决，直接进入商议公开。"
@@ -146,13 +143,13 @@ def decide_in_office(
     permit(by, "motion.decide_in_office", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
     require(reason, refusals.EMPTY_REASON)
-    interested = recusal_actions.interests(session, item, {by.id}, now.astimezone(ZONE).date())
-    require(not interested, refusals.OFFICE_INTERESTED)
+    barred = office_queries.barred_choices(by, [motion.id], now).get(motion.id)
+    require(barred != office_queries.EITHER, refusals.OFFICE_INTERESTED)
     decides = item.purpose != rules.FREE and motion.kind != "recuse" and motion.state == "to_office"
     overtaken = decides and not papers_fresh(item, session.place_id, now)
     require(not (overtaken and grant), vote_refusals.NOT_GRANTED_ANY_MORE)
     own = vote_refusals.OWN_ORDER if grant else vote_refusals.OWN_DECISION
-    require(barred_choice(by, session, motion, now) != ("grant" if grant else "deny"), own)
+    require(barred != ("grant" if grant else "deny"), own)
     motion.reason = reason
     journal.move(motion, rules.MOTION, "grant" if grant else "deny", by=by, at=now, session=session.code)
     facts = {"session": session.code, "item": item.number, "reason": reason}
@@ -160,19 +157,6 @@ def decide_in_office(
     _disclose(session, item, motion, "motion.decided_in_office", text, now)
     if decides and not overtaken:
         calls("motion_decided", item.purpose, item.subject_id, "carry" if grant else "lose", by, now)
-
-
-def barred_choice(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> str:
-    """The choice by which they would confirm their own decision while another officer may decide; else empty."""
-    item = db.session.get_one(AgendaItem, motion.item_id)
-    act, choice = rules.REVIEWS.get(item.purpose, ("", ""))
-    if not act or item.subject_id is None or motion.kind == "recuse" or motion.state != "to_office":
-        return ""
-    if queries.who_took(Subject("proposal", item.subject_id), act).person_id != by.id:
-        return ""
-    others = {one.person_id for one in people.holders(session.path, now, ("officer",))} - {by.id}
-    free = others - recusal_actions.interests(session, item, others, now.astimezone(ZONE).date()).keys()
-    return choice if free and papers_fresh(item, session.place_id, now) else ""
 
 
 def void(by: Actor, motions: list[Motion], now: datetime) -> None:

@@ -94,8 +94,15 @@ def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now:
 
 def interests(session: CouncilSession, item: AgendaItem, people: Collection[int], on: date) -> dict[int, str]:
     """Who of these people, members or who decides instead, has an interest in an item's subject, and the ground."""
-    asked = _asked(session, [item])
-    return recusal_finding.grounds(asked[item], people, on) if asked else {}
+    return interests_in_each(session, [item], people, on).get(item, {})
+
+
+def interests_in_each(
+    session: CouncilSession, items: Sequence[AgendaItem], people: Collection[int], on: date
+) -> dict[AgendaItem, dict[int, str]]:
+    """The same for several items of the session's community."""
+    asked = _asked(session, items)
+    return dict(zip(asked, recusal_finding.grounds_of(list(asked.values()), people, on), strict=True))
 
 
 def _asked(session: CouncilSession, items: Sequence[AgendaItem]) -> dict[AgendaItem, recusal_finding.Asked]:

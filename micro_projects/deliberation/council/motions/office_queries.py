@@ -1,0 +1,66 @@
+"""What an officer may not decide in the council's place: one rule for the act, the page and the desk."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from functools import cache
+
+from sqlalchemy import ScalarSelect, case, select
+
+from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.people import queries as people
+from micro_projects.deliberation.council.motions.actions import is_among
+from micro_projects.deliberation.council.recusals.actions import interests_in_each
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.deliberation.council.sessions.rules import REVIEWS
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.calls import calls
+from micro_projects.web.show import ZONE
+
+EITHER = "either"
+"""What is barred to somebody with an interest."""
+Waiting = tuple[CouncilSession, AgendaItem, Motion, bool]
+"""A motion that lies with the sub-district, and whether it reviews the officer's own decision."""
+
+
+def reviewed() -> ScalarSelect[int | None]:
+    """Who took the decision that the `AgendaItem` of a row reviews."""
+    act = case({purpose: act for purpose, (act, _) in REVIEWS.items()}, value=AgendaItem.purpose)
+    query = select(JournalEntry.person_id).where(
+        JournalEntry.subject_id == AgendaItem.subject_id,
+        JournalEntry.subject_kind == "proposal",
+        JournalEntry.act == act,
+    )
+    return query.order_by(JournalEntry.id.desc()).limit(1).correlate(AgendaItem).scalar_subquery()
+
+
+def barred_choices(by: Actor, motion_ids: Collection[int], now: datetime) -> dict[int, str]:
+    """By motion: `EITHER`, or the choice that would confirm their own decision while another officer may decide."""
+    query = select(CouncilSession, AgendaItem, Motion, reviewed()).select_from(Motion)
+    query = query.join(AgendaItem, AgendaItem.id == Motion.item_id)
+    query = query.join(CouncilSession, CouncilSession.id == Motion.session_id)
+    query = query.where(Motion.id.in_(motion_ids), Motion.state == "to_office")
+    by_place: dict[int, list[Waiting]] = {}
+    for session, item, motion, whose in db.session.execute(query).all() if motion_ids else ():
+        own = whose == by.id and motion.kind != "recuse"
+        by_place.setdefault(session.place_id, []).append((session, item, motion, own))
+    return {key: choice for some in by_place.values() for key, choice in _barred(by, some, now).items()}
+
+
+def _barred(by: Actor, waiting: Sequence[Waiting], now: datetime) -> dict[int, str]:
+    """Of one community: who is in office, and what waits for its council, is read once."""
+    session, items = waiting[0][0], [item for _, item, _, _ in waiting]
+    officers = people.holders(session.path, now, ("officer",)) if any(own for *_, own in waiting) else ()
+    others = {one.person_id for one in officers} - {by.id}
+    interests = interests_in_each(session, items, {by.id, *others}, now.astimezone(ZONE).date())
+    due = cache(lambda purpose: calls("agenda_due", purpose, session.place_id, now))
+    barred = {}
+    for _, item, motion, own in waiting:
+        interested = interests.get(item, {}).keys()
+        if by.id in interested:
+            barred[motion.id] = EITHER
+        elif own and others - interested and is_among(item, due(item.purpose)):
+            barred[motion.id] = REVIEWS[item.purpose][1]
+    return barred
