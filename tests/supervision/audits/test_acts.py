@@ -45,3 +45,8 @@ def test_every_act_has_words(app: Flask) -> None:
 def test_every_act_belongs_to_a_topic() -> None:
     silent = ("delivery.", "letters.", "places.", "requirement.")
     assert [a for a in WORDS if not a.startswith((*TOPICS, *silent))] == []
+
+
+def test_what_the_sub_district_may_decide_in_its_place_does_not_name_the_council() -> None:
+    either = "cycle.carry cycle.drop cycle.replan variation.carry variation.lose project.termination_decided"
+    assert [act for act in either.split() if "议事会" in WORDS[act]] == []
