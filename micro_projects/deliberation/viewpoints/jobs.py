@@ -12,7 +12,7 @@ from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.deliberation.viewpoints.groups.results import Result
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.due import Due, Job, require_due
 
 Found = tuple[int, Result, dict[int, int | None]]
 """A version of the answers, its groups, and whose group is which."""
@@ -53,7 +53,7 @@ def over(now: datetime) -> Iterator[Due]:
 
 
 def find_last(due: Due) -> Result:
-    """The last groups; answers cannot change any more."""
+    """The last groups."""
     answers = group_queries.of_open(int(due.key))
     return results.figure(answers.matrix, answers.numbers)[0]
 
@@ -61,6 +61,18 @@ def find_last(due: Due) -> Result:
 def close(due: Due, now: datetime, found: Result) -> None:
     """Close one."""
     closing_actions.close(CLOCK_ACTOR, queries.by_id(int(due.key)), found, now)
+
+
+def _find_last(due: Due) -> tuple[int, Result]:
+    return group_queries.version(int(due.key)), find_last(due)
+
+
+def _close_unchanged(due: Due, now: datetime, read: tuple[int, Result]) -> None:
+    """An answer of the last second may have come in, or a statement been hidden: then they are figured again."""
+    version, found = read
+    require_due(version == group_queries.version(int(due.key)))
+    require_due(found.numbers == group_queries.numbers(int(due.key)))
+    close(due, now, found)
 
 
 def being_cut(now: datetime) -> Iterator[Due]:
@@ -76,7 +88,7 @@ def disclose(due: Due, now: datetime, answers_hash: str) -> None:
 
 JOBS = (
     Job("conversation.group", changed, keep, ahead=find, among=Conversation.state == "open"),
-    Job("conversation.close", over, close, ahead=find_last, among=Conversation.state == "open"),
+    Job("conversation.close", over, _close_unchanged, ahead=_find_last, among=Conversation.state == "open"),
     Job(
         "conversation.cut",
         being_cut,

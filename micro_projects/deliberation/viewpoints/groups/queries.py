@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Row, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
@@ -57,14 +57,7 @@ def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answer
 
     from micro_projects.deliberation.viewpoints.groups.grouping import MISSING
 
-    known = db.session.execute(
-        select(Statement.id, Statement.number)
-        .where(
-            Statement.conversation_id == conversation_id,
-            Statement.id.not_in(conduct.hidden_ids("statement")),
-        )
-        .order_by(Statement.number)
-    ).all()
+    known = _shown(conversation_id)
     column = {row[0]: at for at, row in enumerate(known)}
     told = [(row[0], row[1], row[2]) for row in rows]
     who = sorted({row[0] for row in told})
@@ -74,6 +67,18 @@ def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answer
         if statement in column:
             matrix[line[one], column[statement]] = value
     return Answers(who, [row[1] for row in known], matrix)
+
+
+def _shown(conversation_id: int) -> Sequence[Row[int, int]]:
+    query = select(Statement.id, Statement.number).where(
+        Statement.conversation_id == conversation_id, Statement.id.not_in(conduct.hidden_ids("statement"))
+    )
+    return db.session.execute(query.order_by(Statement.number)).all()
+
+
+def numbers(conversation_id: int) -> tuple[int, ...]:
+    """Of the statements that count now."""
+    return tuple(row[1] for row in _shown(conversation_id))
 
 
 def version(conversation_id: int) -> int:

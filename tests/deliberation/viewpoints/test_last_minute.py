@@ -1,0 +1,62 @@
+"""What happens while the clock figures a conversation's last groups is in what it discloses."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from deliberation.viewpoints.conftest import Talk
+
+from micro_projects.deliberation.conduct import review_actions
+from micro_projects.deliberation.conduct.models import Contribution, WordsReview
+from micro_projects.deliberation.viewpoints import actions, checks, queries
+from micro_projects.deliberation.viewpoints.groups import results
+from micro_projects.deliberation.viewpoints.models import OpinionResult
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+from support.overtaken import carry_out, job_of
+
+pytestmark = pytest.mark.founded
+
+
+def closed_around(talk: Talk, other: Callable[[], object]) -> results.Result:
+    """`other` comes between the figuring and the act; the result that is kept in the end."""
+    job = job_of("conversation.close")
+
+    def ahead(due):
+        found = job.ahead(due)
+        db.session.rollback()
+        other()
+        return found
+
+    talk.clock.move_to(talk.row.closes_at)
+    carry_out(talk.app, replace(job, ahead=ahead), list(job.due(talk.now)))
+    talk.pass_time(seconds=5)
+    assert talk.row.state == "closed"
+    assert not [found for check in checks.CHECKS for found in check()]
+    return results.read(db.session.get_one(OpinionResult, talk.row.id).content)
+
+
+def test_an_answer_of_the_last_second_is_counted(talk: Talk) -> None:
+    talk.two_camps(6)
+
+    def answers() -> None:
+        with act() as now:
+            actions.answer(talk.as_("resident07"), talk.row, 1, "agree", now - timedelta(seconds=1))
+
+    assert closed_around(talk, answers).participants == 7
+
+
+def test_a_statement_hidden_meanwhile_is_not(talk: Talk) -> None:
+    talk.two_camps(6)
+
+    def hides() -> None:
+        with act() as now:
+            words = db.session.get_one(Contribution, ("statement", queries.ids_of(talk.row.id, [1])[1]))
+            report = review_actions.report(talk.as_("resident07"), words, "personal", "写了别人的事", now)
+            review = db.session.get_one(WordsReview, report.review_id)
+            review_actions.decide(talk.as_("affairs"), review, True, "personal", "涉及个人信息", now)
+
+    assert 1 not in closed_around(talk, hides).numbers
