@@ -15,6 +15,7 @@ from micro_projects.community.people import identity
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import RoleHolding, RollEntry
+from micro_projects.community.people.office_queries import is_dismissed_founder
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -129,8 +130,9 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
             elif last > ends or min(term.from_on for term in during) > max(one.from_on, today):
                 named.append(Remark("", 0, reading.SOONER, facts))
             return False
-        # the founding begins an administrator's term early: one that lies ahead may be the one that was ended
-        begun_early = role == "admin" and until <= today < one.from_on
+        # the founding begins an administrator's term early: one with a later day may be the one that was ended
+        newest = max(held, key=lambda term: term.from_on)
+        begun_early = role == "admin" and (until <= today < one.from_on or is_dismissed_founder(newest))
         if one.dated and not begun_early and all(term.from_on != one.from_on for term in held):
             return True
         named.append(Remark("", 0, reading.ENDED, facts))

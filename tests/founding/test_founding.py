@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 from functools import partial
 
 import pytest
@@ -12,6 +12,7 @@ from flask import Flask
 from sqlalchemy import func, select
 
 from micro_projects import packages
+from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.places import queries as places
@@ -22,6 +23,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.founding import actions, opening, queries
 from micro_projects.founding.plan import Plan
+from micro_projects.founding.reading import ENDED
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import read_workbook
@@ -266,3 +268,33 @@ def test_the_code_of_the_first_page_opens_it_on_every_machine(app: Flask, settin
         opening.typed(code, "127.0.0.1")
         on("third")
         assert opening.is_open()
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("dismissed", [True, False])
+def test_the_founding_workbook_does_not_bring_a_dismissed_administrator_back(
+    inside, clock, dismissed
+) -> None:
+    def planned(term: str) -> Plan:
+        head = ("姓名", "手机", "职务", "所在单位", "任期")
+        rows = [
+            ("周明", "13500000001", "管理员", "青禾区", term),
+            ("吴芳", "13500000002", "管理员", "青禾区", "长期"),
+        ]
+        book = workbook({"辖区": PLACES, "工作人员": [head, *rows]}, {"辖区": "A1:D1"})
+        return queries.planned(read_workbook(book), now())[0]
+
+    first = planned("2026.4.1-2026.12.31")
+    with act() as at:
+        made = actions.found(first, at)
+    if not dismissed:
+        clock.forward(timedelta(days=400))
+        assert len(planned("2027.1.1-2027.12.31").offices) == 1
+        return
+    with act() as at:
+        by, term = people.actor(made.administrator, at), people.holdings(made.administrator, at)[0]
+        people_actions.end_role(by, made.district, people.holding(term.id), date(2026, 3, 20), at)
+    for days in (0, 60):
+        clock.forward(timedelta(days=days))
+        again = planned("2026.4.1-2026.12.31")
+        assert (again.offices, [one.why for one in again.left_out if one.facts.get("name")]) == ([], [ENDED])

@@ -14,6 +14,7 @@ from micro_projects.community.people.queries import in_force
 from micro_projects.community.people.rules import SET_BY_OTHERS
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.kernel import canonical
 from micro_projects.web.show import ZONE
 
 
@@ -47,6 +48,22 @@ def first_day_alone(holding: RoleHolding, since: date, before: date) -> date | N
     )
     days = sorted({since, *filter(None, db.session.scalars(query))})
     return next((day for day in days if day < before and not held_beside(holding, day)), None)
+
+
+def is_dismissed_founder(holding: RoleHolding) -> bool:
+    """Whether an administrator's term began on the district's first day, and an administrator has cut it short."""
+    founded = db.session.scalar(select(func.min(JournalEntry.at)))
+    if holding.until_on is None or founded is None or holding.from_on != founded.astimezone(ZONE).date():
+        return False
+    facts = canonical.dump({"person": holding.person_id, "place": holding.place_id, "role": holding.role})
+    query = select(JournalEntry.id).where(
+        JournalEntry.person_id.in_(
+            select(RoleHolding.person_id).filter_by(place_id=holding.place_id, role="admin")
+        ),
+        JournalEntry.act == "people.end_role",
+        JournalEntry.facts == facts.decode(),
+    )
+    return db.session.scalar(query.limit(1)) is not None
 
 
 class Office(NamedTuple):
