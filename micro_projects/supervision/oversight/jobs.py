@@ -48,16 +48,21 @@ def disclose_late_finding(due: Due, now: datetime) -> None:
 
 
 def over(now: datetime) -> Iterator[Due]:
-    """Supervisors whose project is final."""
-    for seat, since in queries.to_discharge():
+    """Supervisors whose project is final, or who can serve no longer."""
+    for seat, since in queries.to_discharge(now):
         yield Due(str(seat.id), since)
 
 
 def discharge(due: Due, now: datetime) -> None:
     """End one term."""
     seat = db.session.get_one(Supervisor, int(due.key))
-    if seat.state == "serving":
+    if seat.state != "serving":
+        return
+    if projects.by_id(seat.project_id).state in PROJECT.finals:
         seat_actions.discharge(CLOCK_ACTOR, seat, now)
+    else:
+        require_due(queries.cannot_serve(seat, now))
+        seat_actions.replace(CLOCK_ACTOR, seat.project_id, [seat.person_id], "office", now)
 
 
 def reports(now: datetime) -> Iterator[Due]:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import ColumnElement, Executable, func, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
@@ -19,6 +19,7 @@ from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once, starts_with
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.models import (
     Candidate,
@@ -29,6 +30,7 @@ from micro_projects.supervision.oversight.models import (
     Supervision,
     Supervisor,
 )
+from micro_projects.web import acting
 from micro_projects.web.show import ZONE
 
 PURPOSE = "supervisors"
@@ -218,15 +220,41 @@ def overdue_lots(now: datetime) -> Sequence[Supervision]:
     return db.session.scalars(query.order_by(Supervision.lot_due_at)).all()
 
 
-def to_discharge() -> Sequence[tuple[Supervisor, datetime]]:
-    """Supervisors whose project is final, with since when."""
-    query = (
-        select(Supervisor, Project.state_since)
+def to_discharge(now: datetime | None = None) -> Sequence[tuple[Supervisor, datetime]]:
+    """Supervisors whose project is final, with since when; and who is out of office `now`, or has another."""
+    now = now or acting.now()
+    rows = db.session.execute(*_to_discharge(now.astimezone(ZONE).date()))
+    return [(seat, since if state in PROJECT.finals else now) for seat, state, since in rows]
+
+
+@built_once
+def _to_discharge(today: date) -> Executable:
+    return (
+        select(Supervisor, Project.state, Project.state_since)
         .join(Project, Project.id == Supervisor.project_id)
-        .where(Supervisor.state == "serving", Project.state.in_(PROJECT.finals))
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .where(Supervisor.state == "serving", Project.state.in_(PROJECT.finals) | _cannot_serve(today))
         .order_by(Supervisor.id)
     )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
+
+
+def cannot_serve(seat: Supervisor, now: datetime) -> bool:
+    """Whether an administrator has ended their term, or they have come to handle or audit the project."""
+    query = select(_cannot_serve(now.astimezone(ZONE).date())).select_from(Supervisor)
+    query = query.join(SubjectRow, SubjectRow.id == Supervisor.project_id)
+    return bool(db.session.scalar(query.where(Supervisor.id == seat.id)))
+
+
+def _cannot_serve(today: date) -> ColumnElement[bool]:
+    held = (
+        select(RoleHolding.id)
+        .join(Place, Place.id == RoleHolding.place_id)
+        .where(RoleHolding.person_id == Supervisor.person_id, in_force(today))
+        .where(starts_with(SubjectRow.path, Place.path))
+        .correlate(Supervisor, SubjectRow)
+    )
+    handles = held.where(RoleHolding.role.in_(sorted(rules.NOT_FREE))).exists()
+    return handles | ~held.where(RoleHolding.role == "supervisor").exists()
 
 
 # -- visits -------------------------------------------------------------------------------------------

@@ -77,6 +77,7 @@ LEFT = {
     "resigned": N_("本人辞任"),
     "silent": N_("逾期没有会签，由下一位接替"),
     "conflict": N_("出现利害关系"),
+    "office": N_("任职有变动"),
     "finished": N_("项目已经了结"),
 }
 

@@ -16,6 +16,7 @@ from micro_projects.supervision.oversight.findings import actions
 from micro_projects.supervision.oversight.findings import queries as findings
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.acting import act
+from support.terms import leaves, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
@@ -108,3 +109,27 @@ def test_a_successor_in_the_office_reviews_but_never_their_own_answer(works: Wat
     ]
     assert "请您在" in visits.sees("resident30", "/letters")
     visits.presses("resident30", at, "/review", outcome="close")
+
+
+@pytest.mark.parametrize("role", ["worker", "officer"])
+def test_a_supervisor_gives_way_on_the_day_they_begin_to_handle_the_project(
+    works: Watched, role: str
+) -> None:
+    first, other, *_ = before = works.drawn().seated()
+    takes_office(works.founded, first, role, "FT-LH" if role == "worker" else "FT", in_days=2)
+    takes_office(works.founded, other, "committee", "FT-LH")
+    works.pass_days(1)
+    assert works.seated() == before
+    works.pass_days(1)
+    assert (first in works.seated(), other in works.seated(), len(works.seated())) == (
+        False,
+        True,
+        len(before),
+    )
+
+
+def test_a_supervisor_whose_term_was_ended_does_not_keep_the_seat(works: Watched) -> None:
+    before = works.drawn().seated()
+    leaves(works.founded, before[0], "supervisor")
+    works.pass_days(1)
+    assert (before[0] in works.seated(), len(works.seated())) == (False, len(before))

@@ -132,7 +132,7 @@ def leave(by: Actor, project: Project, now: datetime) -> None:
 
 
 def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, now: datetime) -> None:
-    """Others take over from supervisors who kept silent (X8) or came to have an interest: a consequence, no act."""
+    """Others take over from supervisors who kept silent (X8), or whose interests or offices changed: no act."""
     project = db.session.get_one(Project, project_id)
     seats = [queries.seat_of(project_id, person) for person in person_ids]
     _replace(by, project, seats, reason, now)
@@ -211,7 +211,7 @@ def _end(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
     move(seat, SEAT, act, by=by, at=now, project=seat.project_id, reason=reason)
     if seat.holding_id is not None:
         holding = db.session.get_one(RoleHolding, seat.holding_id)
-        holding.until_on = max(_today(now), holding.from_on)
+        holding.until_on = min(holding.until_on or date.max, max(_today(now), holding.from_on))
         journal.write(
             by, "people.end_role", None, now, person=seat.person_id, role="supervisor", place=holding.place_id
         )
