@@ -12,7 +12,6 @@ from micro_projects.disclosure.desk_queries import AtBoard
 from micro_projects.disclosure.log.lots import TOGETHER
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.objections import queries as objections
-from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.queries import Mine
 from micro_projects.disclosure.redactions import overdue as redaction_overdue
 from micro_projects.disclosure.redactions import queries as redactions
@@ -37,11 +36,7 @@ ENTRANTS = frozenset({"moderator", "worker", "affairs", "officer"})
 
 def items(actor: Actor, now: datetime) -> list[DeskItem]:
     """What waits for somebody here, and their own objections."""
-    found = [
-        _objection(mine)
-        for mine in objections.on_desk(actor.id)
-        if mine.part == "objector" or objection_rules.ROLES[mine.objection.office] in actor.roles
-    ]
+    found = [_objection(mine) for mine in objections.on_desk(actor.id, actor)]
     if "worker" in actor.roles:
         found += [_board(one, now) for one in desk_queries.at_board(actor, now)]
     if actor.roles & ENTRANTS:

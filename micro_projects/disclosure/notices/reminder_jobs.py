@@ -6,11 +6,13 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 
 from micro_projects.community.journal.waiting import NOW, any_of
+from micro_projects.community.people import queries as people
 from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import reminder_letters
 from micro_projects.disclosure.notices import reminder_queries as queries
+from micro_projects.disclosure.objections import deciding
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
@@ -86,15 +88,21 @@ def remind_of_clock(due: Due, now: datetime) -> None:
     require_due(one.state in OPEN_STATES and one.due_at == due.due_at + queries.BEFORE)
     if one.state == "rejected":
         reminder_letters.appeal([one.person_id], one, now)
-    elif one.office == "panel":
+        return
+    notice = objections.notice_of(one)
+    if one.office == "panel":
         waiting = [seat.person_id for seat in objections.panel(one) if seat.voted_at is None]
-        reminder_letters.handle(waiting, one, now)
-    elif one.handler_id is not None:
+        reminder_letters.handle([who for who in waiting if _holds(who, one, notice, now)], one, now)
+    elif one.handler_id is not None and _holds(one.handler_id, one, notice, now):
         reminder_letters.handle([one.handler_id], one, now)
-    else:  # nobody without a part was found: those who could find somebody
-        notice = objections.notice_of(one)
+    else:  # nobody without a part was found, or they have left: those who could find somebody
         officers, districts = objections.holders(notice.path, now)
         reminder_letters.nobody([*officers, *districts], one, now)
+
+
+def _holds(person_id: int, one: Objection, notice: Notice, now: datetime) -> bool:
+    who = people.actor(person_id, now)
+    return who is not None and deciding.holds(who, one, notice)
 
 
 def _notice(due: Due) -> Notice:

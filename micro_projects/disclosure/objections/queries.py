@@ -7,7 +7,7 @@ from collections.abc import Set as AbstractSet
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Select, and_, case, exists, func, or_, select
+from sqlalchemy import ColumnElement, Executable, and_, case, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
@@ -23,9 +23,10 @@ from micro_projects.disclosure.objections.models import (
     ObjectionDecision,
     ObjectionVote,
 )
-from micro_projects.disclosure.objections.rules import AT_ONCE, NO_OBJECTION, OPEN
+from micro_projects.disclosure.objections.rules import AT_ONCE, NO_OBJECTION, OPEN, ROLES
 from micro_projects.extensions import db
 from micro_projects.kernel import desk
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
 from micro_projects.statements import another, built_once
@@ -338,13 +339,17 @@ class Mine(NamedTuple):
     part: str
 
 
-def on_desk(person_id: int) -> Sequence[Mine]:
-    """Objections somebody has to decide, to vote on, or may still appeal: one statement."""
-    return [Mine(row[0], row[1]) for row in db.session.execute(*_on_desk(person_id))]
+def on_desk(person_id: int, actor: Actor | None = None) -> Sequence[Mine]:
+    """What somebody has to decide or vote on (as `actor`: while in office there), or may appeal: one statement."""
+    return [
+        Mine(one, part)
+        for one, part, path in db.session.execute(*_on_desk(person_id))
+        if actor is None or part == "objector" or ROLES[one.office] in actor.roles_in(path)
+    ]
 
 
 @built_once
-def _on_desk(person_id: int) -> Select[Objection, str]:
+def _on_desk(person_id: int) -> Executable:
     voter = aliased(ObjectionVote)
     asked = and_(
         voter.lot_id == Objection.panel_lot_id, voter.person_id == person_id, voter.voted_at.is_(None)
@@ -354,7 +359,8 @@ def _on_desk(person_id: int) -> Select[Objection, str]:
     own = and_(Objection.person_id == person_id, Objection.state.in_(OPEN))
     part = case((handles, "handler"), (votes, "panel"), else_="objector")
     return (
-        select(Objection, part)
+        select(Objection, part, Notice.path)
+        .join(Notice, Notice.id == Objection.notice_id)
         .outerjoin(voter, asked)
         .where(or_(handles, votes, own))
         .order_by(Objection.due_at, Objection.id)

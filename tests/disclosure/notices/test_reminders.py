@@ -8,6 +8,8 @@ import pytest
 from sqlalchemy import select
 
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.actions import add_place
 from micro_projects.disclosure.log.models import PostingReport
 from micro_projects.disclosure.notices import actions
 from micro_projects.disclosure.notices import reminder_letters as words
@@ -16,7 +18,9 @@ from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 from support.statements import counted
+from support.terms import leaves, takes_office
 
 pytestmark = pytest.mark.founded
 
@@ -141,3 +145,19 @@ def test_a_tick_asks_the_same_however_many_there_are(d1):
     d1.clock.move_to(datetime.fromisoformat("2026-03-09T10:00+08:00"))
     assert asked() <= one + 1
     assert one <= 3 * len(reminder_jobs.JOBS)
+
+
+@pytest.mark.each_database
+def test_a_handler_who_was_moved_elsewhere_is_asked_no_more(d1):
+    made = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[0], "错"))
+    handler, other = sorted(("officer", "officer2"), key=lambda n: d1.actor(n).id != made.handler_id)
+    assert desk_lines(d1.actor(handler), d1.clock.now(), "受理异议")
+    with act() as now:
+        district = places.by_id(d1.founded.district)
+        elsewhere = add_place(d1.actor("admin"), district, "subdistrict", "HW", "河湾街道", "", now).code
+    leaves(d1.founded, handler, "officer")
+    takes_office(d1.founded, handler, "officer", elsewhere)
+    assert not desk_lines(d1.actor(handler), d1.clock.now(), "受理异议")
+    d1.clock.move_to(made.due_at - timedelta(hours=39))
+    d1.tick()
+    assert (told(d1, words.HANDLE), told(d1, words.NOBODY)) == ([], ["district", other])
