@@ -101,7 +101,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     author = actor is not None and actor.person_id == review.author_id
     require(was_hidden or works or mine is not None or (author and review.state != "open"), rules.NO_REVIEW)
     deciding = works and review.state in ("open", "appealed") and actions.may_decide(_sure(actor), review, at)
-    handles = deciding or _decided(actor, decisions)
+    handles = deciding or (works and _decided(actor, decisions))
     said = queries.said(review.kind, review.said_id)
     shows(said.edition)
     reads = review.state in rules.HIDING and may(actor, "conduct.read_hidden", review.place_id, review.path)

@@ -24,6 +24,7 @@ from micro_projects.web.acting import act
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
+from support.terms import leaves
 
 pytestmark = pytest.mark.founded
 BAD = "他家电话82000000"
@@ -246,3 +247,17 @@ def test_an_auditor_without_an_audit_is_not_offered_hidden_words(story: Story, c
         review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话。", now)
     sign_in(client, "auditor")
     assert "查看并记下" not in client.get(f"/words/reviews/{review.token}").text
+
+
+def test_who_decided_reads_the_reports_only_while_in_office(story: Story, client: Client) -> None:
+    token = said(story, story.deliberating())
+    sign_in(client, "resident08")
+    client.post(f"/words/{token}/report", data={"ground": "personal", "text": "我是他的对门"})
+    review = db.session.scalars(sa.select(WordsReview)).one()
+    at = f"/words/reviews/{review.token}"
+    with act() as now:
+        review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话", now)
+    sign_in(client, "moderator")
+    assert "我是他的对门" in client.get(at).text
+    leaves(story.founded, "moderator", "moderator")
+    assert "我是他的对门" not in client.get(at).text
