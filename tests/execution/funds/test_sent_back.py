@@ -9,6 +9,7 @@ import pytest
 from makers.pressing import Pressing, published
 from makers.projects import Works
 from micro_projects.execution.funds import queries
+from support.terms import leaves, takes_office
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -50,3 +51,13 @@ def test_a_pledge_falls_in_public_with_its_reason(works: Works, client: Client) 
     assert "撤销的理由药店搬走了" in page.text
     assert "撤销约定" not in page.text
     assert "药店搬走了" in published("money.pledge_ended")[0]
+
+
+def test_the_successor_hears_that_an_order_was_sent_back(works: Works, client: Client) -> None:
+    people = Pressing(client).as_("district")
+    people.send(people.follow(MONEY, "登记冻结资金"), ground="court", document="执保57号")
+    leaves(works.founded, "district", "district")
+    takes_office(works.founded, "officer2", "district", "QH")
+    people.send(people.as_("finance").follow("/desk", "执保57号"), "/decline")
+    assert "（执保57号）被退回" in people.as_("officer2").open("/letters").text
+    assert "（执保57号）被退回" not in people.as_("district").open("/letters").text

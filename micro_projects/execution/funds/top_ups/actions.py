@@ -82,4 +82,4 @@ def decline(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     row.decided_by = by.id
     journal.move(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
     words = say(letters.TOP_UP_DECLINED, document=row.document)
-    letters.sent_back(by, row.recorded_by, words, cycle, f"top-ups/{row.number}", now)
+    letters.sent_back(by, row.recorded_by, words, cycle, f"top-ups/{row.number}", now, row.office)
