@@ -221,11 +221,10 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
     permit(by, "redaction.destroy", row.place_id, row.path)
     require(not queries.open_appeals(row.id), rules.APPEAL_OPEN)
     journal.move(row, rules.MACHINE, "destroy", by=by, at=now, code=row.code)
-    names = []
-    for sealed in queries.parts(row.id):
+    names = [part.name for part in queries.parts(row.id)]
+    for sealed in queries.seals(row.log_id, row.index, names):
         sealed.salt = sealed.body = None
         sealed.sentence_facts = ""
-        names.append(sealed.name)
     sheet_actions.destroy(row.log_id, row.index)  # they show all of it
     words = say(DESTROYED, code=row.code, count=len(names))
     _disclose(row, "redaction.destroyed", words, now, {"parts": names, "redaction": row.code})

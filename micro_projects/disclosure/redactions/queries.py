@@ -52,6 +52,13 @@ def parts(redaction_id: int) -> Sequence[RedactionPart]:
     return db.session.scalars(query.order_by(RedactionPart.name)).all()
 
 
+def seals(log_id: int, index: int, names: Sequence[str]) -> Sequence[RedactionPart]:
+    """Wherever these parts of an entry were sealed: also by an earlier redaction, which an appeal undid."""
+    query = select(RedactionPart).join(Redaction, Redaction.id == RedactionPart.redaction_id)
+    query = query.where(Redaction.log_id == log_id, Redaction.index == index, RedactionPart.name.in_(names))
+    return db.session.scalars(query).all()
+
+
 def content(log_id: int, index: int) -> dict[str, ContentPart]:
     """What is there of an entry, by name."""
     query = select(ContentPart).where(ContentPart.log_id == log_id, ContentPart.index == index)

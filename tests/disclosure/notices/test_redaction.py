@@ -307,6 +307,21 @@ def test_appeal_upheld_brings_it_back_as_it_was(story, client):
     assert story.findings() == []
 
 
+def test_what_was_restored_and_withheld_anew_is_destroyed_under_both_seals(story):
+    first = story.ask("person-1", "text")
+    story.confirm(first)
+    with act() as now:
+        actions.appeal(story.by("resident01"), story.row(first), "应当公开。", now)
+        actions.decide_appeal(story.by("officer2"), queries.case(first).redaction, True, now)
+    second = story.ask("person-1", "text", ground="court")
+    story.confirm(second)
+    story.clock.move_to(story.row(second).appeal_until)
+    story.tick()
+    sealed = [part for code in (first, second) for part in queries.parts(story.row(code).id)]
+    assert [(part.salt, part.body, part.sentence_facts) for part in sealed] == [(None, None, "")] * 4
+    assert story.findings() == []
+
+
 def test_nobody_decides_an_appeal_of_their_own(story):
     code = story.ask()
     story.confirm(code)
