@@ -18,7 +18,7 @@ from micro_projects.disclosure.notices import actions, previewing
 from micro_projects.disclosure.objections import handling as objection_handling
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.disclosure.redactions.queries import sentence_withheld
+from micro_projects.disclosure.redactions.queries import sentence_entered, sentence_withheld
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -66,6 +66,7 @@ def lot_wanted() -> ColumnElement[bool]:
 ANSWERS: dict[tuple[str, str], object] = {
     ("lot_wanted", "panel"): lot_wanted,
     ("objection_upheld", "cycle"): objection_upheld,
+    ("sentence_entered", "project"): sentence_entered,
     ("sentence_withheld", "project"): sentence_withheld,
     ("desk", "notices"): desk.items,
     ("preview_page", "disclosure"): previewing.page,

@@ -20,6 +20,8 @@ class Sentence:
 
     msgid: str
     facts: Mapping[str, Any] = field(default_factory=dict)
+    entry: str = field(default="", compare=False)
+    """Where it stands in the log (``1-17``: the log's key, the index), for who hears that it was disclosed."""
 
     def kept(self) -> dict[str, Any]:
         """Its facts as canonical JSON values."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from secrets import token_hex
+from typing import Any
 
 from sqlalchemy import insert, update
 
@@ -13,7 +14,7 @@ from micro_projects.community.delivery.models import Announcement, DeliveryChoic
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters.models import Letter
-from micro_projects.community.letters.queries import pages
+from micro_projects.community.letters.queries import as_read, pages
 from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.activation.letters import CODE, PHONE_CODE
@@ -144,12 +145,15 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
         theirs.setdefault(one.person_id, []).append(one)
     chosen, rows = queries.choices([*theirs]), []
     followed = pages({one.subject_id for one in letters if one.subject_id})
+    read = as_read([one.id for one in letters if one.subject_id])
     for channel in sorted({one.channel for one in chosen.values()} & queries.channels()):
         addresses = secrets(
             [person for person in theirs if chosen[person].channel == channel], ADDRESSES[channel]
         )
         wanted = {
-            one: _wanted(theirs[one], chosen[one].least, followed) for one in addresses if addresses[one]
+            one: _wanted(theirs[one], chosen[one].least, followed, read)
+            for one in addresses
+            if addresses[one]
         }
         apart = without_password([one for one in wanted if channel == "sms" and len(wanted[one]) > 1])
         for person, lines in wanted.items():
@@ -169,21 +173,24 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
         )
 
 
-def _wanted(letters: Iterable[Letter], least: int, followed: Mapping[int, str]) -> list[canonical.Value]:
+def _wanted(
+    letters: Iterable[Letter], least: int, followed: Mapping[int, str], read: Mapping[int, Mapping[str, Any]]
+) -> list[canonical.Value]:
     """A line for each matter: of many letters alike, the last."""
     last: dict[tuple[str, str], Letter] = {}
     for one in letters:
         if one.weight >= least and one.read_at is None:
-            matter = one.msgid, followed.get(one.subject_id or 0, one.url)
+            msgid = read[one.id]["msgid"] if one.subject_id else one.msgid
+            matter = msgid, followed.get(one.subject_id or 0, one.url)
             last[matter] = max(one, last.get(matter, one), key=lambda letter: letter.id)
     return [
         {
             "facts": canonical.load(one.facts.encode()),
-            "msgid": msgid,
+            "msgid": one.msgid,
             "url": url,
             **({"letter": one.id} if one.subject_id else {}),
         }
-        for (msgid, url), one in last.items()
+        for (_, url), one in last.items()
     ]
 
 

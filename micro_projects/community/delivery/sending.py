@@ -18,11 +18,12 @@ from flask_babel import gettext as _
 from micro_projects.community.delivery import adapters, queries, rules
 from micro_projects.community.delivery.adapters import Message, NotTaken, Send
 from micro_projects.community.delivery.models import Dispatch
-from micro_projects.community.letters.queries import withheld
+from micro_projects.community.letters.queries import as_read
+from micro_projects.community.letters.rules import WITHHELD
 from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation.rules import GROUP
 from micro_projects.extensions import db
-from micro_projects.kernel import base32, canonical
+from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import fill
@@ -39,6 +40,7 @@ _SUBJECT = N_("社区微实事：%(what)s")
 _CODE = N_("开通账号的码")
 _MORE = N_("还有 %(number)d 条，请打开 %(url)s")
 _log = logging.getLogger(__name__)
+Line = dict[str, Any]
 
 
 def run(app: Flask, stop: threading.Event) -> None:
@@ -84,11 +86,11 @@ class _Taken(NamedTuple):
 
 def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
     addresses, codes = queries.addresses(due), queries.codes(due)
-    taken, outdated = [], _leave_out_outdated(due, at)
+    taken, lines = [], _still_to_say(due, at)
     for one in due:
         code, to = codes.get(one.id, NO_CODE)
         superseded = one.sealed is not None and not code
-        if superseded or one.id in outdated or (one.until is not None and at >= one.until):
+        if superseded or not lines[one.id] or (one.until is not None and at >= one.until):
             _end(one, "late")
             continue
         if (morning := rules.may_leave(one.key, one.at, at, ZONE)) > at:
@@ -96,27 +98,28 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
             continue
         one.tries += 1
         one.next_at = rules.next_try(one.tries, at) or at
-        message = composed(one, base_url, code)
+        message = composed(one, lines[one.id], base_url, code)
         taken.append(_Taken(one.id, one.channel, to or addresses.get(one.id, ""), message))
     _note_codes(due, at)
     return taken
 
 
-def _leave_out_outdated(due: Sequence[Dispatch], at: datetime) -> set[int]:
-    """What is over, void or withheld since it was written is taken out; of which messages nothing is left."""
+def _still_to_say(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]]:
+    """Each message's lines as they read now, but for what is over, void or withheld since it was written."""
     said = {one: json.loads(one.said) for one in due}
-    keys = {line["facts"].get(rules.ANNOUNCED) for lines in said.values() for line in lines}
-    over, empty = queries.over(keys - {None}, at), set()
-    gone = withheld({line["letter"] for lines in said.values() for line in lines if "letter" in line})
-    for one, lines in said.items():
-        left = [line for line in lines if line["facts"].get(rules.ANNOUNCED) not in over]
-        left = [line for line in left if not rules.ran_out(line["facts"], one.at, at)]
-        left = [line for line in left if line.get("letter") not in gone]
-        if not left:
-            empty.add(one.id)
-        elif len(left) < len(lines):
-            one.said = canonical.dump(left).decode()
-    return empty
+    every = [line for lines in said.values() for line in lines]
+    over = queries.over({line["facts"].get(rules.ANNOUNCED) for line in every} - {None}, at)
+    read = as_read({line["letter"] for line in every if "letter" in line})
+    return {
+        one.id: [
+            line
+            for line in (kept | read.get(kept.get("letter"), {}) for kept in lines)
+            if line["msgid"] != WITHHELD
+            and line["facts"].get(rules.ANNOUNCED) not in over
+            and not rules.ran_out(line["facts"], one.at, at)
+        ]
+        for one, lines in said.items()
+    }
 
 
 def _ask(channels: Mapping[str, Send], one: _Taken) -> NotTaken | None:
@@ -162,12 +165,11 @@ def _note_codes(messages: Collection[Dispatch], at: datetime) -> None:
             message_actions.note_all(codes, at, arrived=arrived)
 
 
-def composed(one: Dispatch, base_url: str, code: str = "") -> Message:
+def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = "") -> Message:
     """What happened, until when one can do what, and where. An SMS says the weightiest, and how many more there are.
 
     A `code` stands in the text and, behind the #, in the address; never in the subject, which servers log.
     """
-    lines: list[dict[str, Any]] = json.loads(one.said)
     if code:
         lines[0]["facts"]["code"] = code
     if code and lines[0]["url"]:

@@ -57,8 +57,10 @@ def _write(
     now: datetime,
     least: int = rules.ORDINARY,
 ) -> None:
-    kept = canonical.dump(sentence.kept()).decode()
     weight = max(least, rules.weight(sentence.facts, now))
+    if sentence.entry:  # a letter is never changed, and the sentence may be withheld
+        sentence = Sentence(rules.DISCLOSED, {"entry": sentence.entry})
+    kept = canonical.dump(sentence.kept()).decode()
     message = _message(people, now, weight, msgid=sentence.msgid, facts=kept, url=url, subject_id=subject_id)
     if (gathered := _gathered.get()) is None:
         _post([message])

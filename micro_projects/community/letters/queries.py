@@ -10,7 +10,7 @@ from functools import cache
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Label, Select, case, func, select
+from sqlalchemy import Label, Select, case, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import rules
@@ -40,25 +40,31 @@ def pressed_since(people: Collection[int], msgid: str, since: datetime) -> set[i
     return set(db.session.scalars(query.where(*same)))
 
 
-def _withheld() -> ColumnElement[bool]:
-    asked: ColumnElement[bool] = calls(
-        "sentence_withheld", "project", Letter.subject_id, Letter.at, Letter.msgid, Letter.facts
-    )
-    return asked
-
-
 @cache
 def words() -> dict[str, Label[str]]:
-    """A letter's `msgid` and `facts` as they may be read: without a disclosure's sentence that is withheld since."""
+    """A letter's `msgid` and `facts` as they are read: a disclosure's sentence from the log, unless it is withheld.
+
+    Letters of earlier releases have a copy of that sentence.
+    """
+    entered = calls("sentence_entered", "project", Letter.subject_id, Letter.at, Letter.facts)
+    withheld = calls("sentence_withheld", "project", Letter.subject_id, Letter.at, Letter.msgid, Letter.facts)
     return {
-        column.key: case((_withheld(), instead), else_=column).label(column.key)
-        for column, instead in ((Letter.msgid, rules.WITHHELD), (Letter.facts, "{}"))
+        column.key: case(
+            (Letter.msgid == rules.DISCLOSED, func.coalesce(there, instead)),
+            (withheld, instead),
+            else_=column,
+        ).label(column.key)
+        for column, there, instead in zip(
+            (Letter.msgid, Letter.facts), entered, (rules.WITHHELD, "{}"), strict=True
+        )
     }
 
 
-def withheld(ids: Collection[int]) -> set[int]:
-    """Which of these letters repeat such a sentence."""
-    return set(db.session.scalars(select(Letter.id).where(Letter.id.in_(ids), _withheld()))) if ids else set()
+def as_read(ids: Collection[int]) -> dict[int, dict[str, Any]]:
+    """The same of these letters, by id."""
+    query = select(Letter.id, words()["msgid"], words()["facts"]).where(Letter.id.in_(ids))
+    rows = db.session.execute(query) if ids else ()
+    return {id_: {"facts": canonical.load(facts.encode()), "msgid": msgid} for id_, msgid, facts in rows}
 
 
 class Shown(NamedTuple):

@@ -13,6 +13,8 @@ NO_SUBJECT = Refusal(
     "nothing_to_follow", N_("没有可以关注的这件事。"), N_("请从它的页面上重新点“关注”。"), 404
 )
 WITHHELD = N_("这封来信的内容已遮盖。")
+DISCLOSED = N_("您关注的项目有新进展，请打开看看。")
+"""With the fact `entry`, all that a letter keeps of a disclosure: it is read as that entry's sentence."""
 
 ORDINARY, DEADLINE, VOTE = 0, 1, 2
 WEIGHTS = {

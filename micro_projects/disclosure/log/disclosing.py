@@ -123,7 +123,8 @@ def disclose(
     )
     _write(row, salted)
     if ref is not None:  # who follows the subject hears of it
-        calls.emit("disclosed", ref.kind, ref, kind, sentence, at)
+        entered = Sentence(sentence.msgid, sentence.facts, f"{row.log_id}-{row.index}")
+        calls.emit("disclosed", ref.kind, ref, kind, entered, at)
     return row
 
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, exists, or_, select
+from sqlalchemy import ColumnElement, ScalarSelect, Select, String, and_, cast, exists, or_, select
 
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
 from micro_projects.disclosure.log.rules import NO_ENTRY
@@ -134,6 +134,23 @@ def own_words(log_id: int, index: int) -> tuple[set[int], list[str]]:
     said = {name: part.body for name, part in content(log_id, index).items() if name.startswith("said-")}
     sizes = {one["size"] for one in listed if said.get(one["name"], b"") is None}
     return sizes, [body.decode() for body in said.values() if body is not None]
+
+
+def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[str]]:
+    """Message id and facts of the project's entry that a letter's `facts` name; NULL while they are withheld."""
+    named = '{"entry":"' + cast(LogEntry.log_id, String) + "-" + cast(LogEntry.index, String) + '"}'
+    of_then = (
+        LogEntry.subject_kind == "project",
+        LogEntry.subject_id == subject_id,
+        LogEntry.issued_at == at,
+    )
+    return [
+        select(column)
+        .where(*of_then, named == facts, LogEntry.sentence_facts != "")
+        .correlate_except(LogEntry)
+        .scalar_subquery()
+        for column in (LogEntry.sentence, LogEntry.sentence_facts)
+    ]
 
 
 def sentence_withheld(subject_id: Any, at: Any, msgid: Any, facts: Any) -> ColumnElement[bool]:

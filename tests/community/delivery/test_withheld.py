@@ -6,13 +6,17 @@ from datetime import timedelta
 
 import pytest
 from community.delivery.test_delivery import choose, sent
+from sqlalchemy import select
 
 from micro_projects.community.delivery import actions as delivery
+from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
+from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.disclosure.redactions import queries
+from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
@@ -76,3 +80,32 @@ def test_a_message_that_has_not_left_leaves_without_it(
     told = "".join(one["Subject"] + one.get_content() for one in provider.mails)
     assert "张三" not in told
     assert "李四" in told
+
+
+def test_neither_letter_nor_message_keeps_a_copy_of_it(story: Story, founded, provider, clock) -> None:
+    choose(story, "resident02", "mail", address="two@example.cn")
+    index = followed(story, founded, "张三")
+    sent(story.app, clock, timedelta(days=1))
+    assert "经办人张三收到一封信" in provider.mails[0].get_content()
+    withhold(story, index)
+    kept = db.session.scalars(select(Letter.facts).union_all(select(Dispatch.said))).all()
+    assert "张三" not in "".join(kept)
+
+
+def test_a_letter_of_an_earlier_release_has_a_copy_that_is_neither_shown_nor_sent(
+    story: Story, founded, provider, clock, client
+) -> None:
+    choose(story, "resident03", "mail", address="three@example.cn")
+    index = followed(story, founded, "张三")
+    with act() as now:
+        entry, reader = queries.entry("QH", index)[0], story.actor("resident03").id
+        inbox.put(
+            [reader], entry.sentence, entry.sentence_facts, "", now, weight=0, subject_id=entry.subject_id
+        )
+        delivery.send_on(reader, now)
+    client.post("/sign-in", data={"login": "resident03", "password": PASSWORD, "next": ""})
+    assert "张三" in client.get("/letters").text
+    withhold(story, index)
+    assert "张三" not in client.get("/letters").text
+    sent(story.app, clock, timedelta(days=1))
+    assert provider.mails == []
