@@ -43,5 +43,7 @@ def many(person: int, number: int, now: datetime) -> None:
 
 def to(people: Iterable[int | None], msgid: str, matter: Matter, now: datetime) -> None:
     """One message about a matter; its limit is told where the words have a place for it."""
-    facts = {"due": matter.due_at} if "%(due)" in msgid else {}
+    facts: dict[str, object] = {"due": matter.due_at} if "%(due)" in msgid else {}
+    if matter.topic == "honesty" and msgid not in (TO_ANSWER, TO_KNOW, TO_HELP):
+        facts["private"] = True
     inbox.send(people, say(msgid, title=matter.about_title, **facts), f"/matters/{matter.code}", now)

@@ -183,15 +183,18 @@ def _wanted(
             msgid = read[one.id]["msgid"] if one.subject_id else one.msgid
             matter = msgid, followed.get(one.subject_id or 0, one.url)
             last[matter] = max(one, last.get(matter, one), key=lambda letter: letter.id)
-    return [
-        {
-            "facts": canonical.load(one.facts.encode()),
-            "msgid": one.msgid,
-            "url": url,
-            **({"letter": one.id} if one.subject_id else {}),
-        }
-        for (_, url), one in last.items()
-    ]
+    lines: list[canonical.Value] = []
+    for (_, url), one in last.items():
+        if (line := _line(one, url)) not in lines:
+            lines.append(line)
+    return lines
+
+
+def _line(one: Letter, url: str) -> dict[str, Any]:
+    facts: Any = canonical.load(one.facts.encode())
+    if facts.get("private"):
+        return rules.discreet(facts, one.at)
+    return {"facts": facts, "msgid": one.msgid, "url": url, **({"letter": one.id} if one.subject_id else {})}
 
 
 def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) -> None:

@@ -33,6 +33,10 @@ BEGAN = "began"
 """The first occasion of something that people are reminded of later."""
 ANNOUNCED = "announcement"
 """Among the facts of what everybody is told: its key, by which a message that waited is known to be outdated."""
+PRIVATE = N_("有一件只给您本人看的事，请登录看来信；没有账号的，请凭当时的编号或查询码查看。")
+PRIVATE_UNTIL = N_(
+    "有一件只给您本人看的事，请在%(due)s前登录看来信；没有账号的，请凭当时的编号或查询码查看。"
+)
 SENT_ON = 50
 """To about so many people one act sends their letters on."""
 APART = 4
@@ -82,6 +86,14 @@ def ran_out(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
         return False
     named = (v.get("instant") or v.get("moment") for v in facts.values() if isinstance(v, dict))
     return written < max((datetime.fromisoformat(one) for one in named if one), default=written) <= at
+
+
+def discreet(facts: Mapping[str, Any], written: datetime) -> dict[str, Any]:
+    """All that leaves of a letter with the fact `private`: that it is there, and its `due` if that is to come."""
+    due = facts.get("due")
+    if due and datetime.fromisoformat(due["instant"]) > written:
+        return {"facts": {"due": due}, "msgid": PRIVATE_UNTIL, "url": "/letters"}
+    return {"facts": {}, "msgid": PRIVATE, "url": "/letters"}
 
 
 def first_try(key: str, now: datetime, zone: tzinfo) -> datetime:

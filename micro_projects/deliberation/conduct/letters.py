@@ -24,7 +24,9 @@ CONFIRMED = N_("您的申诉不成立，发言仍然隐藏，理由见决定。"
 
 def to(people: Iterable[int | None], msgid: str, review: WordsReview, now: datetime) -> None:
     """One message about a review."""
-    facts = {"until": review.due_at} if "%(until)" in msgid else {}
+    facts: dict[str, object] = {"until": review.due_at} if "%(until)" in msgid else {}
+    if msgid in (HID, KEPT):
+        facts["private"] = True
     inbox.send(people, say(msgid, **facts), f"/words/reviews/{review.token}", now)
 
 

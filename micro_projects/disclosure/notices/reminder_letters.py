@@ -52,7 +52,7 @@ def handle(people: Iterable[int], one: Objection, now: datetime) -> None:
 
 def appeal(people: Iterable[int], one: Objection, now: datetime) -> None:
     """The time to appeal runs out."""
-    _about(people, APPEAL, one, now)
+    _about(people, APPEAL, one, now, private=one.shielded)
 
 
 def nobody(people: Iterable[int], one: Objection, now: datetime) -> None:
@@ -60,8 +60,8 @@ def nobody(people: Iterable[int], one: Objection, now: datetime) -> None:
     _about(people, NOBODY, one, now)
 
 
-def _about(people: Iterable[int], msgid: str, one: Objection, now: datetime) -> None:
-    send(people, say(msgid, code=one.code, due=one.due_at), f"/objections/{one.code}", now)
+def _about(people: Iterable[int], msgid: str, one: Objection, now: datetime, **more: bool) -> None:
+    send(people, say(msgid, code=one.code, due=one.due_at, **more), f"/objections/{one.code}", now)
 
 
 def _workers(notice: Notice, now: datetime) -> set[int]:

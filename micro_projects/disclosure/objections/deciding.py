@@ -78,7 +78,9 @@ def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) 
             for one in some:
                 row = about[one.subject_id].row
                 handling.disclose_step(one, notice, "objection.acknowledged", TAKEN_UP, now, row=row, due=due)
-                letters.about([one.person_id], letters.ACKNOWLEDGED, one.code, now, due=due)
+                letters.about(
+                    [one.person_id], letters.ACKNOWLEDGED, one.code, now, due=due, private=one.shielded
+                )
 
 
 def decide_together(by: Actor, chosen: Sequence[Objection], outcome: str, answer: str, now: datetime) -> None:
@@ -142,7 +144,7 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
     journal.write(by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office)
     if msgid == OVERDUE[office]:
         msgid, due = letters.ESCALATED, objection.due_at
-    letters.about([objection.person_id], msgid, objection.code, now, due=due)
+    letters.about([objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded)
 
 
 def lapse(by: Actor, objection: Objection, now: datetime) -> None:
@@ -227,7 +229,7 @@ def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) 
     )
     last_word = letters.FINAL_BY_PANEL if one.office == "panel" else letters.FINAL
     told = last_word if final else letters.REJECTED if rejected else letters.UPHELD
-    letters.about([one.person_id], told, one.code, now, **({"due": one.due_at} if one.due_at else {}))
+    letters.about([one.person_id], told, one.code, now, due=one.due_at, private=one.shielded)
     others = about.with_part - {one.person_id}
     letters.ended(others, one.code, about.row.code, one.state, now)
 

@@ -34,6 +34,8 @@ def about_partner(people: Iterable[int | None], msgid: str, partner: Partner, no
 
 
 def about(people: Iterable[int | None], msgid: str, need: Need, now: datetime) -> None:
-    """One message about a need."""
-    facts = {"due": need.due_at} if "%(due)" in msgid else {}
+    """One message about a need; whose it is, is not public."""
+    facts: dict[str, object] = {"due": need.due_at} if "%(due)" in msgid else {}
+    if msgid not in (UNSEEN, FITS, NOT_DONE):
+        facts["private"] = True
     inbox.send(people, say(msgid, need=need.code, **facts), f"/needs/{need.code}", now)

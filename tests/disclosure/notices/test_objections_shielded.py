@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from sqlalchemy import select
 
@@ -125,6 +127,16 @@ def test_log_letters_and_journal_do_not_tell(case):
     told += [letter.facts for letter in db.session.scalars(select(Letter))]
     told += [row.facts for row in db.session.scalars(select(JournalEntry))]
     assert [s for s in hidden for text in told if s in text] == []
+
+
+def test_no_message_to_the_objector_says_that_they_objected(case):
+    first = handler(case)
+    case.do(deciding.acknowledge, first, case.made)
+    case.do(deciding.decide, first, case.made, "rejected", "查过了，不成立。")
+    theirs = select(Letter.facts).filter_by(
+        person_id=case.made.person_id, url=f"/objections/{case.made.code}"
+    )
+    assert [json.loads(facts).get("private") for facts in db.session.scalars(theirs)] == [True] * 3
 
 
 def test_every_address_of_the_house_is_looked_at(app):

@@ -219,5 +219,5 @@ def _end(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> Non
         session=session.code,
         item=item.number,
     )
-    told = say(SETTLED[challenge.state], session=session.code, item=item.number)
+    told = say(SETTLED[challenge.state], session=session.code, item=item.number, private=True)
     inbox.send([challenge.by_id], told, f"/sessions/{session.code}/recusals", now)
