@@ -39,7 +39,13 @@ COUNCIL = {
 def send(people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime) -> None:
     """One message about a proposal."""
     told = say(msgid, title=proposal.title)
-    inbox.send(people, told, f"/proposals/{proposal.code}", now, at_once=msgid == MERGE_OFFERED)
+    inbox.send(
+        people,
+        told,
+        f"/proposals/{proposal.code}",
+        now,
+        at_once=msgid in (MERGE_OFFERED, OPINION_LATE, LEGALITY_LATE),
+    )
 
 
 def asked(
@@ -50,7 +56,7 @@ def asked(
     named = {name: value for name, value in facts.items() if f"%({name})" in msgid}
     to_answer = msgid in (ASKED, ANSWER_SOON, ANSWER_LATE)
     url = f"/questions/{question.token}/answer" if to_answer else f"/proposals/{proposal.code}/discussion"
-    inbox.send(people, say(msgid, **named), url, now)
+    inbox.send(people, say(msgid, **named), url, now, at_once=msgid == ANSWER_LATE)
 
 
 def visit(

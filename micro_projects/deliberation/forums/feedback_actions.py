@@ -106,7 +106,7 @@ def overdue(by: Actor, forum: Forum, now: datetime) -> None:
     forum.overdue_at = now
     journal.write(by, "forum.overdue", forum.ref, now, responsible=forum.responsible)
     holders = people.holders(forum.path, now, [forum.responsible])
-    inbox.send((h.person_id for h in holders), say(letters.OVERDUE), actions.url(forum), now)
+    inbox.send((h.person_id for h in holders), say(letters.OVERDUE), actions.url(forum), now, at_once=True)
     until = forum.feedback_due_at
     actions.disclose_of(
         forum,

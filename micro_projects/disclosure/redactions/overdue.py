@@ -77,4 +77,4 @@ def note(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
     )
     journal.write(by, "redaction.escalate", Subject("redaction", row.id), now, code=row.code)
     people = {one.person_id for one in holders(row.path, now, offices)} - {row.requested_by, row.confirmed_by}
-    send(people, say(DECIDE, code=row.code, due=due), f"/redactions/{row.code}", now)
+    send(people, say(DECIDE, code=row.code, due=due), f"/redactions/{row.code}", now, at_once=True)

@@ -70,7 +70,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     holder = rules.HOLDERS[held_by]
     told = {h.person_id for h in people.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))}
     told |= _holders(project, wait, now)
-    inbox.send(told, say(OVERDUE, title=project.title, holder=holder), url(project), now)
+    inbox.send(told, say(OVERDUE, title=project.title, holder=holder), url(project), now, at_once=True)
     waiting.ask_for_another(project, wait.what, wait.holder, now, wait.ref_id)
     what = fill(rules.WAITS[wait.what], {"title": wait.title}, "zh")
     if wait.holder == "supervisor":

@@ -38,4 +38,6 @@ def about(people: Iterable[int | None], msgid: str, need: Need, now: datetime) -
     facts: dict[str, object] = {"due": need.due_at} if "%(due)" in msgid else {}
     if msgid not in (UNSEEN, FITS, NOT_DONE):
         facts["private"] = True
-    inbox.send(people, say(msgid, need=need.code, **facts), f"/needs/{need.code}", now)
+    inbox.send(
+        people, say(msgid, need=need.code, **facts), f"/needs/{need.code}", now, at_once=msgid == UNSEEN
+    )

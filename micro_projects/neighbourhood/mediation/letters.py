@@ -22,4 +22,4 @@ def tell(people: Iterable[int | None], now: datetime) -> None:
 
 def remind(people: Iterable[int | None], place: str, now: datetime, *, counsel: bool = True) -> None:
     """The committee: somebody waits for an answer; not who, nor for which."""
-    inbox.send(people, say(LATE if counsel else NOBODY), f"/c/{place}/mediation", now)
+    inbox.send(people, say(LATE if counsel else NOBODY), f"/c/{place}/mediation", now, at_once=True)

@@ -59,8 +59,8 @@ BY_OFFICE = {
     ),
 }
 OVERDUE = N_("提案《%(title)s》%(step)s已经逾期，现在区里也可以办理。")
-_AT_ONCE = frozenset({SCREENED_OUT, AMEND, TAKEN_BACK, URGENT, CARRIED})
-"""A limit runs for whoever reads these, though they name none."""
+_AT_ONCE = frozenset({SCREENED_OUT, AMEND, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE})
+"""A limit runs, or has run out, for whoever reads these, though they name none to come."""
 
 
 def send(
