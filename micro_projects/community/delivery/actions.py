@@ -194,7 +194,7 @@ def _line(one: Letter, url: str) -> dict[str, Any]:
     facts: Any = canonical.load(one.facts.encode())
     if facts.get("private"):
         return rules.discreet(facts, one.at)
-    return {"facts": facts, "msgid": one.msgid, "url": url, **({"letter": one.id} if one.subject_id else {})}
+    return {"facts": facts, "letter": one.id, "msgid": one.msgid, "url": url}
 
 
 def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) -> None:

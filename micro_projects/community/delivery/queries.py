@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
@@ -10,6 +11,7 @@ from flask import current_app
 from sqlalchemy import ColumnElement, Row, case, exists, func, select, true
 
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
+from micro_projects.community.delivery.rules import replaces
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
@@ -25,7 +27,7 @@ from micro_projects.community.people.models import (
 )
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.statements import in_or_below
+from micro_projects.statements import another, in_or_below
 
 CODE = "code"
 """As what a code on its way is sealed."""
@@ -78,6 +80,20 @@ def waiting_letters(person_id: int, *others: int) -> Sequence[Letter]:
     """Letters that were not sent on yet, the weightiest first."""
     query = select(Letter).where(Letter.person_id.in_([person_id, *others]), Letter.tell_at.is_not(None))
     return db.session.scalars(query.order_by(Letter.weight.desc(), Letter.id)).all()
+
+
+def replaced(letter_ids: Collection[int]) -> set[int]:
+    """Which of these letters a later one to the same person has made untrue."""
+    later = another(Letter, "later")
+    query = (
+        select(Letter.id, later.facts, Letter.facts)
+        .join(
+            later, (later.person_id == Letter.person_id) & (later.id > Letter.id) & (later.url == Letter.url)
+        )
+        .where(Letter.id.in_(letter_ids), Letter.url != "")
+    )
+    rows = db.session.execute(query) if letter_ids else ()
+    return {id_ for id_, new, old in rows if replaces(json.loads(new), json.loads(old))}
 
 
 def announced(keys: Sequence[str]) -> set[str]:

@@ -88,6 +88,15 @@ def ran_out(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
     return written < max((datetime.fromisoformat(one) for one in named if one), default=written) <= at
 
 
+def replaces(later: Mapping[str, Any], earlier: Mapping[str, Any]) -> bool:
+    """By the facts of two letters of one page: a meeting that is moved ends what names its time, one cancelled all."""
+    return bool(later.get("instead")) and (_names_a_meeting(earlier) or not _names_a_meeting(later))
+
+
+def _names_a_meeting(facts: Mapping[str, Any]) -> bool:
+    return any(isinstance(one, dict) and "moment" in one for one in facts.values())
+
+
 def discreet(facts: Mapping[str, Any], written: datetime) -> dict[str, Any]:
     """All that leaves of a letter with the fact `private`: that it is there, and its `due` if that is to come."""
     due = facts.get("due")

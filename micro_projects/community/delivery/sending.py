@@ -105,16 +105,18 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
 
 
 def _still_to_say(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]]:
-    """Each message's lines as they read now, but for what is over, void or withheld since it was written."""
+    """Each message's lines as they read now, but for what is over, void, replaced or withheld since it was written."""
     said = {one: json.loads(one.said) for one in due}
     every = [line for lines in said.values() for line in lines]
     over = queries.over({line["facts"].get(rules.ANNOUNCED) for line in every} - {None}, at)
     read = as_read({line["letter"] for line in every if "letter" in line})
+    replaced = queries.replaced(read.keys())
     return {
         one.id: [
             line
             for line in (kept | read.get(kept.get("letter"), {}) for kept in lines)
             if line["msgid"] != WITHHELD
+            and line.get("letter") not in replaced
             and line["facts"].get(rules.ANNOUNCED) not in over
             and not rules.ran_out(line["facts"], one.at, at)
         ]

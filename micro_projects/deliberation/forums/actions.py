@@ -210,8 +210,8 @@ def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     forum.cancelled_reason = reason
     journal.move(forum, rules.FORUM, act, by=by, at=now)
     coming = now < forum.starts_at
-    tell_participants(forum, say(letters.CANCELLED, reason=reason), now, at_once=coming)
-    _tell_authors(forum, say(letters.YOURS_CANCELLED, reason=reason), now, at_once=coming)
+    tell_participants(forum, say(letters.CANCELLED, reason=reason, instead=True), now, at_once=coming)
+    _tell_authors(forum, say(letters.YOURS_CANCELLED, reason=reason, instead=True), now, at_once=coming)
     sentence = say(CANCELLED, forum=forum.code, reason=reason)
     disclose_of(forum, "forum.cancelled", sentence, now, {"forum": forum.code, "reason": said(reason)})
 

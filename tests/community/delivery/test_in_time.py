@@ -8,6 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from makers.council import Council
 from micro_projects.clockwork import tick
 from micro_projects.community.delivery import adapters, rules, sending
 from micro_projects.community.delivery.models import DeliveryChoice, Dispatch
@@ -19,12 +20,15 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.roll import resident_actions
+from micro_projects.deliberation.council.convening import actions as convening
+from micro_projects.deliberation.council.convening import moving
 from micro_projects.deliberation.council.letters import MOVED
 from micro_projects.deliberation.council.seats import actions as seats
 from micro_projects.deliberation.discussion import letters as discussion
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.neighbourhood.exchange import letters as needs
 from micro_projects.neighbourhood.mediation import letters as mediation
 from micro_projects.proposals.proposal import letters as proposals
 from micro_projects.voting.codes import letters as codes
@@ -197,3 +201,36 @@ def test_a_keeper_whom_a_round_waits_for_is_told_also_after_its_time(story, pers
     provider.told.clear()
     (text,) = heard(story, provider, timedelta(hours=2))
     assert "/rounds/R1/key" in text
+
+
+def test_who_chose_nothing_hears_of_what_is_overdue(story, person, provider):
+    proposal = SimpleNamespace(code="P1", title="长者饭堂")
+    question = SimpleNamespace(token="q", answer_by=None)
+    with act() as at:
+        discussion.asked([person], discussion.ANSWER_LATE, proposal, question, at)
+        proposals.send([person], proposals.APPEAL_LATE, proposal, at, until=at - timedelta(hours=1))
+        proposals.send([person], proposals.OVERDUE, proposal, at, step="初审")
+    assert len(heard(story, provider)) == 3
+    with act() as at:
+        discussion.send([person], discussion.OPINION_LATE, proposal, at)
+        discussion.send([person], discussion.LEGALITY_LATE, proposal, at)
+        mediation.remind([person], "FT-LH", at)
+        needs.about([person], needs.UNSEEN, SimpleNamespace(code="N1"), at)
+    assert len(heard(story, provider)) == 7
+
+
+@pytest.mark.parametrize("cancelled", [False, True])
+def test_the_call_to_a_meeting_does_not_leave_once_that_is_moved_or_cancelled(story, provider, cancelled):
+    council = Council(story.app, story.clock, story.founded)
+    with act():
+        people.keep_secret(council.member(1).id, "phone", PHONE)
+    story.clock.move_to(story.clock.now().astimezone(ZONE).replace(hour=22))
+    council.convene("楼道", days=5)
+    assert heard(story, provider) == []
+    with act() as at:
+        if cancelled:
+            convening.cancel(council.moderator, council.session, "台风", at)
+        else:
+            moving.move(council.moderator, council.session, at + timedelta(days=6), "图书室", "", "台风", at)
+    (text,) = heard(story, provider, timedelta(hours=11))
+    assert "台风" in text

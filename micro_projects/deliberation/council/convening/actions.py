@@ -308,5 +308,7 @@ def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> 
     session.cancelled_reason = reason
     journal.move(session, rules.SESSION, "cancel", by=by, at=now)
     told = {"session": session.code, "reason": reason}
-    inbox.send(concerned(session), say(letters.CANCELLED, **told), url(session), now, at_once=True)
+    inbox.send(
+        concerned(session), say(letters.CANCELLED, **told, instead=True), url(session), now, at_once=True
+    )
     disclose_about(session, "session.cancelled", say(CANCELLED, **told), now, {"reason": said(reason)})

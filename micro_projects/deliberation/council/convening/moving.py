@@ -58,6 +58,6 @@ def move(
         "reason": reason,
     }
     members = member_queries.members_of(session)
-    inbox.send(concerned(session), Sentence(letters.MOVED, told), url(session), now)
+    inbox.send(concerned(session), Sentence(letters.MOVED, told | {"instead": True}), url(session), now)
     facts = called_facts(session, items_of(session), len(members))
     disclose_about(session, "session.called", Sentence(MOVED, told), now, facts)
