@@ -9,6 +9,8 @@ from sqlalchemy import func, select, text, update
 from sqlalchemy.exc import DatabaseError
 
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import actions as roll_actions
+from micro_projects.community.people.roll import resident_actions
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused
@@ -131,6 +133,28 @@ def test_who_shares_a_ballot_is_frozen_with_the_roll(voting: Story) -> None:
     late = "INSERT INTO round_member SELECT round_id, entry_id + 1000, voter_id FROM round_member"
     with pytest.raises(DatabaseError, match="round_member_frozen"), act():
         db.session.execute(text(late))
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("who", "moves"), [(0, True), (1, True), (0, False)])
+def test_the_letter_goes_to_who_stayed(voting: Story, who: int, moves: bool) -> None:
+    worker, place, round_id = voting.actor("worker1"), voting.founded.place(), voting.round.id
+    grid = code_queries.areas(round_id)[0].grid_id
+    home = code_queries.to_print(round_id, grid, 200)[-1]
+    lives = select(RollEntry).filter_by(place_id=place.id, household=home.household).order_by(RollEntry.id)
+    with voting.app.test_request_context(), act() as now:
+        both = db.session.scalars(lives).all()
+        stays = (home.entry_id, both[1 - who].person_id, home.household)
+        if moves:
+            resident_actions.mend_resident(
+                worker, place, both[who], resident_actions.Details(household="9-902"), now
+            )
+        else:
+            roll_actions.remove_from_roll(worker, place, both[who], "迁出", now)
+    assert stays in [one[:3] for one in code_queries.to_print(round_id, grid, 200)]
+    with act() as now:
+        run = code_actions.issue(worker, voting.round, {home.entry_id: base32.drawn(LETTER_LENGTH)}, now)
+    assert [one[:3] for one in code_queries.of_run(run)] == [stays]
 
 
 def test_pages_count_households(client: Client, voting: Story, sign_in: Callable[[str], None]) -> None:

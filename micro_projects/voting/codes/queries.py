@@ -32,7 +32,7 @@ from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import CodeAccount
-from micro_projects.voting.rounds.households import channel_of, of_its_place, row_of
+from micro_projects.voting.rounds.households import channel_of, of_its_place, row_of, who_stayed
 from micro_projects.voting.rounds.models import Round, RoundVoter
 
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
@@ -111,14 +111,26 @@ def to_print(round_id: int, grid_id: int | None, limit: int) -> list[Recipient]:
     """The next who get a letter in a grid (None: those in no grid), by household."""
     query = _recipients(round_id).where(TO_PRINT, RollEntry.grid_id == grid_id, of_its_place(round_id))
     query = query.order_by(RollEntry.household, RollEntry.id).limit(limit)
-    return [Recipient(*row) for row in db.session.execute(query)]
+    return _at_home(round_id, [Recipient(*row) for row in db.session.execute(query)])
 
 
 def of_run(run: CodeRun) -> list[Recipient]:
     """Those whose code of this run is still in force: who needs another when its file was not received."""
     live = exists().where(_LIVE, VotingCode.run_id == run.id, VotingCode.cancelled_at.is_(None))
     query = _recipients(run.round_id).where(live, ~ON_PAPER).order_by(RollEntry.household, RollEntry.id)
-    return [Recipient(*row) for row in db.session.execute(query)]
+    return _at_home(run.round_id, [Recipient(*row) for row in db.session.execute(query)])
+
+
+def _at_home(round_id: int, to: list[Recipient]) -> list[Recipient]:
+    """A household's letter does not follow its first member, who may have moved, left or died."""
+    if db.session.get_one(Round, round_id).unit != "household":
+        return to
+    stayed = who_stayed(round_id, [one.entry_id for one in to])
+    for n, one in enumerate(to):
+        if (other := stayed.get(one.entry_id)) is not None and other.id != one.entry_id:
+            grid = db.session.get_one(Place, other.grid_id).name if other.grid_id else None
+            to[n] = Recipient(one.entry_id, other.person_id, other.household, grid)
+    return to
 
 
 def recipient(round_id: int, entry_code: str) -> Recipient:

@@ -6,13 +6,15 @@ shares it. Where residents vote there is no such row, and everybody votes under 
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import json
+from collections.abc import Collection, Iterable
 from typing import Any
 
 from sqlalchemy import ColumnElement, func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.extensions import db
 from micro_projects.voting.rounds.models import RollMark, RoundMember
 
@@ -51,3 +53,30 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
     either = own.union(lives)  # asked with OR, PostgreSQL reads the whole district's roll
     query = select(RollEntry.person_id).where(RollEntry.id.in_(either))
     return list(db.session.scalars(query.where(row.in_(entries)).order_by(RollEntry.id)))
+
+
+def who_stayed(round_id: int, voter_ids: Collection[int]) -> dict[int, RollEntry]:
+    """By voter: the household's first who is still on the roll and, where they live apart now, has not moved."""
+    query = (
+        select(RoundMember.voter_id, RollEntry)
+        .join(RollEntry, RollEntry.id == RoundMember.entry_id)
+        .where(RoundMember.round_id == round_id, RoundMember.voter_id.in_(voter_ids))
+        .where(RollEntry.removed_at.is_(None))
+    )
+    homes: dict[int, list[RollEntry]] = {}
+    for voter, entry in db.session.execute(query):
+        homes.setdefault(voter, []).append(entry)
+    apart = any(len({one.household for one in home}) > 1 for home in homes.values())
+    moved = _moved_since_freezing(round_id) if apart else set()
+    return {voter: min(home, key=lambda one: (one.id in moved, one.id)) for voter, home in homes.items()}
+
+
+def _moved_since_freezing(round_id: int) -> set[int]:
+    """The roll keeps no earlier door; the journal knows whose was changed, at the counter or by a file."""
+    own = (JournalEntry.subject_id == round_id, JournalEntry.subject_kind == "round")
+    frozen = db.session.scalar(select(JournalEntry.id).where(*own).order_by(JournalEntry.id).limit(1)) or 0
+    query = select(JournalEntry.facts).where(
+        JournalEntry.id > frozen, JournalEntry.act == "people.mend_resident"
+    )
+    mended = map(json.loads, db.session.scalars(query))
+    return {one["entry"] for one in mended if {"household", MOVED} & set(one.get("what", ()))}
