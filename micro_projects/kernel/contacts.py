@@ -13,6 +13,9 @@ HAS_CONTACT = Refusal(
     N_("请把它去掉再提交；写的内容都还在。"),
     422,
 )
+RESIDENT_ID = re.compile(r"[0-9]{17}[0-9X]")
+"""A resident identity number as it is kept: narrow, unparted, its letter a capital."""
+_FIGURE = re.compile(r"\d+[XxＸｘ]?")
 _SPACES = re.compile(r"[\s\-‑–—]")
 _NUMBERS = re.compile(
     r"(?<!\d)(?:(?:00)?86)?("
@@ -32,6 +35,11 @@ def numbers(text: str) -> list[str]:
     """The mobile and identity numbers in a text, however their digits are parted and whatever figure stands beside."""
     found = _NUMBERS.findall(normalize("NFKC", text)) + _NUMBERS.findall(bare(text))
     return list(dict.fromkeys(map(bare, found)))
+
+
+def without_identity(text: str) -> str:
+    """A text with dots for each identity number in it; longer figures, of an account or an invoice, stay."""
+    return _FIGURE.sub(lambda one: "……" if RESIDENT_ID.fullmatch(bare(one[0]).upper()) else one[0], text)
 
 
 def require_none(*texts: str) -> None:

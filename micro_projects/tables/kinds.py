@@ -12,6 +12,7 @@ from functools import partial
 from typing import Any
 
 from micro_projects.kernel import text
+from micro_projects.kernel.contacts import RESIDENT_ID
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables.columns import Kind, Written, Wrong
@@ -47,7 +48,6 @@ _APOSTROPHES = "'\u2019\u2018`"
 EXPONENT = re.compile(r"[+-]?\d+(?:\.\d+)?E\+?\d+", re.IGNORECASE)
 _DASHES = str.maketrans(dict.fromkeys("‐‑‒–—―−﹣－ー", "-"))
 _NONE = frozenset({"", "无", "没有", "暂无", "不详", "-", "--", "/", "\\", "0", "none", "n/a"})  # zh only
-_RESIDENT = re.compile(r"[0-9]{17}[0-9X]")
 _OTHER_ID = re.compile(r"[0-9A-Z]{6,24}")
 _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 _MOBILE = re.compile(r"(?:\+?86|0086)?(1[0-9]{10})")
@@ -114,7 +114,7 @@ def _identity(value: Value, written: Written) -> str:
     if bare.casefold() in _NONE:
         return ""
     number = bare.upper().removesuffix(".0").replace("(", "").replace(")", "")
-    if _RESIDENT.fullmatch(number):
+    if RESIDENT_ID.fullmatch(number):
         if number.endswith("000") and not sure:
             raise Wrong(CUT)
         total = sum(int(digit) * weight for digit, weight in zip(number, _WEIGHTS, strict=False))

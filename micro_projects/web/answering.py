@@ -12,6 +12,7 @@ from typing import Any, TypeVar, overload
 
 from flask import Flask, Response, g, make_response, redirect, render_template, request
 
+from micro_projects.kernel.contacts import without_identity
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.text import prose
 from micro_projects.web.acting import ACTED, pressed
@@ -28,7 +29,6 @@ _UNSAID = "<!--unsaid-->"
 _USUAL = re.compile(r"(text|reason|why|answer|explanation)(-\d+)?")
 """What longer texts are mostly called: for those refused before any form was made, or read without one."""
 _CHOICE = re.compile(r"[\w.-]*", re.ASCII)
-_IDENTITY = re.compile(r"\d{17}[\dXx]")
 
 
 @overload
@@ -108,7 +108,7 @@ def _complete(response: Response, why: Sequence[str] = (), said: Sequence[str] =
     shown = _squeezed(unescape(before + after))
     told = () if any(_squeezed(one) in shown for one in why) else said
     written = _written() if told or ACTED not in request.environ else ()  # else it may have been saved
-    lost = [(label, _IDENTITY.sub("……", typed)) for label, typed in written if _squeezed(typed) not in shown]
+    lost = [(label, without_identity(typed)) for label, typed in written if _squeezed(typed) not in shown]
     unsaid = render_template("_frame/_unsaid.html", lines=told, written=lost) if told or lost else ""
     response.set_data(before + unsaid + after)
 

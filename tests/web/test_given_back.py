@@ -69,3 +69,12 @@ def test_who_is_refused_before_any_form_is_read(inside, clock, founded) -> None:
     visits, at = Visits(inside, clock), "/projects/FT-LH-2026-001/replace"
     assert SHOWN in visits.sends("resident01", at, 403, reason=WRITTEN)
     assert "没有保存" not in visits.sends("resident01", at, 400, reason=WRITTEN, csrf_token="of another site")
+
+
+def test_a_number_that_is_nobodys_comes_back_whole(app: Flask) -> None:
+    assert "发票26952000000012345678开错了" in given_back(
+        app, Holidays, text="发票26952000000012345678开错了"
+    )
+    assert "readonly>证件……丢了<" in given_back(
+        app, Holidays, text="证件１１０１０５１９４９１２３１００２ｘ丢了"
+    )

@@ -14,8 +14,8 @@ from functools import cache
 from unicodedata import normalize
 
 from micro_projects.kernel import workshop
+from micro_projects.kernel.contacts import RESIDENT_ID
 
-_RESIDENT_ID = re.compile(r"[0-9]{17}[0-9X]")
 _NUMBERS = re.compile(r"[0-9]+")
 _HAN = re.compile(r"[㐀-鿿豈-﫿\U00020000-\U0003ffff]")
 
@@ -46,7 +46,7 @@ PART = 12
 
 def part_of(national_id: str) -> str:
     """What is kept sealed of an identity number, to tell people apart: date of birth and the last four."""
-    return national_id[6:14] + national_id[-4:] if _RESIDENT_ID.fullmatch(national_id) else national_id[-4:]
+    return national_id[6:14] + national_id[-4:] if RESIDENT_ID.fullmatch(national_id) else national_id[-4:]
 
 
 def plain(typed: str) -> str:

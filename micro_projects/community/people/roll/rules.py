@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
 from micro_projects.community.people.roll.table import ROLL
+from micro_projects.kernel.contacts import RESIDENT_ID
 from micro_projects.kernel.csv_file import Fault, Row
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -52,7 +52,6 @@ _TWICE = N_("证件号码和第%(other)d行重复。")
 _HERE = N_("此人已在本社区名册上。")
 _ELSEWHERE = N_("此人已在%(place)s的名册上；一个人只能在一个社区的名册上。")
 
-_RESIDENT_ID = re.compile(r"[0-9]{17}[0-9X]")
 _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 
 
@@ -90,7 +89,7 @@ def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, li
     cells = row.cells
     number, household, grid = cells["national_id"], cells["household"], cells.get("grid", "")
     wrong = [Fault(row.line, _HOUSEHOLD)] if len(household) > 30 else []
-    if _RESIDENT_ID.fullmatch(number):
+    if RESIDENT_ID.fullmatch(number):
         wrong += [Fault(row.line, why) for why in _of_resident(number, today)]
     if grid and grid not in grids:
         wrong.append(Fault(row.line, _GRID, {"grid": grid[:40]}))
@@ -114,7 +113,7 @@ def age_band(age: int) -> str | None:
 
 def _known_of(number: str, today: date) -> tuple[str | None, str | None]:
     """Age band and sex as an 18-digit resident identity number tells them (GB 11643); of any other number nothing."""
-    if not _RESIDENT_ID.fullmatch(number):
+    if not RESIDENT_ID.fullmatch(number):
         return None, None
     age = _age(number, today)
     sex = "male" if int(number[16]) % 2 else "female"
