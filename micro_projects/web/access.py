@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import wraps
 from typing import Any, TypeVar
 
-from flask import redirect, request, url_for
+from flask import g, redirect, request, url_for
 from flask_login import current_user
 
 from micro_projects.kernel.actor import Actor
@@ -115,6 +115,7 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
             allowed = TABLE[act]
             if allowed.who != "anyone":
                 if not current_user.is_authenticated:
+                    g.signed_out = True
                     return redirect(_sign_in_first())
                 actor: Actor = current_user.actor
                 require(allowed.who != "role" or actor.roles & allowed.roles, NOT_ALLOWED)

@@ -16,8 +16,9 @@ from micro_projects.kernel.contacts import without_identity
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.text import prose
 from micro_projects.web.acting import ACTED, pressed
-from micro_projects.web.forms import Form, mistakes, said_wrong
-from micro_projects.web.refusals import PROBLEM, lines, words
+from micro_projects.web.forms import Form, long_names, mistakes, said_wrong
+from micro_projects.web.refusals import PROBLEM, SIGNED_OUT, answer, lines, words
+from micro_projects.web.security import pressed_here
 
 T = TypeVar("T")
 A = TypeVar("A")
@@ -27,7 +28,7 @@ Within = Callable[[], AbstractContextManager[datetime]]
 _UNSAID = "<!--unsaid-->"
 """Where a frame has room for what its page leaves unsaid; of several, the last."""
 _USUAL = re.compile(r"(text|reason|why|answer|explanation)(-\d+)?")
-"""What longer texts are mostly called: for those refused before any form was made, or read without one."""
+"""What longer texts are mostly called: for those read without a form."""
 _CHOICE = re.compile(r"[\w.-]*", re.ASCII)
 
 
@@ -109,7 +110,12 @@ def _complete(response: Response, why: Sequence[str] = (), said: Sequence[str] =
     told = () if any(_squeezed(one) in shown for one in why) else said
     written = _written() if told or ACTED not in request.environ else ()  # else it may have been saved
     lost = [(label, without_identity(typed)) for label, typed in written if _squeezed(typed) not in shown]
-    unsaid = render_template("_frame/_unsaid.html", lines=told, written=lost) if told or lost else ""
+    unsure = "unanswered" in g
+    unsaid = (
+        render_template("_frame/_unsaid.html", lines=told, written=lost, unsure=unsure)
+        if told or lost
+        else ""
+    )
     response.set_data(before + unsaid + after)
 
 
@@ -120,11 +126,17 @@ def _squeezed(text: str) -> str:
 def _written() -> Iterator[tuple[str, str]]:
     """The longer texts that were sent, each with its label where a form of this request knows one."""
     known = g.get("long_texts", {})
+    others = set() if known else long_names()
     for name, typed in request.form.items():
         if name in known:
             yield known[name].label.text, prose(typed)
-        elif _USUAL.fullmatch(name) and not _CHOICE.fullmatch(typed):
+        elif (_USUAL.fullmatch(name) or name.rpartition("-")[2] in others) and not _CHOICE.fullmatch(typed):
             yield "", prose(typed)
+
+
+def _would_be_lost() -> bool:
+    """Whether somebody wrote a longer text on a page of ours, which leading them elsewhere would lose."""
+    return pressed_here() and request.accept_mimetypes.best != PROBLEM and any(text for _, text in _written())
 
 
 def init(app: Flask) -> None:
@@ -132,6 +144,8 @@ def init(app: Flask) -> None:
 
     @app.after_request
     def give_back(response: Response) -> Response:
-        if 400 <= response.status_code < 500 and g.get("csrf_valid"):
+        if "signed_out" in g and _would_be_lost():
+            response = make_response(answer(SIGNED_OUT))
+        if response.status_code >= 400 and (g.get("csrf_valid") or g.get("own_expired")):
             _complete(response)
         return response

@@ -16,6 +16,7 @@ from flask_wtf import FlaskForm
 from markupsafe import Markup
 from werkzeug.datastructures import FileStorage
 from wtforms import Field, FieldList, FormField, PasswordField, StringField, TelField, TextAreaField
+from wtforms.fields.core import UnboundField
 from wtforms.i18n import messages_path
 from wtforms.validators import DataRequired, InputRequired, Length, StopValidation, ValidationError
 from wtforms.widgets import Input, TextInput
@@ -55,7 +56,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             if cleaner:
                 filters = [cleaner, *filters]
             field = unbound_field.bind(form=form, filters=filters, **options)
-            if cleaner is _prose and (field.render_kw or {}).get("autocomplete") != "off":
+            if _is_given_back(unbound_field):
                 g.setdefault("long_texts", {}).setdefault(field.name, field)
             return field
 
@@ -74,6 +75,19 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
                 field.errors = [_l("请核对年份：不能晚于%(years)d年以后。", years=most)]
                 fine = False
         return fine
+
+
+def _is_given_back(field: UnboundField) -> bool:
+    secret = (field.kwargs.get("render_kw") or {}).get("autocomplete") == "off"
+    return issubclass(field.field_class, TextAreaField) and not (
+        secret or issubclass(field.field_class, RowsField)
+    )
+
+
+def long_names(kind: type[Form] = Form) -> set[str]:
+    """What the texts that a refusal gives back are called in any form: for a request that got to none."""
+    own = {name for name, one in vars(kind).items() if isinstance(one, UnboundField) and _is_given_back(one)}
+    return own.union(*map(long_names, kind.__subclasses__()))
 
 
 def _is_far(typed: object) -> bool:

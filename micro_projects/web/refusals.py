@@ -19,7 +19,7 @@ from micro_projects.web.acting import ACTED, now
 from micro_projects.web.language import language
 from micro_projects.web.once import DONE_BEFORE, SentBefore, was_done, where_it_led
 from micro_projects.web.seats import AGAIN_SECONDS
-from micro_projects.web.security import came_from
+from micro_projects.web.security import came_from, pressed_here
 from micro_projects.web.show import day, last_minute, moment
 
 NOT_FOUND = Refusal(
@@ -29,6 +29,12 @@ EXPIRED_FORM = Refusal(
     "expired_form",
     N_("这个表单打开太久，已经过期；您的内容还没有提交。"),
     N_("请按浏览器的“返回”，内容仍在页面里；刷新登录后再提交一次。"),
+    400,
+)
+SIGNED_OUT = Refusal(
+    "signed_out",
+    N_("您没有登录，或者登录已经失效；您的内容还没有提交。"),
+    N_("请先复制下面的文字，再登录，重新办一次。"),
     400,
 )
 TOO_LARGE = Refusal(
@@ -158,6 +164,7 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(CSRFError)
     def expired(error: CSRFError) -> Any:
+        g.own_expired = pressed_here()
         return answer(EXPIRED_FORM)
 
     @app.errorhandler(HTTPException)
@@ -187,6 +194,7 @@ def init(app: Flask) -> None:
 def _what_became(error: Exception, nothing_done: Refusal) -> Refusal:
     """The refusal that is true: an act may be written although its page cannot be shown."""
     if getattr(getattr(error, "orig", None), "unanswered", False):
+        g.unanswered = True
         return UNANSWERED
     return DONE_UNSEEN if request.environ.get(ACTED) else nothing_done
 

@@ -64,12 +64,14 @@ def init(app: Flask, base_url: str) -> None:
         return response
 
 
+def pressed_here() -> bool:
+    """Whether a browser sends this from a page of ours: no other site can make it say so."""
+    return request.method == "POST" and (request.referrer or "").startswith(request.host_url)
+
+
 def came_from() -> str:
     """The page whose button was pressed: from a meeting one goes back to the meeting."""
-    came = request.referrer or ""
-    if request.method != "POST" or not came.startswith(request.host_url):
-        return ""
-    return if_a_page("/" + came.removeprefix(request.host_url))
+    return if_a_page("/" + str(request.referrer).removeprefix(request.host_url)) if pressed_here() else ""
 
 
 def if_a_page(path: str) -> str:

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import pytest
 from flask import Flask, Response, g
+from sqlalchemy.exc import OperationalError
 
 from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.community.people.forms import SignIn
 from micro_projects.founding.forms import Holidays
+from micro_projects.postgresql import Unanswered
 from micro_projects.voting.keepers.forms import ReturnForm
 from micro_projects.web.acting import ACTED
 from micro_projects.web.forms import Form, pasted_rows
 from micro_projects.web.preview import SEEN
+from support.client import Client
 
 WRITTEN = "地下发现<燃气>管线\n要等燃气公司迁改"
 SHOWN = "readonly>地下发现&lt;燃气&gt;管线\n要等燃气公司迁改</textarea>"
@@ -78,3 +81,35 @@ def test_a_number_that_is_nobodys_comes_back_whole(app: Flask) -> None:
     assert "readonly>证件……丢了<" in given_back(
         app, Holidays, text="证件１１０１０５１９４９１２３１００２ｘ丢了"
     )
+
+
+@pytest.mark.logs_errors
+@pytest.mark.parametrize(("cause", "denied"), [(OSError(), True), (Unanswered(), False)])
+def test_when_the_database_is_away(app: Flask, cause: Exception, denied: bool) -> None:
+    with app.test_request_context(method="POST", data={"wish": WRITTEN}):
+        g.csrf_valid = True
+        answer = app.make_response(app.handle_user_exception(OperationalError("COMMIT", {}, cause)))
+        page = app.process_response(answer).get_data(as_text=True)
+    assert (answer.status_code, SHOWN in page, "没有保存" in page) == (503, True, denied)
+
+
+ASKS = "/c/FT-LH/needs/new"
+
+
+def sent_from(app: Flask, client: Client, site: str = "", **typed: str):
+    came = {"Referer": f"{site or app.extensions['settings'].base_url}{ASKS}"}
+    return client.post(ASKS, data=typed, headers=came)
+
+
+def test_an_expired_form_of_our_own_page(app: Flask, client: Client) -> None:
+    typed = {"csrf_token": "of yesterday", "back-text": WRITTEN, "words": "acid acne", "pasted": "张三\t一"}
+    ours = sent_from(app, client, **typed)
+    assert (ours.status_code, SHOWN in ours.text, ours.text.count("<textarea")) == (400, True, 1)
+    assert "<textarea" not in sent_from(app, client, "https://elsewhere.example", **typed).text
+
+
+def test_who_is_signed_in_no_more_gets_it_back_before_signing_in(app: Flask, client: Client) -> None:
+    told = sent_from(app, client, text=WRITTEN)
+    assert (told.status_code, SHOWN in told.text) == (400, True)
+    assert f'class="button" href="/sign-in?next={ASKS}"' in told.text
+    assert sent_from(app, client, category="care").location == f"/sign-in?next={ASKS}&unsent=1"
