@@ -14,7 +14,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.neighbourhood import rules
 from micro_projects.neighbourhood.actions import FOLLOW_CODE
-from micro_projects.web.acting import act, now
+from micro_projects.web.acting import counting, now
 
 _FOLLOWED = "followed"
 
@@ -42,7 +42,7 @@ def typed(code: str, address: str) -> int:
 
 def _count(limits: Mapping[str, int], refusal: Refusal) -> None:
     keys = {queries.vault().index("matter", key): most for key, most in limits.items()}
-    with act() as at:
+    with counting() as at:
         minutes = max(wait(queries.attempts([key], at - WINDOW), at, most) for key, most in keys.items())
         require(minutes == 0, refusal, minutes=minutes)
         actions.note_tries(keys, at)

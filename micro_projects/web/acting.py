@@ -64,6 +64,16 @@ def pressed() -> AbstractContextManager[datetime]:
     return act(once=PAGE)
 
 
+@contextmanager
+def counting() -> Iterator[datetime]:
+    """`act()` that counts a try: what the form asks for is not written by it, and no page may say so."""
+    first = has_request_context() and ACTED not in request.environ
+    with act() as at:
+        yield at
+    if first:
+        del request.environ[ACTED]
+
+
 def leapt(app: Flask) -> timedelta | None:
     """By how much the machine's clock has leapt, so that nothing can be done by it; None when it is believed."""
     steady: Steady | None = app.extensions.get("steady")

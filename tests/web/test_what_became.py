@@ -11,6 +11,7 @@ from sqlalchemy.exc import OperationalError
 from makers.pictures import picture
 from micro_projects.community.files import storage
 from micro_projects.community.files.preparing import prepare_photo, taken
+from micro_projects.neighbourhood import visiting
 from micro_projects.postgresql import Unanswered
 from micro_projects.web.acting import act
 
@@ -36,6 +37,15 @@ def test_the_page_after_an_act(inside: Flask) -> None:
     with inside.test_request_context("/"):
         assert "什么也没有改动" in page(inside, RuntimeError())
         assert "还不知道这一步有没有办成" in page(inside, LOST)
+
+
+@pytest.mark.founded
+@pytest.mark.logs_errors
+def test_a_report_that_was_only_counted_is_not_said_to_be_saved(inside: Flask) -> None:
+    inside.testing = False
+    with inside.test_request_context("/"):
+        visiting.count_report("192.0.2.1")
+        assert "什么也没有改动" in page(inside, RuntimeError())
 
 
 @pytest.mark.parametrize(("error", "stays"), [(RuntimeError(), False), (LOST, True)])
