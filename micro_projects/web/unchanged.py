@@ -26,9 +26,14 @@ def shows(what: int | str) -> None:
     g.shown = mark(what)
 
 
+def is_unchanged(what: int | str) -> bool:
+    """Whether the form's page showed this. Programs, which name none, mean what is there."""
+    return request.form.get(SHOWN, mark(what)) == mark(what)
+
+
 def require_unchanged(what: int | str) -> None:
-    """Within an act: refused when the form's page showed another. Programs, which name none, mean what is there."""
-    same = request.form.get(SHOWN, mark(what)) == mark(what)
+    """Within an act: refused when the form's page showed another."""
+    same = is_unchanged(what)
     if not same:
         g.told_of_change = True
     require(same, CHANGED)

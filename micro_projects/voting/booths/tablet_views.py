@@ -28,6 +28,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.acting import now
 from micro_projects.web.handed import take_back
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import is_unchanged, shows
 
 FRAME = "voting/booths/booth_frame.html"
 
@@ -88,6 +89,9 @@ def _shown(token: str) -> Shown | None:
     checkin = db.session.get(BoothCheckin, proof.id) if proof else None
     if proof is None or checkin is None or checkin.used or checkin.shift_id != shift.id:
         return None
+    if not is_unchanged(proof.id):  # a page of the voter before
+        return None
+    shows(proof.id)
     round_ = queries.by_id(shift.round_id)
     return Shown(proof, round_, _way(shift, queries.mine(round_.id, checkin.entry_id)))
 

@@ -8,7 +8,7 @@ from flask import Response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.voting.ballots import kept
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.ballots.forms import BallotForm
@@ -30,6 +30,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me_or_none, now
 from micro_projects.web.handed import take_back
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import is_unchanged, shows
 
 PATH = "/vote"
 
@@ -74,8 +75,10 @@ class Shown(NamedTuple):
 
 
 def _shown() -> Shown:
-    """Whose ballot this request is about; refused when no code was typed, or too long ago."""
+    """Whose ballot this request is about; refused when no code was typed, too long ago, or another since."""
     proof = found(code_ticket.current("letter_code", PATH, now()), code_rules.TICKET_OVER)
+    require(is_unchanged(proof.id), code_rules.OTHER_LETTER)
+    shows(proof.id)
     letter = db.session.get_one(VotingCode, proof.id)
     round_ = queries.by_id(letter.round_id)
     whose = _whose(round_, code_queries.public_name_of(letter.entry_id))

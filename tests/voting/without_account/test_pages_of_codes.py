@@ -4,9 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+import pytest
+
+from makers.visits import Visits
+from micro_projects.demo.visitor import Page
 from micro_projects.kernel import base32
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
+from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
 from support.client import Client
 from support.statements import counted
@@ -47,3 +52,28 @@ def test_few_questions_for_each_page(client: Client, voting: Story, sign_in: Cal
     client.post("/preferences", data={"lang": "en", "next": "/"})
     for path in ("/vote", tablet, f"{address}/letters", f"{address}/booths", f"{address}/booths/1"):
         assert client.get(path).status_code == 200
+
+
+@pytest.mark.parametrize("at_booth", [False, True])
+def test_what_one_voter_chose_is_not_cast_with_the_code_typed_since(voting: Story, at_booth: bool) -> None:
+    round_, worker, visits = voting.round, voting.actor("worker1"), Visits(voting.app, voting.clock)
+    entries = [voting.actor(login).roll_entry(round_.place_id) for login in ("resident01", "resident05")]
+    with act() as now:
+        if at_booth:
+            shift = booth_actions.open_shift(worker, round_, "南门", round_.opens_at, round_.closes_at, now)
+            codes = [booth_actions.check_in(worker, round_, shift, entry, now).code for entry in entries]
+        else:
+            codes = [base32.drawn(18), base32.drawn(18)]
+            code_actions.issue(worker, round_, dict(zip(entries, codes, strict=True)), now)
+        start = f"/booth/{shift.token}" if at_booth else "/vote"
+
+    def reviewed(code: str) -> Page:
+        visits.sends("", start, code=code)
+        return visits.presses("", f"{start}/ballot", "/ballot", choices=voting.codes[0])
+
+    first, _second = reviewed(codes[0]), reviewed(codes[1])
+    told = visits.presses("", first, "/cast", 200 if at_booth else 409)
+    assert "请重新输入" in told.text
+    assert not [entry for entry in entries if queries.mine(round_.id, entry).channel]
+    visits.presses("", reviewed(codes[0]), "/cast")
+    assert [bool(queries.mine(round_.id, entry).channel) for entry in entries] == [True, False]
