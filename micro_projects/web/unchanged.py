@@ -6,6 +6,7 @@ The page says what it `shows`, its forms send that along, and the act asks `requ
 from __future__ import annotations
 
 import hashlib
+from urllib.parse import unquote, urlsplit
 
 from flask import Flask, g, request
 
@@ -48,7 +49,10 @@ def init(app: Flask) -> None:
     """Let every form ask what its page shows."""
 
     @app.template_global("page_shown")
-    def page_shown() -> str:
-        """A form that is given back for another reason is still about what it was."""
+    def page_shown(action: str = "") -> str:
+        """A form that is given back for another reason is still about what it was; the page's others are new."""
         shown: str = g.get("shown", "")
-        return request.form.get(SHOWN, shown) if shown and "told_of_change" not in g else shown
+        if not shown or SHOWN not in request.form or "told_of_change" in g:
+            return shown
+        sent = unquote(urlsplit(action).path) in ("", request.script_root + request.path)
+        return request.form[SHOWN] if sent else shown

@@ -83,7 +83,7 @@ def environment(lang: str = "zh") -> Environment:
         "csp_nonce": lambda: "n",
         "csrf_token": lambda: "token",
         "page_number": lambda: "number",
-        "page_shown": lambda: "",
+        "page_shown": lambda action: "",
         "static_url": lambda path: "static/" + path,
     }
     return jinja
