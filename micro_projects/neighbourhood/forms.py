@@ -103,6 +103,7 @@ class Reply(Form):
 
     def __init__(self, *args: Any, asked: int, open_: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        self._yes: bool = self.solved.data == "yes"
         if asked > 1:
             self.solved.label.text = _l("现在还好吗？")
         elif not open_:
@@ -110,8 +111,8 @@ class Reply(Form):
 
     @property
     def yes(self) -> bool:
-        """What they said."""
-        return "solved" in self and self.solved.data == "yes"
+        """What they said, also on an older page that still asked."""
+        return self._yes
 
 
 class Join(Form):

@@ -29,6 +29,7 @@ from micro_projects.neighbourhood.troubles import rules as trouble_rules
 from micro_projects.web.access import may
 from micro_projects.web.acting import me_or_none
 from micro_projects.web.show import last_minute, named
+from micro_projects.web.unchanged import shows
 
 SAYS = ("report", "confirm", "deny")
 """Turns of the reporter."""
@@ -113,6 +114,7 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     own_answer = asked and answered
     if asked and not own_answer:
         offers["reply"] = reply_form(matter, formdata=None)
+        shows(matter.reopened)
     told = next((name for name in sent if name in offers), "")
     gone = not told and bool(sent.keys() - {"extra", "contact"})  # the frame says why, with what was typed
     return {

@@ -16,6 +16,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.acting import act, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged
 
 
 @bp.get("/matters/follow")
@@ -60,6 +61,7 @@ def reply(code: str) -> Any:
         matter = queries.matter(code)
         by, helper = speaker(matter)
         by = found(by, rules.NOT_REPORTER)
+        require_unchanged(matter.reopened)
         if form.yes:
             reply_actions.confirm(by, matter, at, helper=helper)
         else:
