@@ -34,6 +34,7 @@ from micro_projects.web.acting import act, adding, me, me_or_none, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 PROCEDURE = "procedure"
 ONLY_ONE = 3
@@ -164,6 +165,7 @@ def _page(case: Case, status: int = 200, **more: Any) -> Any:
     late = (handles or one.state == "upheld") and bearing.overtaken(case.notice, one.decided_at or now())
     form.outcome.choices = outcomes(case.notice.kind, overtaken=late)
     about = [Subject(case.about.kind, case.about.id)] if case.about else []
+    shows(one.level)
     page = render_template(
         "disclosure/objections/objection.html",
         **case._asdict(),
@@ -213,6 +215,7 @@ def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
 def _do(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
     case = objection_queries.find(code)
     with pressed() as at:
+        require_unchanged(case.objection.level)
         step(me(), case.objection, at)
     return redirect(url_for("notices.objection", code=code), 303)
 
@@ -259,9 +262,14 @@ def _answer(
 ) -> Any:
     case, form = objection_queries.find(code), Decide()
     form.outcome.choices = outcomes(case.notice.kind)
+
+    def do(at: datetime) -> None:
+        require_unchanged(case.objection.level)
+        step(me(), case.objection, form.outcome.data, form.answer.data, at)
+
     return handle_form(
         form,
-        lambda at: step(me(), case.objection, form.outcome.data, form.answer.data, at),
+        do,
         lambda refused: _page(objection_queries.find(code), extra=lines(refused), decide_form=form),
         url_for("notices.objection", code=code),
         within=within,
@@ -273,9 +281,14 @@ def _answer(
 def appeal(code: str) -> Any:
     """The objector goes on to the next level."""
     case, form = objection_queries.find(code), Appeal()
+
+    def do(at: datetime) -> None:
+        require_unchanged(case.objection.level)
+        objection_actions.appeal(me(), case.objection, form.text.data, at)
+
     return handle_form(
         form,
-        lambda at: objection_actions.appeal(me(), case.objection, form.text.data, at),
+        do,
         lambda refused: _page(objection_queries.find(code), extra=lines(refused), appeal_form=form),
         url_for("notices.objection", code=code),
     )
