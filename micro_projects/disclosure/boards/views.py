@@ -23,6 +23,7 @@ from micro_projects.web.acting import me
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import mark, require_unchanged
 
 
 @bp.get("/notices/<code>/down")
@@ -54,8 +55,21 @@ def look_down(code: str, nth: int, word: str) -> Any:
     """The worker has looked."""
     with publish() as at:
         one = queries.notice(code)
-        down_actions.look(me(), one, _nth(one, nth), word == "down", at)
+        hung = _nth(one, nth)
+        if word == "hangs" and hung.hints:
+            require_unchanged(_hints(hung.report.id))
+        down_actions.look(me(), one, hung, word == "down", at)
     return redirect(url_for("notices.notice", code=code), 303)
+
+
+@bp.app_template_global()
+def hints_shown(report_id: int) -> str:
+    """For the button that says a sheet hangs: it answers these hints, and none that comes later."""
+    return mark(_hints(report_id))
+
+
+def _hints(report_id: int) -> str:
+    return str([one.id for one in down_queries.hints(report_id)])
 
 
 def _nth(one: Notice, nth: int) -> Hung:

@@ -11,6 +11,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
 from makers.pictures import picture
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE, ORDINARY
 from micro_projects.community.places import queries as places
@@ -236,3 +237,13 @@ def test_a_workers_own_word_is_disclosed_from_when_a_resident_first_said_somethi
     assert (facts["damage"], datetime.fromisoformat(facts["since"])) == ("damaged", since)
     (hung,) = down_queries.hung(d1.notice(d1.code).id)
     assert (hung.found.what, hung.found.told_at, hung.hints) == ("damaged", since, 0)
+
+
+def test_it_hangs_is_not_said_against_a_hint_that_came_after_the_look(d1):
+    visits = Visits(d1.app, d1.clock)
+    tell(d1, "resident01")
+    old = visits.opens("worker1", f"/notices/{d1.code}")
+    look(d1, down=False)
+    tell(d1, "resident02")
+    assert "和您看到的不一样了" in visits.presses("worker1", old, "/hangs", 409).text
+    assert "还没有去看" not in visits.presses("worker1", f"/notices/{d1.code}", "/hangs").text
