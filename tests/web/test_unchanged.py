@@ -10,6 +10,7 @@ import pytest
 
 from makers import conditions
 from makers.council import Council
+from makers.neighbours import exchanged
 from makers.oversight import Watched
 from makers.pictures import picture
 from makers.projects import SUPERVISOR, Works
@@ -22,8 +23,10 @@ from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
+from micro_projects.neighbourhood.exchange.models import Need
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.versions import actions as version_actions
+from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.web.acting import act
 from micro_projects.web.unchanged import CHANGED, SHOWN
 
@@ -210,7 +213,7 @@ def test_nor_when_a_phone_sends_it_days_later(inside, clock, founded, visits) ->
     assert projects.milestone(works.project.id, 1).state == "inspected"
 
 
-def test_an_answer_is_to_the_draft_that_was_read(inside, clock, founded, visits) -> None:
+def test_answer_and_report_are_of_the_draft_that_was_read(inside, clock, founded, visits) -> None:
     today = clock.now().date()
     days = {"since": -300, "until": 0, "ends": 60}
     opened = {name: (today + timedelta(days=n)).isoformat() for name, n in days.items()}
@@ -218,7 +221,36 @@ def test_an_answer_is_to_the_draft_that_was_read(inside, clock, founded, visits)
         "auditor", "/audits/new", place="FT-LH", title="合同抽查", questions="拆分了吗？", **opened
     )
     visits.sends("auditor", f"{at}/hear", draft="没有发现问题")
-    old = visits.opens("officer", at)
+    old, auditors = visits.opens("officer", at), visits.opens("auditor", at)
     visits.sends("auditor", f"{at}/resume")
     visits.sends("auditor", f"{at}/hear", draft="两份合同是拆分的")
     told_then_done(visits, "officer", old, "/respond", text="没有意见")
+    assert TOLD in visits.presses("auditor", auditors, "/report", 409).text
+    assert TOLD in visits.presses("auditor", auditors, "/resume", 409).text
+    mistaken = visits.presses("auditor", auditors, "/report", 422, report="")
+    assert "两份合同是拆分的" in mistaken.text
+    assert "正在审计" in visits.presses("auditor", mistaken, "/resume").text  # its other forms are new
+
+
+def test_a_finding_is_not_answered_again_by_who_has_not_read_why_it_was_sent_back(
+    inside, clock, founded, visits
+) -> None:
+    works = Watched(inside, clock, founded)
+    works.begin()
+    finding = works.drawn().found()
+    old = visits.opens("officer", f"/findings/{finding.code}")
+    works.answered(finding)
+    with act() as now:
+        finding_actions.send_back(works.as_(works.seated()[0]), finding, "还是松的", now)
+    told_then_done(visits, "officer", old, "/answer", text="已经拧紧")
+
+
+def test_a_need_is_rated_as_it_was_done_when_the_page_was_read(founded, visits) -> None:
+    exchanged()
+    at = f"/needs/{db.session.scalar(db.select(Need)).code}"
+    visits.sends("contractor4", f"{at}/finish", text="理过了")
+    old = visits.opens("resident30", at)
+    visits.sends("worker1", f"{at}/reply", done="0")
+    visits.sends("contractor4", f"{at}/take")
+    visits.sends("contractor4", f"{at}/finish", text="今天又去了一次")
+    told_then_done(visits, "resident30", old, "/reply", done="0")

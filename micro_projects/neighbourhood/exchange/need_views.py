@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -15,13 +15,14 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.exchange import forms, need_actions, queries, rules
-from micro_projects.neighbourhood.exchange.models import Need, Partner
+from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import adding, me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/c/<place>/needs/new")
@@ -75,6 +76,8 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
     helps = staff and not does and may(who, "need.help", row.place_id, row.path)
     waits = row.state in ("listed", "unclaimed")
     unclaimed = row.state == "unclaimed" and (own or helps)
+    course = queries.turns(row.id)
+    shows(_times_done(course))
     return render_template(
         "neighbourhood/exchange/need.html",
         need=row,
@@ -83,7 +86,7 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
         own=own,
         helps=helps,
         words=queries.words(row) if own or staff or (does and row.state == "taken") else "",
-        course=queries.turns(row.id),
+        course=course,
         proposal=_proposal(row, inside=own or (who is not None and is_worker(who, row.path))),
         rules=rules,
         extra=lines(refused),
@@ -93,6 +96,10 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
         unclaimed=unclaimed,
         no_proposal=queries.why_no_proposal(row, now()) if unclaimed else None,
     )
+
+
+def _times_done(course: Sequence[NeedTurn]) -> int:
+    return sum(turn.act == "finish" for turn in course)
 
 
 def _proposal(row: Need, *, inside: bool) -> Proposal | None:
@@ -186,6 +193,7 @@ def reply_need(code: str) -> Any:
     form = forms.Rating()
 
     def do(row: Need, at: datetime) -> None:
+        require_unchanged(_times_done(queries.turns(row.id)))
         rating = int(form.done.data)
         if rating:
             need_actions.confirm(me(), row, rating, at)

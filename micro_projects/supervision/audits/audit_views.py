@@ -125,7 +125,7 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
     open_forms = [*names, *(("respond",) if in_time else ())]
     found_here = queries.findings(one.id)
     papers = queries.papers(one.id) if audits_it or one.report else []
-    if heard:
+    if heard or audits_it:
         shows(one.draft or "")
     page = render_template(
         "supervision/audits/audit.html",
@@ -199,6 +199,16 @@ def _done(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
     )
 
 
+def _of_draft(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
+    """The same for what is about the draft: the one that the page showed."""
+
+    def do(one: Audit, at: datetime) -> None:
+        require_unchanged(one.draft or "")
+        work(one, at)
+
+    return _done(code, form, do)
+
+
 @bp.post("/audits/<code>/extend")
 @allow("audit.extend")
 def extend(code: str) -> Any:
@@ -234,7 +244,7 @@ def hear(code: str) -> Any:
 @allow("audit.resume")
 def resume(code: str) -> Any:
     """Take the draft back."""
-    return _done(code, None, lambda one, at: actions.resume(me(), one, at))
+    return _of_draft(code, None, lambda one, at: actions.resume(me(), one, at))
 
 
 @bp.post("/audits/<code>/respond")
@@ -242,12 +252,7 @@ def resume(code: str) -> Any:
 def respond(code: str) -> Any:
     """Answer to the draft."""
     form = forms.Respond()
-
-    def do(one: Audit, at: datetime) -> None:
-        require_unchanged(one.draft or "")
-        actions.respond(me(), one, form.text.data, at)
-
-    return _done(code, form, do)
+    return _of_draft(code, form, lambda one, at: actions.respond(me(), one, form.text.data, at))
 
 
 @bp.post("/audits/<code>/report")
@@ -255,7 +260,7 @@ def respond(code: str) -> Any:
 def report(code: str) -> Any:
     """Disclose the report."""
     form = forms.Report()
-    return _done(code, form, lambda one, at: actions.report(me(), one, form.report.data, at))
+    return _of_draft(code, form, lambda one, at: actions.report(me(), one, form.report.data, at))
 
 
 @bp.post("/audits/<code>/end")

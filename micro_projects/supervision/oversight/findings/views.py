@@ -148,6 +148,7 @@ def answer(code: str) -> Any:
     form = forms.Answer()
 
     def write(one: Finding, at: datetime) -> None:
+        require_unchanged(one.answers)
         actions.answer(me(), one, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or "")
 
     return _written(code, form, write)
