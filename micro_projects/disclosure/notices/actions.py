@@ -20,7 +20,7 @@ from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.log import letters, queries, rules
 from micro_projects.disclosure.log.disclosing import current_log, disclose
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, PostingReport
-from micro_projects.disclosure.objections.rules import AT_ONCE
+from micro_projects.disclosure.objections.rules import AT_ONCE, NO_PERIOD
 from micro_projects.disclosure.periods import actions as extension_actions
 from micro_projects.disclosure.periods import queries as extension_queries
 from micro_projects.disclosure.periods import rules as extension_rules
@@ -30,7 +30,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence
@@ -166,8 +166,8 @@ def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, no
 def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
     """After the last day a worker confirms the letter box holds no further objection."""
     permit(by, "notice.confirm_letter_box", notice.place_id, notice.path)
-    ends = notice.ends_at
-    require(ends is not None and now >= ends, rules.NOT_OVER_YET, ends=ends)
+    ends = found(notice.ends_at, NO_PERIOD)
+    require(now >= ends, rules.NOT_OVER_YET, ends=ends)
     require(notice.letter_box_at is None, rules.ALREADY_CONFIRMED)
     notice.letter_box_at = now
     _note(by, notice, "notice.letter_box", LETTER_BOX, now)

@@ -99,7 +99,9 @@ REASON_NEEDED = Refusal("reason_needed", N_("要写明理由，才能公开。")
 OWN_INTEREST = Refusal(
     "own_interest", N_("您与这件提案有利害关系，应当回避。"), N_("请由另一位同事办理。"), 403
 )
-APPEAL_USED = Refusal("appeal_used", N_("每件提案只能申诉一次，已经用过。"), N_("请等待议事会的决定。"))
+APPEAL_USED = Refusal(
+    "appeal_used", N_("每件提案只能申诉一次，已经用过。"), N_("申诉办到哪一步、议事会怎样决定，请看提案页。")
+)
 APPEAL_OVER = Refusal(
     "appeal_over",
     N_("申诉期已在%(until)s结束。"),

@@ -142,7 +142,9 @@ REPORT_EARLY = Refusal(
     "report_early", N_("项目还没有验收，现在不用写监督小结。"), N_("验收确认后会发消息请您写。")
 )
 REPORTED_ALREADY = Refusal(
-    "reported_already", N_("您的监督小结已经公开，不能再改。"), N_("还有要补充的，可以提出发现事项。")
+    "reported_already",
+    N_("您的监督小结已经公开，不能再改。"),
+    N_("还有要补充的：在任的监督员可以提出发现事项，已经卸任的请告诉社区工作者。"),
 )
 FUTURE_VISIT = Refusal("future_visit", N_("查看日期不能是将来，也不能早于立项。"), N_("请核对日期。"), 422)
 NOTHING_SEEN = Refusal(
@@ -183,7 +185,7 @@ NOT_OPEN = Refusal(
 REVIEW_FIRST = Refusal(
     "review_first",
     N_("答复逾期没有复查，现在不能用来暂缓付款。"),
-    N_("请先复查；复查没有通过的，可以再暂缓。"),
+    N_("要先复查，由谁复查写在发现事项的页面上；复查没有通过的，可以暂缓。"),
 )
 HELD_ENOUGH = Refusal(
     "held_enough",

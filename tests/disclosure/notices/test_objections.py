@@ -741,3 +741,8 @@ def test_a_rule_pack_found_wrong_goes_on_notice_again(story):
         story.do(objection_deciding.vote, login, again(made), "fact", "金额单位写错")
     again_posted = story.notice("FT-LH-2026-C1.2")
     assert queries.entry_of(again_posted).supersedes == story.notice("FT-LH-2026-C1").log_index
+
+
+def test_what_has_no_period_has_no_letter_box(story):
+    notice = story.notice(story.post("E2", story.subjects(1)))
+    refused("no_period", story.do, actions.confirm_letter_box, "worker1", notice)

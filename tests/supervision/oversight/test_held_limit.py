@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 from execution.projects.test_not_late import checked, waited
 
+from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions
 from micro_projects.web.acting import act
 
@@ -49,3 +50,13 @@ def test_the_clock_takes_away_a_limit_that_ran_on_under_a_hold(works: Watched) -
     works.pass_days(40)
     wait = waited(works, "release_payment")
     assert (wait.overdue_at, wait.due_at) == (None, None)
+
+
+def test_nobody_is_promised_a_second_hold_after_the_review(works: Watched) -> None:
+    finding = works.drawn().found()
+    with act() as now:
+        actions.hold_payments(works.as_(works.seated()[0]), finding, now)
+    works.answered(finding)
+    works.pass_days(20)
+    with pytest.raises(Refused, match="already_held"), act() as now:
+        actions.hold_payments(works.as_(works.seated()[1]), finding, now)

@@ -233,10 +233,10 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
     require(finding.about_kind == "project", rules.NOT_ON_PROJECT)
     require_serving(by, db.session.get_one(Project, finding.about_id))
     require(finding.state != "closed", rules.NOT_OPEN)
-    require(not finding.unreviewed, rules.REVIEW_FIRST)
     require(finding_queries.hold_of(finding.id) is None, rules.ALREADY_HELD)
     require(not rules.hold_ends(finding.answers), rules.HELD_ENOUGH)
     require(finding_queries.holds_of(by.id, finding.about_id) < rules.HOLDS_EACH, rules.HELD_TWICE)
+    require(not finding.unreviewed, rules.REVIEW_FIRST)
     db.session.add(
         PaymentHold(finding_id=finding.id, project_id=finding.about_id, by_id=by.id, at=now, lifted_at=None)
     )
