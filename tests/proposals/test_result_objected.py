@@ -195,3 +195,29 @@ def test_a_void_keeps_the_money_of_what_the_district_may_still_approve(year: Sto
         yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
         decision_actions.decide_finally(year.actor("district"), queries.by_code(a), yes, now)
     assert queries.by_code(a).state == "approved"
+
+
+@pytest.mark.parametrize("outcomes", [["procedure"], ["substance"], ["fact", "procedure"]])
+def test_the_district_reviews_a_refusal_whatever_becomes_of_the_notice(
+    year: Story, outcomes: list[str]
+) -> None:
+    visits = frozen(year)
+    notice, code = voted(year, 20), year.codes[0]
+    year.to(notice.gate_unconfirmed_at)
+    with act() as now:
+        no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
+        decision_actions.decide(year.actor("officer"), queries.by_code(code), no, now)
+        decision_actions.asked(queries.by_code(code).id, True, year.actor("moderator"), now)
+
+    def approve() -> None:
+        with act() as now:
+            yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
+            decision_actions.decide_finally(year.actor("district"), queries.by_code(code), yes, now)
+
+    letters = [visits.takes_up(visits.letter(notice, "procedure")) for _ in outcomes]
+    with pytest.raises(Refused, match="held"):
+        approve()
+    for at, outcome in zip(letters, outcomes, strict=True):
+        visits.decides(at, outcome)
+    approve()
+    assert queries.by_code(code).state == "approved"

@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
+from sqlalchemy import select
+
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
@@ -102,7 +104,8 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     """P14: the district, asked once by the council, approves or refuses finally."""
     permit(by, "proposal.decide_finally", proposal.place_id, proposal.path)
     require(proposal.state == "reconsidering", WRONG_STATE)
-    require_gate(proposal.ref, "D3", now)
+    if db.session.scalar(select(notices.holding("D3", proposal.id))):  # one set aside since holds no review
+        require_gate(proposal.ref, "D3", now)
     _require_sound(by, proposal, ruling)
     row = _write(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
