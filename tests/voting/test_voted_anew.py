@@ -86,3 +86,13 @@ def test_what_is_left_off_before_its_new_notice_is_not_said_to_lack_a_condition(
         calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
         take(queries.by_id(proposal.id), "defer", by=CLOCK_ACTOR, at=now)
     assert "商议公开还没有期满" in visits.sees("", f"/proposals/{proposal.code}")
+
+
+@pytest.mark.parametrize(("outcome", "state"), [("procedure", "advanced"), ("substance", "deliberating")])
+def test_a_second_objection_to_the_old_notice_reaches_the_text_but_not_the_new_vote(
+    inside, clock, founded, outcome, state
+):
+    story = Story(inside, clock, founded).begin()
+    visits, proposal = Objecting(story), story.advanced()
+    visits.decides(advanced_anew(story, visits, proposal), outcome)
+    assert queries.by_id(proposal.id).state == state

@@ -12,6 +12,7 @@ from sqlalchemy import select
 
 from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.own_parts import said
@@ -266,7 +267,9 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
         _supplements(by, "D1", _in(proposals, "screened_in", "deliberating"), now, "procedure")
     elif notice.kind in ("D1", "D2"):
         _owe(proposals if outcome == "substance" else [], notice, now)
-        _return(_in(proposals, "advanced", "deferred"), notice, outcome, by, now)
+        anew = _voted_anew(ids, notice) if outcome == "procedure" else ()
+        decided = [one for one in _in(proposals, "advanced", "deferred") if one.id not in anew]
+        _return(decided, notice, outcome, by, now)
     elif outcome == "substance":
         take_each(selected := _in(proposals, "selected"), "defer", by=by, at=now, notice=notice.code)
         _tell_authors(selected, letters.DEFERRED, now)
@@ -277,6 +280,16 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
 
 def _in(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
     return [one for one in proposals if one.state in states]
+
+
+def _voted_anew(ids: Sequence[int], notice: Notice) -> set[int | None]:
+    """Those of which the vote that a D2 tells is void already, or was followed by another."""
+    query = select(JournalEntry.subject_id).where(
+        JournalEntry.subject_id.in_(ids),
+        JournalEntry.act.in_(("proposal.return", "proposal.advance", "proposal.defer_again")),
+        JournalEntry.at > notice.posted_at,
+    )
+    return set(db.session.scalars(query))
 
 
 def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
