@@ -11,7 +11,8 @@ from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.disclosure.log.models import Lot, Notice
-from micro_projects.disclosure.log.queries import entries_of
+from micro_projects.disclosure.log.queries import entries_of, newest_of_each
+from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
@@ -140,6 +141,8 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
         return
     if outcome == "procedure":
         result_actions.void(by, round_, rules.UPHELD, now)
+        ids = [round_.id, *(one.id for one in queries.proposals_of(round_.id))]
+        shut_gates(newest_of_each(ids, "D3").values(), ids)
     elif outcome == "fact":
         files = round_files.attached_to(notice)
         result_actions.post_result(by, round_, now, files, supersedes=notice, reason_code="fact")

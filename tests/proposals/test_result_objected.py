@@ -11,6 +11,7 @@ from makers import conditions
 from makers.objecting import Objecting, newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -195,6 +196,22 @@ def test_a_void_keeps_the_money_of_what_the_district_may_still_approve(year: Sto
         yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
         decision_actions.decide_finally(year.actor("district"), queries.by_code(a), yes, now)
     assert queries.by_code(a).state == "approved"
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("corrected", [False, True])
+def test_the_notice_of_a_void_round_lets_nothing_go(year: Story, corrected: bool) -> None:
+    visits = frozen(year)
+    notice, (a, b, _c), void = voted(year, 20), year.codes, year.round
+    if corrected:
+        voids.uphold(year, voids.object_to(year, notice, a, "resident03"), "fact")
+    voids.uphold(year, voids.object_to(year, notice, b))
+    year.pass_days(1)
+    year.to(notice.gate_unconfirmed_at + timedelta(days=1))
+    for ref in (void.ref, queries.by_code(a).ref):
+        said = [one.sentence_facts for one in entries_of(ref) if one.kind == "notice.released"]
+        assert not any("-D3" in one for one in said)
+    assert "已放行" not in visits.sees("", f"/notices/{notice.code}")
 
 
 @pytest.mark.parametrize("outcomes", [["procedure"], ["substance"], ["fact", "procedure"]])

@@ -160,7 +160,7 @@ class NoticeSubject(Base):
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"), primary_key=True)
     released_at: Mapped[datetime | None]
     gated: Mapped[bool] = mapped_column(server_default=true())
-    """False where the notice has no period: nothing is ever let go, and the clock need not look."""
+    """False where the notice has no period, or what it tells has fallen: nothing is let go, the clock need not look."""
 
     @classmethod
     def waits(cls) -> ColumnElement[bool]:

@@ -173,6 +173,7 @@ def gate_to_come() -> ColumnElement[bool]:
         Objection.concerns(NoticeSubject.subject_id),
     )
     waits = NoticeSubject.released_at.is_(None) & Notice.ends_at.is_not(None)
+    waits &= NoticeSubject.gated.is_not(False)
     return waits & ~barred.correlate(Notice, NoticeSubject) & ~_replaced()
 
 

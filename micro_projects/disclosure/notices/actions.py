@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -198,6 +198,19 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
     calls.emit("gate_opened", subject.kind, subject.id, notice.kind, by, now)
 
 
+def shut_gates(notices: Iterable[Notice], subject_ids: Sequence[int]) -> None:
+    """What these notices tell of these subjects holds no more: what they have not let go yet, they never will."""
+    db.session.execute(
+        update(NoticeSubject)
+        .where(
+            NoticeSubject.notice_id.in_({one.id for one in notices}),
+            NoticeSubject.subject_id.in_(subject_ids),
+            NoticeSubject.released_at.is_(None),
+        )
+        .values(gated=False)
+    )
+
+
 def _disclose_release(notice: Notice, subject: Subject, now: datetime) -> None:
     gate = rules.gate_at(
         notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None
@@ -240,6 +253,7 @@ def require_gate(subject: Subject, kind: str, now: datetime) -> Notice:
     assert row is not None
     notice, listed = row
     require_over(notice, subject, now)
+    require(listed.gated, rules.UPHELD)
     require(listed.released_at is not None, rules.NOTICE_RUNNING, ends=notice.ends_at)
     return notice
 
