@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.execution import clock_queries
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import queries as acceptance_queries
@@ -22,6 +23,7 @@ from micro_projects.execution.firms import suspension_actions as firm_suspension
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import actions, asked_queries, overdue_actions, queries, waiting
+from micro_projects.execution.project.disclosing import as_corrected
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project, Termination
 from micro_projects.execution.settlement import actions as settlement_actions
@@ -94,6 +96,8 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
 def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
     """The table of outcomes for E1, E3, E6, E7."""
     project = queries.by_id(subject_id)
+    if outcome != "fact":
+        shut_gates([as_corrected(notice, project)], [project.id])
     if notice.kind == "E1":
         procurement_award_actions.award_upheld(by, project, outcome, notice, now)
     elif notice.kind == "E3":

@@ -18,7 +18,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.notices.actions import post_notice, require_gate
+from micro_projects.disclosure.notices.actions import post_notice, require_gate, shut_gates
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.redactions import queries as redactions
 from micro_projects.extensions import db
@@ -294,6 +294,8 @@ def _voted_anew(ids: Sequence[int], notice: Notice) -> set[int | None]:
 
 def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
     """Back to deliberation. What is deferred stays so once the vote is counted, or it goes on in the next cycle."""
+    ids = [one.id for one in proposals]
+    shut_gates(notices.newest_of_each(ids, "D2").values(), ids)
     staying = _in(proposals, "deferred")
     if staying and not due_queries.is_counted(queries.cycle_of(staying[0]).id):
         staying = [one for one in staying if queries.carried_to(one.id)]

@@ -190,3 +190,15 @@ def test_the_contract_is_signed_once_a_notice_corrected_late_lets_go(
     works.pass_days(14)
     assert pages.waits() == ["contract"]
     pages.press("officer", "/contract")
+
+
+def let_go(works: Works, kind: str) -> list[int]:
+    """The numbers of the notices of a kind whose gate opened."""
+    posted = [one for one in notices.of_subject(works.project.id) if one.kind == kind]
+    return [one.number for one in posted if notices.subjects(one.id)[0].released_at]
+
+
+def test_the_correction_of_an_award_that_fell_lets_nothing_go(works: Works, pages: ProjectPages) -> None:
+    decided(works, awarded_and_objected(works, pages, "fact"), "substance")
+    works.pass_days(30)
+    assert let_go(works, "E1") == []
