@@ -159,7 +159,7 @@ def _replaced() -> ColumnElement[bool]:
         select(later.id)
         .join(of, of.notice_id == later.id)
         .where(later.kind == Notice.kind, later.id > Notice.id, of.subject_id == NoticeSubject.subject_id)
-        .where(or_(Notice.kind != "E7", corrects.correlate_except(entry)))
+        .where(or_(Notice.kind != "E7", (later.log_id == Notice.log_id) & corrects.correlate_except(entry)))
         .correlate(Notice, NoticeSubject)
         .exists()
     )

@@ -81,6 +81,8 @@ def post_notice(
     bulk.put(
         NoticeSubject, "notice_id subject_id gated", [(notice.id, one.id, bool(period)) for one in subjects]
     )
+    if supersedes and entry.supersedes is None:  # of an earlier log: nothing else says that it is replaced
+        shut_gates([supersedes], [one.id for one in subjects])
     journal.write(by, "notice.post", ref, now, notice=code, index=entry.index)
     letters.posted(notice, _people(subjects), now)
     calls.emit("notice_posted", "notice", notice, subjects, now)

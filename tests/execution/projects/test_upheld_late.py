@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import TYPE_CHECKING
 
 import pytest
@@ -11,14 +12,18 @@ from makers.objecting import Objecting, newest
 from makers.projects import credit
 from makers.visits import Visits
 from makers.warranty import firm, under_mending
+from micro_projects.clockwork import tick
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.objections.models import Objection
+from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.firms import queries as firms
 from micro_projects.execution.project import queries, waiting
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.web.acting import act
 
@@ -202,3 +207,21 @@ def test_the_correction_of_an_award_that_fell_lets_nothing_go(works: Works, page
     decided(works, awarded_and_objected(works, pages, "fact"), "substance")
     works.pass_days(30)
     assert let_go(works, "E1") == []
+
+
+@pytest.mark.each_database
+def test_a_suspension_corrected_again_in_the_next_log_is_let_go_once(
+    works: Works, pages: ProjectPages
+) -> None:
+    under_mending(pages)
+    late = two_objections(works, "E7", "resident11", "contractor1", "fact")
+    with act() as now:
+        log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", None, "example.org", now)
+    works.clock.forward(timedelta(minutes=1))
+    people, at = Objecting(works), f"/objections/{late}"
+    people.sends(people.handler(people.takes_up(at)), f"{at}/decide", outcome="fact", answer="日期也错了。")
+    works.clock.forward(timedelta(days=30))
+    tick(works.app)
+    db.session.rollback()
+    assert let_go(works, "E7") == [3]
+    assert firms.suspended_until(firm(works, 1).id, works.now)
