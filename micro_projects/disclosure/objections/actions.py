@@ -10,7 +10,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.disclosure.log import letters
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import handling, queries, rules
+from micro_projects.disclosure.objections import corrections, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -86,8 +86,7 @@ def enter_objection(
         received = rules.in_box_at(box_on, now, ZONE)
         timely = box_on <= today and rules.running(notice.posted_at, notice.ends_at, received)
         require(timely, rules.BOX_DATE, posted=notice.posted_at, ends=notice.ends_at)
-        about = said.subject.id if said.subject else None
-        require(not queries.moved_on(notice.id, about), rules.MOVED_ON)
+        require(not _moved_on(notice, said.subject), rules.MOVED_ON)
     person_id = person_id or queries.with_phone_and_name(phone, name)
     if person_id is None:
         person_id = people_actions.add_person(by, name, now, phone=phone, objector=notice.code).id
@@ -96,6 +95,12 @@ def enter_objection(
     shown = people_queries.names([person_id])[person_id]
     channel = "letter" if box_on else "counter"
     return _receive(by, notice, said, person_id, shown, channel, standing, received, now)
+
+
+def _moved_on(notice: Notice, about: Subject | None) -> bool:
+    if notice.kind == "E7":  # a project's stand side by side: only its own correction is in its place
+        notice = corrections.corrected_by(notice, queries.owner_row(notice).id) or notice
+    return queries.moved_on(notice.id, about.id if about else None)
 
 
 def withdraw(by: Actor, objection: Objection, now: datetime) -> None:

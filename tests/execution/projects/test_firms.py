@@ -158,6 +158,23 @@ def test_a_letter_against_one_suspension_is_in_time_though_another_was_let_go(wo
     visits.letter(first, works.project.code)
 
 
+def test_and_so_it_is_while_its_correction_hangs(works: Works) -> None:
+    works.to_execution()
+    with act() as now:
+        for ground in ("false_evidence", "replaced"):
+            suspend(works.as_("officer"), works.project, ground, "经查属实。", now)
+    first, second = notices.of_subject(works.project.id)[-2:]
+    visits = Objecting(works)
+    visits.decides(visits.takes_up(visits.objects("resident11", first, "procedure")), "fact")
+    works.clock.forward(second.gate_confirmed_at - works.clock.now())
+    with act() as now:
+        confirm_letter_box(works.as_("worker2"), second, now)
+    works.pass_days(0)
+    visits.sends("worker2", visits.letter(first, works.project.code) + "/withdraw")
+    works.pass_days(14)
+    visits.letter(first, works.project.code, 409)
+
+
 @pytest.mark.each_database
 def test_the_database_keeps_a_suspension(works: Works) -> None:
     replaced(works)
