@@ -10,7 +10,7 @@ from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals import desk_queries, due_queries, postponing
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
@@ -48,6 +48,12 @@ def titles(codes: Sequence[str]) -> dict[str, str]:
 def interested(subject_id: int) -> set[int]:
     """The author, and the authors of what was merged into it."""
     return page_queries.authors(subject_id)
+
+
+def goes_on_in(subject_id: int) -> Subject:
+    """The proposal that it was merged into, at whatever remove; else itself."""
+    proposal = queries.by_id(subject_id)
+    return goes_on_in(proposal.merged_into_id) if proposal.merged_into_id else proposal.ref
 
 
 def site(subject_id: int) -> tuple[int, int] | None:
@@ -169,6 +175,7 @@ ANSWERS = {
     ("titles", "proposal"): titles,
     ("interested", "proposal"): interested,
     ("interested_each", "proposal"): page_queries.authors_of,
+    ("goes_on_in", "proposal"): goes_on_in,
     ("site", "proposal"): site,
     ("owns_file", "proposal"): photo_queries.is_authors,
     ("agenda_due", "proposal.readmit"): readmissions,

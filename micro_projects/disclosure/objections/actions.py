@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 
 from micro_projects.community.journal import actions as journal
@@ -14,6 +14,7 @@ from micro_projects.disclosure.objections import corrections, handling, queries,
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
@@ -74,7 +75,7 @@ def enter_objection(
     """A worker enters what somebody says at the counter, or wrote in a letter put in the box on `box_on`.
 
     A letter put in the box in time counts whenever it is found, and holds again until decided, unless
-    everything it bears on has gone on by then.
+    everything it bears on has gone on by then. One against what was merged since is against the joint proposal.
     """
     permit(by, "objection.enter", notice.place_id, notice.path)
     require(notice.ends_at is not None, rules.NO_PERIOD)
@@ -86,6 +87,8 @@ def enter_objection(
         received = rules.in_box_at(box_on, now, ZONE)
         timely = box_on <= today and rules.running(notice.posted_at, notice.ends_at, received)
         require(timely, rules.BOX_DATE, posted=notice.posted_at, ends=notice.ends_at)
+        if said.subject and calls.knows("goes_on_in", said.subject.kind):
+            said = replace(said, subject=calls("goes_on_in", said.subject.kind, said.subject.id))
         require(not _moved_on(notice, said.subject), rules.MOVED_ON)
     person_id = person_id or queries.with_phone_and_name(phone, name)
     if person_id is None:

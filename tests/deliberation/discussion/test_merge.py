@@ -137,3 +137,15 @@ def test_what_an_objection_holds_is_merged_away_only_once_that_is_over(story: St
         offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
         text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
     assert second.state == "merged"
+
+
+def test_a_letter_found_after_the_merge_is_against_the_joint_proposal(story: Story) -> None:
+    first, second, offer = offered(story)
+    story.pass_days(1)
+    with act() as now:
+        text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
+    visits = Objecting(story)
+    at = visits.letter(newest(second, "D1"), second.code)
+    assert JOINT.title in visits.sees("", at)
+    visits.decides(visits.takes_up(at))
+    assert proposals.rerun_pending(first.id)
