@@ -48,7 +48,7 @@ def state(proposal: Proposal) -> str:
 def hearing(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """What the forums say of hearings, so that each test says when one was held and its feedback disclosed."""
     held: list[str] = []
-    answers = {**calls._answers, ("hearing_held", "proposal"): lambda one: held[-1] if held else None}
+    answers = {**calls._answers, ("hearing_held", "proposal"): lambda one, since: held[-1] if held else None}
     monkeypatch.setattr(calls, "_answers", answers)
     return held
 

@@ -99,13 +99,15 @@ def _about(subject_id: int) -> Select[Forum]:
     return query.where(Forum.about_id == subject_id).order_by(Forum.id)
 
 
-def hearing_held(proposal_id: int) -> str | None:
-    """The code of a hearing about a proposal whose feedback is disclosed."""
+def hearing_held(proposal_id: int, since: datetime | None = None) -> str | None:
+    """The code of a hearing about a proposal whose feedback is disclosed, and that began after `since`."""
     query = (
         select(SubjectRow.code)
         .join(Forum, Forum.id == SubjectRow.id)
         .where(Forum.about_id == proposal_id, Forum.form == "hearing", Forum.state == "answered")
     )
+    if since is not None:
+        query = query.where(Forum.starts_at > since)
     return db.session.scalar(query.order_by(Forum.id.desc()).limit(1))
 
 

@@ -18,7 +18,7 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment
 from micro_projects.proposals.conditions.queries import Assessed
 from micro_projects.proposals.conditions.rules import Aspect
-from micro_projects.proposals.proposal import rules
+from micro_projects.proposals.proposal import queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_no_interest
 from micro_projects.web.access import permit
@@ -85,11 +85,22 @@ def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment
     return row
 
 
-def hearing_of(proposal: Proposal) -> str:
-    """The code of a hearing about a proposal whose feedback is disclosed; the forums' to say, never typed."""
+def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
+    """The code of a hearing about a proposal whose feedback is disclosed; the forums' to say, never typed.
+
+    It was held on the text that was assessed, or a later one. An assessment that is confirmed for an amended text
+    takes its hearing along; one that is made `anew` of a text that was never heard has none.
+    """
     if not calls.knows("hearing_held", "proposal"):
         return ""
-    return calls("hearing_held", "proposal", proposal.id) or ""
+    known = [
+        one.assessment
+        for one in condition_queries.assessments(proposal.id)
+        if not anew or (one.assessment.version == proposal.version and one.level == "high")
+    ]
+    assessed = next((one.version for one in known if one.confirms_id is None), proposal.version)
+    since = queries.version(proposal.id, assessed).made_at
+    return calls("hearing_held", "proposal", proposal.id, since) or (known[0].hearing if known else "")
 
 
 def _require_may(by: Actor, proposal: Proposal) -> None:
@@ -114,7 +125,7 @@ def _write(
         at=now,
         who=who,
         confirms_id=confirms,
-        hearing=hearing_of(proposal),
+        hearing=hearing_of(proposal, anew=confirms is None),
     )
     db.session.add(row)
     db.session.flush()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
@@ -9,9 +10,10 @@ import pytest
 
 from makers import conditions
 from makers.pressing import Person
-from makers.proposals import Story
+from makers.proposals import TEXT, Story
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
+from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -121,3 +123,30 @@ def test_an_author_who_was_asked_to_come_hears_that_it_is_called_off(story: Stor
     done(actions.cancel, story.as_("worker1"), again(code), "台风")
     assert "谈您的提案的协商会取消：台风" in Person(story.app, "resident01").open("/letters").text
     assert [one.weight for one in db.session.query(Letter).filter_by(url=f"/forums/{code}")] == [DEADLINE] * 2
+
+
+@pytest.mark.parametrize("confirmed", [True, False])
+def test_a_hearing_serves_a_later_text_only_where_its_risks_are_the_same(
+    story: Story, confirmed: bool
+) -> None:
+    proposal = story.deliberating()
+
+    def assess(aspect: str) -> str:
+        risks = conditions.risky(3, 3, aspect)
+        return done(risk_actions.assess_risk, story.as_("officer"), proposal, "街道平安办", risks).hearing
+
+    def heard() -> str:
+        held(story, code := called(story, proposal, "hearing"))
+        answered(story, code)
+        return code
+
+    assess("noise")
+    hearing = heard()
+    done(text_actions.amend, story.as_("resident01"), proposal, replace(TEXT, wish="改在屋顶上装。"))
+    if not confirmed:
+        assert assess("safety") == ""
+        refused("hearing_needed", risk_actions.confirm_risk, story.as_("officer"), proposal)
+        hearing = heard()
+    assert done(risk_actions.confirm_risk, story.as_("officer"), proposal).hearing == hearing
+    assert assess("noise") == hearing
+    assert "risk" not in condition_queries.unmet(proposal)
