@@ -10,6 +10,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import page_queries
 from micro_projects.proposals.proposal import queries as proposals
 from support import voids
+from support.plain_sql import refused
 from support.voting import Story
 
 pytestmark = pytest.mark.founded
@@ -66,3 +67,11 @@ def test_an_approval_that_is_late_a_second_time_is_disclosed_again(year: Story) 
     year.adopt()
     year.pass_days(45)
     assert overdue(year, code) == (2, 1)
+
+
+@pytest.mark.each_database
+def test_the_database_takes_no_void_rounds_notice_for_the_next(year: Story) -> None:
+    code = selected_anew(year)
+    for state in ("approved", "refused"):
+        statement = f"UPDATE proposal SET state = '{state}' WHERE id = :id"
+        refused(f"proposal_d3_{state}", statement, id=proposals.by_code(code).id)

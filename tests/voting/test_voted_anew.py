@@ -14,6 +14,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.moving import take
 from micro_projects.web.acting import act
+from support.plain_sql import refused
 
 pytestmark = pytest.mark.founded
 
@@ -86,6 +87,18 @@ def test_what_is_left_off_before_its_new_notice_is_not_said_to_lack_a_condition(
         calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
         take(queries.by_id(proposal.id), "defer", by=CLOCK_ACTOR, at=now)
     assert "商议公开还没有期满" in visits.sees("", f"/proposals/{proposal.code}")
+
+
+@pytest.mark.each_database
+def test_the_database_takes_no_earlier_notice_nor_its_correction_for_the_new_one(inside, clock, founded):
+    story = Story(inside, clock, founded).begin()
+    visits, proposal = Objecting(story), story.advanced()
+    second = advanced_anew(story, visits, proposal)
+    refused("proposal_d2_on_ballot", "UPDATE proposal SET state = 'on_ballot'")
+    visits.decides(second, "fact")
+    visits.days(30)
+    assert notices.newest(proposal.id, "D2")[1].released_at
+    refused("proposal_d2_on_ballot", "UPDATE proposal SET state = 'on_ballot'")
 
 
 @pytest.mark.parametrize(("outcome", "state"), [("procedure", "advanced"), ("substance", "deliberating")])

@@ -239,6 +239,25 @@ class LotPopulation(Base):
     """As `population.Population.packed` writes them."""
 
 
+def not_let_go(kind: str, *, since: str = "") -> str:
+    """For a guard on a subject's table: that its newest notice of `kind` has not let it go.
+
+    With `since`, a column: or that none was posted from then on, but supplements to earlier ones.
+    """
+    its = f"notice_subject s JOIN notice n ON n.id = s.notice_id AND s.subject_id = NEW.id AND n.kind = '{kind}'"
+    waits = (
+        "NOT EXISTS (SELECT 1 FROM notice_subject r WHERE r.subject_id = NEW.id AND r.released_at IS NOT NULL "  # noqa: S608 # nosec B608 - ours
+        f"AND r.notice_id = (SELECT MAX(n.id) FROM {its}))"
+    )
+    if not since:
+        return waits
+    return (
+        f"({waits} OR NOT EXISTS (SELECT 1 FROM {its} "  # noqa: S608 # nosec B608 - ours
+        'JOIN log_entry e ON e.log_id = n.log_id AND e."index" = n.log_index '
+        f"WHERE n.posted_at >= {since} AND substr(e.sentence, 1, 4) <> '补充公示'))"  # zh only
+    )
+
+
 by_thousands(LotPlace.lot_id)
 
 append_only("log_node")

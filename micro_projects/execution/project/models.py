@@ -8,6 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.disclosure.log.models import not_let_go
 from micro_projects.execution.acceptance.models import (
     Acceptance,
     CheckItem,
@@ -106,18 +107,14 @@ guard(
     sqlite_if="NEW.approved <> OLD.approved OR NEW.cap <> OLD.cap OR NEW.proposal_id <> OLD.proposal_id",
 )
 
-_RELEASED = (
-    "NOT EXISTS (SELECT 1 FROM notice_subject s JOIN notice n ON n.id = s.notice_id "
-    "WHERE s.subject_id = NEW.id AND n.kind = '{kind}' AND s.released_at IS NOT NULL)"
-)
-# Invariant 2: no contract before E1, no settlement before E3 let go.
+# Invariant 2: no contract before the newest E1, no settlement before the newest E3 let go.
 for source, target, kind in (("procuring", "contracted", "E1"), ("accepted", "settling", "E3")):
     guard(
         f"project_{kind.lower()}",
         "project",
         when="UPDATE",
         columns="state",
-        sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + _RELEASED.format(kind=kind),
+        sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + not_let_go(kind),
     )
 # X4: the weights of the contract in force are one whole.
 guard(

@@ -8,6 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.disclosure.log.models import not_let_go
 from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted, only_steps
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.machine import MACHINE
@@ -225,23 +226,20 @@ guard(
 )
 append_only("decision")
 
-_RELEASED = (
-    "NOT EXISTS (SELECT 1 FROM notice_subject s JOIN notice n ON n.id = s.notice_id "
-    "WHERE s.subject_id = NEW.id AND n.kind = '{kind}' AND s.released_at IS NOT NULL)"
-)
-# Invariant 2, held by the database too: no step behind D1, D2, D3 without its gate let go.
-for source, target, kind in (
-    ("screened_in", "deliberating", "D1"),
-    ("advanced", "on_ballot", "D2"),
-    ("selected", "approved", "D3"),
-    ("selected", "refused", "D3"),
+# Invariant 2, held by the database too: no step behind D1, D2, D3 before the notice in force let go. What was advanced
+# or selected anew has a new one.
+for source, target, kind, since in (
+    ("screened_in", "deliberating", "D1", ""),
+    ("advanced", "on_ballot", "D2", "OLD.state_since"),
+    ("selected", "approved", "D3", "OLD.state_since"),
+    ("selected", "refused", "D3", "OLD.state_since"),
 ):
     guard(
         f"proposal_{kind.lower()}_{target}",
         "proposal",
         when="UPDATE",
         columns="state",
-        sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + _RELEASED.format(kind=kind),
+        sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + not_let_go(kind, since=since),
     )
 
 _SHOWN = (

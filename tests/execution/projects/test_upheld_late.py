@@ -26,6 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.web.acting import act
+from support.plain_sql import refused
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -225,3 +226,14 @@ def test_a_suspension_corrected_again_in_the_next_log_is_let_go_once(
     db.session.rollback()
     assert let_go(works, "E7") == [3]
     assert firms.suspended_until(firm(works, 1).id, works.now)
+
+
+@pytest.mark.each_database
+def test_the_database_asks_for_the_newest_notice_of_an_acceptance(works: Works) -> None:
+    works.to_execution().verified(1, 2).accepted()
+    works.pass_days(14)
+    people = Objecting(works)
+    people.decides(people.takes_up(people.letter(newest(works.project, "E3"), "procedure")), "procedure")
+    works.accepted()
+    assert let_go(works, "E3") == [1]
+    refused("project_e3", "UPDATE project SET state = 'settling'")
