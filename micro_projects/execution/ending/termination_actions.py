@@ -251,6 +251,7 @@ def record_reclaim(by: Actor, project: Project, now: datetime) -> None:
     made = found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
     require(made.reclaim and made.reclaimed_at is None, refusals.NOTHING_TO_RECLAIM)
     assert made.reclaim is not None
+    advance_actions.require_no_reversal(parties.contract_in_force(project))
     made.reclaimed_at = now
     db.session.flush()
     waiting.meet(project, "reclaim", now)

@@ -206,18 +206,16 @@ def record_reclaim(code: str) -> Any:
         do,
         title=_("登记收回的预付款"),
         states=() if owed else ("terminated",),
-        lede=lede,
+        lede=_("%(lede)s银行把原来那笔付款退回来的，不在这里登记，请冲回那笔付款。", lede=lede),
         label=_("已到账"),
     )
 
 
 def _advances_owed(project: Project) -> dict[int, str]:
     """By contract, in words: of firms that were replaced, and of the one whose project was terminated."""
-    ending, owed = queries.termination(project.id), {}
-    last = ending.reclaim if ending and ending.reclaimed_at is None else None
+    owed = {}
     for one in queries.contracts(project.id):
-        replaced = payment_queries.advance_owed(project.id, one.id)
-        if amount := replaced.amount if replaced else None if one.ended_at else last:
+        if amount := advance_actions.owed_back(project, one):
             firm = db.session.get_one(Contractor, one.contractor_id).name
             owed[one.id] = _(
                 "%(firm)s的%(amount)s（合同%(number)s）", firm=firm, amount=amount, number=one.number

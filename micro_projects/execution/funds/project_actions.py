@@ -194,5 +194,5 @@ def reverse(
 
 
 def give_back(by: Actor, project: SubjectRow, amount: Money, words: Sentence, now: datetime) -> None:
-    """What came back after the settlement and is not owed to anybody goes on to where it came from."""
+    """What came back once its contract was over and is not owed to anybody goes on to where it came from."""
     _give_back(by, "settle", project, [("contracted", amount)], words, None, now)

@@ -15,7 +15,7 @@ from micro_projects.execution.project.models import AdvanceOwed, Contract, Proje
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, found
+from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
@@ -30,6 +30,33 @@ def unearned(contract: Contract) -> Money:
     """What a firm had of its advance beyond what its verified work earned."""
     earned = rules.earned_advance(contract.advance, queries.progress(contract.id))
     return max(queries.paid(contract.id, "advance") - earned, ZERO)
+
+
+def owed_back(project: Project, contract: Contract) -> Money:
+    """What a firm was asked to pay back and still has to: less where some of its advance was reversed since."""
+    if contract.ended_at:
+        return unearned(contract) if payment_queries.advance_owed(project.id, contract.id) else ZERO
+    ending = queries.termination(project.id)
+    return ending.reclaim if ending and ending.reclaim and ending.reclaimed_at is None else ZERO
+
+
+def lessen(by: Actor, project: Project, contract: Contract, now: datetime) -> Money:
+    """An advance that was asked back is reversed: what the firm owes now. For nothing it is not waited for."""
+    left = unearned(contract)
+    if contract.ended_at is None:
+        found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaim = left
+    elif not left:
+        owed = db.session.get_one(AdvanceOwed, contract.id)
+        owed.returned_at, owed.recorded_by = now, by.id
+    db.session.flush()
+    if not left:
+        waiting.meet(project, "reclaim", now, contract.id if contract.ended_at else 0)
+    return left
+
+
+def require_no_reversal(contract: Contract) -> None:
+    """While some of an advance is said to have come back from the bank, that money is not recorded as paid back."""
+    require(not payment_queries.advance_reversing(contract.id), refusals.REVERSAL_OPEN)
 
 
 def ask_back(project: Project, contract: Contract, now: datetime) -> None:
@@ -58,11 +85,14 @@ def record_advance(by: Actor, project: Project, now: datetime, contract_id: int 
     """Finance records that it came back; it goes to where the project's money came from."""
     permit(by, "project.record_reclaim", project.place_id, project.path)
     owed = found(payment_queries.advance_owed(project.id, contract_id), refusals.NOTHING_TO_RECLAIM)
+    contract = db.session.get_one(Contract, owed.contract_id)
+    require_no_reversal(contract)
+    amount = unearned(contract)
     owed.returned_at, owed.recorded_by = now, by.id
     db.session.flush()
     journal.write(by, "project.record_advance", project.ref, now, contract=owed.contract_id)
     waiting.meet(project, "reclaim", now, owed.contract_id)
     signed = enumerate(queries.contracts(project.id), 1)  # a typed number may be given twice
     which, number = next((n, one.number) for n, one in signed if one.id == owed.contract_id)
-    words = say(CAME_BACK_UNDER, code=project.code, title=project.title, number=number, amount=owed.amount)
-    funds.reclaim(by, project.subject, owed.amount, words, now, {"contract": which})
+    words = say(CAME_BACK_UNDER, code=project.code, title=project.title, number=number, amount=amount)
+    funds.reclaim(by, project.subject, amount, words, now, {"contract": which})

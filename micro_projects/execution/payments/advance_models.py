@@ -23,6 +23,7 @@ class AdvanceOwed(Base):
     contract_id: Mapped[int] = mapped_column(ForeignKey("contract.id"), primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     amount: Mapped[Money]
+    """As it was asked back; a reversal since leaves less (`advance_actions.owed_back`)."""
     since: Mapped[datetime]
     due_at: Mapped[datetime]
     returned_at: Mapped[datetime | None]

@@ -95,6 +95,17 @@ def reversal(request_id: int) -> Reversal | None:
     return db.session.scalar(query.order_by(Reversal.id.desc()).limit(1))
 
 
+def advance_reversing(contract_id: int) -> bool:
+    """Whether the reversal of an advance under a contract waits to be confirmed."""
+    query = select(Reversal.id).join(PaymentRequest, PaymentRequest.id == Reversal.request_id)
+    query = query.where(
+        PaymentRequest.contract_id == contract_id,
+        PaymentRequest.kind == "advance",
+        Reversal.decided_at.is_(None),
+    )
+    return db.session.scalar(query.limit(1)) is not None
+
+
 def paid_between(project_id: int, start: datetime, end: datetime) -> Money:
     """What was released in a stretch of time and stands, retention included."""
     query = select(func.sum(PaymentRequest.amount)).where(

@@ -1,7 +1,8 @@
 """X7: a payment the bank sent back, or that was wrong, is reversed by new postings; two people say that it came back.
 
 Before the settlement the money is the contract's again, and what is owed is asked for again. After it, what is still
-owed waits in the contract's account for a new request; what was not owed goes on to the pool.
+owed waits in the contract's account for a new request; what was not owed goes on to its sources, and so does
+what no work earned of an advance whose contract ended early.
 """
 
 from __future__ import annotations
@@ -17,19 +18,23 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import person, said
 from micro_projects.execution.funds import project_actions as funds
+from micro_projects.execution.payments import advance_actions
+from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
-from micro_projects.execution.project import parties, queries, refusals, waiting
+from micro_projects.execution.project import letters, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import PAYMENT_REVERSED, REVERSAL_ASKED, REVERSAL_DECLINED, url
 from micro_projects.execution.project.machine import KEPT, PAYMENT
 from micro_projects.execution.project.models import AdvanceOwed, Contract, PaymentRequest, Project, Reversal
+from micro_projects.execution.settlement import claims
+from micro_projects.execution.settlement.actions import let_ask
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.sentence import Sentence, say
 
 REVERSED = {
     "bank": N_("项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回，钱还要付给承接单位。"),
@@ -48,7 +53,12 @@ REVERSED_MENDING = REVERSED | {
         "项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回，钱还要付给代修的单位。"
     )
 }
+REVERSED_UNEARNED = N_(
+    "项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回；合同已经提前结束，其中没有挣得的%(unearned)s不再付。"
+)
 TO_POOL = N_("项目%(code)s“%(title)s”决算后冲回的%(amount)s不用再付，退回资金池。")
+"""As entries made earlier say it."""
+TO_SOURCES = N_("项目%(code)s“%(title)s”冲回的款里，%(amount)s不用再付，退回出钱的各方。")
 
 
 def propose_reversal(
@@ -85,52 +95,81 @@ def propose_reversal(
 
 
 def _require_possible(project: Project, request: PaymentRequest) -> None:
-    """Refuse what another step took back already: retention paid out since, an advance reclaimed."""
+    """Refuse what another step took back already: retention paid out since, an advance recorded as paid back."""
     kept = payment_queries.still_kept(request.contract_id)
     require(request.withheld <= kept, refusals.RETENTION_GONE, withheld=request.withheld)
-    owed = _reclaimed(project, request) if request.kind == "advance" else None
-    require(not owed, refusals.ADVANCE_RECLAIMED, reclaim=owed)
+    back = _reclaimed(project, request) if request.kind == "advance" else None
+    require(not back, refusals.ADVANCE_RECLAIMED, reclaim=back)
 
 
 def _reclaimed(project: Project, request: PaymentRequest) -> Money | None:
-    """What of an advance is asked back already, since its contract ended before it was earned."""
-    if db.session.get_one(Contract, request.contract_id).ended_at:
-        replaced = db.session.get(AdvanceOwed, request.contract_id)
-        return replaced.amount if replaced else None
+    """What of an advance its firm has paid back, since its contract ended before it was earned."""
+    contract = db.session.get_one(Contract, request.contract_id)
+    if contract.ended_at:
+        replaced = db.session.get(AdvanceOwed, contract.id)
+        return advance_actions.unearned(contract) if replaced and replaced.returned_at else None
     ended = queries.termination(project.id)
-    return ended.reclaim if ended else None
+    return ended.reclaim if ended and ended.reclaimed_at else None
 
 
 def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """A second person saw the money in the account: the payment is taken back, whole, by new postings."""
+    """A second person saw the money in the account: the payment is taken back, whole, by new postings.
+
+    Once a contract is over, only what its firm can ask for again stays under it.
+    """
     permit(by, "project.confirm_reversal", project.place_id, project.path)
     accounts.require_own_hand(by, now)
     made = _open(by, request)
     _require_possible(project, request)
+    contract, kept = db.session.get_one(Contract, request.contract_id), request.kind in KEPT
+    asked_back = request.kind == "advance" and advance_actions.owed_back(project, contract)
+    before = claims.owed(contract)
     made.decided_by, made.decided_at, made.confirmed = by.id, now, True
     move(request, PAYMENT, "reverse", by=by, at=now, project=project.id, fen=request.amount.fen)
     waiting.meet(project, "confirm_reversal", now, request.id)
-    known = {"code": project.code, "title": project.title, "amount": request.amount}
-    told = REVERSED if request.mending_id is None else REVERSED_MENDING
-    words = say(told[made.cause], **known, number=request.number)
-    if request.withheld:
-        net = {**known, "amount": request.amount - request.withheld}
-        words = say(REVERSED_NET[made.cause], **net, number=request.number, withheld=request.withheld)
+    over = not kept and payment_conditions.is_alone(project, contract)
+    spare = request.amount - (claims.owed(contract) - before) if over else ZERO
+    words, facts = _in_words(project, request, made.cause, spare), _facts(project, request, made)
     funds.reverse(
-        by,
-        project.subject,
-        request.amount,
-        request.withheld,
-        request.id,
-        words,
-        _facts(project, request, made),
-        now,
-        kept=request.kind in KEPT,
+        by, project.subject, request.amount, request.withheld, request.id, words, facts, now, kept=kept
     )
-    if made.cause == "bank":
+    if asked_back:
+        _owes_less(by, project, contract, request, now)
+    elif made.cause == "bank" and spare < request.amount:
         _ask_again(project, request, now)
-    elif request.kind not in KEPT and project.state in payment_rules.AFTER_SETTLEMENT:
-        funds.give_back(by, project.subject, request.amount, say(TO_POOL, **known), now)
+    if spare:
+        words = say(TO_SOURCES, code=project.code, title=project.title, amount=spare)
+        funds.give_back(by, project.subject, spare, words, now)
+
+
+def _in_words(project: Project, request: PaymentRequest, cause: str, spare: Money) -> Sentence:
+    sent = request.amount - request.withheld
+    known: dict[str, Any] = {
+        "code": project.code,
+        "title": project.title,
+        "amount": sent,
+        "number": request.number,
+    }
+    if request.withheld:
+        return say(REVERSED_NET[cause], **known, withheld=request.withheld)
+    if spare and cause == "bank":
+        return say(REVERSED_UNEARNED, **known, unearned=spare)
+    return say((REVERSED if request.mending_id is None else REVERSED_MENDING)[cause], **known)
+
+
+def _owes_less(
+    by: Actor, project: Project, contract: Contract, request: PaymentRequest, now: datetime
+) -> None:
+    """The firm hears what it still has to pay back, or what it may ask for."""
+    known: dict[str, Any] = {"title": project.title, "number": request.number, "amount": request.amount}
+    if owed := advance_actions.lessen(by, project, contract, now):
+        words = say(letters.OWES_LESS, **known, owed=owed)
+    elif left := payment_conditions.unasked(project, contract, now):
+        let_ask(project, contract, left, now)
+        words = say(letters.OWES_NOTHING_MAY_ASK, **known, left=left)
+    else:
+        words = say(letters.OWES_NOTHING, **known)
+    inbox.send([parties.payee(request)], words, url(project), now)
 
 
 def decline_reversal(

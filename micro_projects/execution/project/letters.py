@@ -69,6 +69,14 @@ TO_ASK_BEFORE_END = N_(
 )
 STILL_YOURS = N_("项目“%(title)s”有您单位的%(amount)s，一直没有请款。期限过了，钱仍留着，随时可以请。")
 TO_PAY_BACK = N_("项目“%(title)s”已终止，没有挣得的预付款%(amount)s请在%(at)s前退回。")
+OWES_LESS = N_(
+    "项目“%(title)s”第%(number)d号付款%(amount)s已经冲回，您的单位要退回的预付款减为%(owed)s，期限不变。"
+)
+OWES_NOTHING = N_("项目“%(title)s”第%(number)d号付款%(amount)s已经冲回，您的单位不用再退回预付款。")
+OWES_NOTHING_MAY_ASK = N_(
+    "项目“%(title)s”第%(number)d号付款%(amount)s已经冲回，您的单位不用再退回预付款。"
+    "核实的工作还有%(left)s没有付，请核对收款账户后请款。"
+)
 TO_MEND = N_("请您的单位代修项目“%(title)s”的缺陷，费用最多%(amount)s，从质保金支付。")
 MENDING_LAPSED = N_("您的单位%(days)d天没有为项目“%(title)s”的代修请款，这笔费用不再从质保金里留出。")
 MENDED_BY_OTHERS = N_("项目“%(title)s”的缺陷没有按期修好，改由别的单位代修，费用最多%(amount)s，从质保金扣。")

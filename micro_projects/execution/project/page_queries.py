@@ -18,6 +18,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.queries import contributed
+from micro_projects.execution.payments.advance_queries import unearned_fen
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import (
     Acceptance,
@@ -139,7 +140,9 @@ def _balance(kind: str) -> Any:
 
 def _owed() -> Any:
     return (
-        select(func.sum(AdvanceOwed.amount))
+        select(func.sum(unearned_fen()))
+        .select_from(AdvanceOwed)
+        .join(Contract, Contract.id == AdvanceOwed.contract_id)
         .where(AdvanceOwed.project_id == Project.id, AdvanceOwed.returned_at.is_(None))
         .correlate(Project)
         .scalar_subquery()

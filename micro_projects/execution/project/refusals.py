@@ -272,8 +272,8 @@ RETENTION_GONE = Refusal(
 )
 ADVANCE_RECLAIMED = Refusal(
     "advance_reclaimed",
-    N_("合同提前结束，这笔预付款要收回没有挣得的%(reclaim)s，不再冲回。"),
-    N_("钱到账后，请在项目页登记收回的预付款。"),
+    N_("没有挣得的预付款%(reclaim)s已经登记收回，这笔付款不再冲回。"),
+    N_("账上另有退回的钱，请在银行流水里写明它是什么。"),
 )
 # X8
 ACCEPTANCE_EARLY = Refusal(

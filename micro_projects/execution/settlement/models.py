@@ -153,7 +153,7 @@ class Termination(Base):
     """When it was lost, or confirmed."""
     remainder: Mapped[Money | None]
     reclaim: Mapped[Money | None]
-    """The part of the advance that no verified work earned."""
+    """The part of the advance that no verified work earned, less what was reversed since."""
     reclaim_due_at: Mapped[datetime | None]
     reclaimed_at: Mapped[datetime | None]
 

@@ -133,12 +133,13 @@ def account_of(whole: Whole, now: datetime) -> Account | None:
 
 def _replaced(one: Worked, not_owed: Money) -> Replaced:
     share = earned_advance(one.contract.advance, one.done)
+    owed = one.worth - one.paid + max(share - one.advanced, ZERO)
     return Replaced(
         one.firm,
         one.contract.number,
         released=one.advanced + one.paid,
         unearned=max(one.advanced - share, ZERO),
-        owed=one.worth - one.paid + max(share - one.advanced, ZERO) - not_owed,
+        owed=claims.owed(one.contract) if not_owed else owed,
     )
 
 

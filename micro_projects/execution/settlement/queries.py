@@ -284,7 +284,8 @@ def given_back(project_id: int) -> dict[str, Money]:
     query = (
         select(LedgerAccount.kind, func.sum(Posting.amount))
         .join(LedgerAccount, LedgerAccount.id == Posting.debit_id)
-        .where(Posting.subject_id == project_id, Posting.act == "settle")
+        .join(Settlement, Settlement.project_id == Posting.subject_id)
+        .where(Posting.subject_id == project_id, Posting.act == "settle", Posting.at >= Settlement.at)
         .group_by(LedgerAccount.kind)
     )
     return {row[0]: Money(_fen(row[1])) for row in db.session.execute(query)}

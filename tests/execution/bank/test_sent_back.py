@@ -112,3 +112,10 @@ def test_nor_what_the_firm_confirmed_before_its_line_was_matched_anew(bank: Bank
     (key,) = re.findall(r'value="([^"]+:[0-9]+)"', people.opens("finance", line).html)
     people.sends("finance", line, what=key, reason="没有对错")
     assert ProjectPages(bank).letters("contractor1").count("请确认收款") == 1
+
+
+def test_a_return_of_more_than_was_asked_back_is_the_bank_s(bank: Bank) -> None:
+    bank.paid_advance().verified(1).replaced()
+    out = Entry(bank.today(), -ADVANCE, text=f"{bank.code}-P1")
+    bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], "退汇")], OPENING))
+    assert "退回了这笔款" in ProjectPages(bank).read("", "/payments/1")

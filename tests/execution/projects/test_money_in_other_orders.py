@@ -56,6 +56,7 @@ def test_an_advance_asked_back_under_the_next_contract_leaves_the_first_one_s_al
     pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
     pages.press("officer", "/payments/1/reverse/confirm")
     assert contracted(works) == Money.yuan(4_200)
+    pages.press("finance", "/reclaim")
     assert "不再冲回" in pages.press("finance", "/payments/2/reverse", 409, cause="bank", reason="户名不符")
 
 

@@ -338,12 +338,12 @@ def test_a_replaced_firm_owes_back_what_it_did_not_earn(works: Works) -> None:
     assert "reclaim" in {row.what for row in desk_queries.waiting_for(works.as_("contractor1"))}
     assert "reclaim" not in {row.what for row in desk_queries.waiting_for(works.as_("contractor2"))}
     assert asked_queries.is_unfinished(works.cycle_id)
-    with pytest.raises(Refused, match="advance_reclaimed"):
-        proposed(works, 1)
     paid = ledger.balance(works.project.id, "paid")
     with act() as now:
         advance_actions.record_advance(works.as_("finance"), works.project, now)
     assert ledger.balance(works.project.id, "paid") == paid - Money.yuan(2_800)
+    with pytest.raises(Refused, match="advance_reclaimed"):
+        proposed(works, 1)
     with pytest.raises(Refused, match="nothing_to_reclaim"), act() as now:
         advance_actions.record_advance(works.as_("finance"), works.project, now)
     assert ledger.reconcile() == []

@@ -22,7 +22,7 @@ from micro_projects.execution.project.models import (
     Termination,
 )
 from micro_projects.extensions import db
-from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.money import Money
 from micro_projects.statements import another, built_once, starts_with
 
 
@@ -42,11 +42,17 @@ class SentOut(NamedTuple):
 
 
 def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
-    """Payments of these sums in a place and below it, but those reversed and advances that a firm is to pay back."""
+    """Payments of these sums in a place and below it, but those reversed and advances to be paid back whole."""
     debit, back = another(LedgerAccount, "debit"), another(Posting, "back")
     asked_back = or_(
-        exists().where(AdvanceOwed.contract_id == PaymentRequest.contract_id),
-        exists().where(Termination.project_id == PaymentRequest.project_id, Termination.reclaim > ZERO)
+        exists().where(
+            AdvanceOwed.contract_id == PaymentRequest.contract_id,
+            AdvanceOwed.amount >= PaymentRequest.amount,
+            AdvanceOwed.since >= PaymentRequest.requested_at,
+        ),
+        exists().where(
+            Termination.project_id == PaymentRequest.project_id, Termination.reclaim >= PaymentRequest.amount
+        )
         & exists().where(Contract.id == PaymentRequest.contract_id, Contract.ended_at.is_(None)),
     )
     query = (

@@ -1,0 +1,21 @@
+"""What a firm has of its advance beyond what its verified work earned."""
+
+from __future__ import annotations
+
+from sqlalchemy import BigInteger, ColumnElement, func, select, type_coerce
+
+from micro_projects.execution.project.models import Contract, Milestone, PaymentRequest
+from micro_projects.statements import another
+
+
+def unearned_fen() -> ColumnElement[int]:
+    """`advance_actions.unearned` of a `Contract` in a query; below zero where the firm had less than it earned."""
+    request = another(PaymentRequest, "advanced")
+    had = select(func.coalesce(func.sum(type_coerce(request.amount, BigInteger)), 0)).where(
+        request.contract_id == Contract.id, request.kind == "advance", request.state == "released"
+    )
+    done = select(func.coalesce(func.sum(Milestone.weight), 0)).where(
+        Milestone.contract_id == Contract.id, Milestone.state == "verified"
+    )
+    earned = type_coerce(Contract.advance, BigInteger) * done.correlate(Contract).scalar_subquery() // 100
+    return had.correlate(Contract).scalar_subquery() - earned

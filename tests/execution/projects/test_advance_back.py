@@ -1,0 +1,132 @@
+"""An advance that comes back whole after part of it was asked back: the firm owes nothing, and keeps what it earned.
+
+¥16,000 with an advance of ¥4,000; the first part (30 %) earns ¥1,200 of it, so ¥2,800 are asked back.
+"""
+
+from __future__ import annotations
+
+import io
+from pathlib import Path
+
+import pytest
+from execution.projects.test_never_stuck import held, sum_of
+
+from makers.project_pages import ProjectPages
+from makers.projects import Works
+from micro_projects.execution import checks
+from micro_projects.execution.funds import checks as ledger_checks
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.project import asked_queries
+from micro_projects.kernel.money import Money
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import run
+
+pytestmark = pytest.mark.founded
+
+
+def ended(works: Works, pages: ProjectPages, how: str, *yuan: int) -> None:
+    """The advance, in these parts, and the first milestone were paid."""
+    works.to_execution()
+    for n, part in enumerate(yuan, 1):
+        works.paid("advance", part, invoice=f"A-{n}")
+    works.verified(1).paid("milestone", 3_000, 1)
+    if how == "replaced":
+        works.replaced()
+    else:
+        works.terminating()
+        pages.press("officer", "/terminate")
+
+
+def back(pages: ProjectPages, number: int, cause: str = "bank") -> None:
+    pages.press("finance", f"/payments/{number}/reverse", cause=cause, reason="户名不符")
+    pages.press("officer", f"/payments/{number}/reverse/confirm")
+
+
+def findings() -> list[object]:
+    return [one for check in (*ledger_checks.CHECKS, *checks.CHECKS) for one in check()]
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("how", ["replaced", "terminated"])
+def test_what_was_asked_back_goes_to_its_sources_and_the_rest_waits_for_the_firm(
+    works: Works, pages: ProjectPages, how: str, tmp_path: Path
+) -> None:
+    ended(works, pages, how, 4_000)
+    pool = ledger.balance(works.cycle_id, "pool")
+    back(pages, 1)
+    assert held(works) == {"contracted": 1_200, "retention": 90, "paid": 2_910}
+    assert ledger.balance(works.cycle_id, "pool") == pool + Money.yuan(2_800)
+    assert ("reclaim" in pages.waits(), "ask_rest" in pages.waits()) == (False, True)
+    assert "不用再退回预付款。核实的工作还有¥1,200.00没有付" in pages.letters("contractor1")
+    page = pages.read("finance")
+    assert [words for words in ("还没有退回", "前退回", "登记收回的预付款") if words in page] == []
+    works.paid("advance", 1_200)
+    assert (held(works)["contracted"], "ask_rest" in pages.waits()) == (0, False)
+    assert asked_queries.is_unfinished(works.cycle_id) == (how == "replaced")
+    assert findings() == []
+    works.pass_days(1)
+    year = tmp_path / "year.zip"
+    year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    assert run([str(year)], io.StringIO(), io.StringIO()) == 0
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("how", ["replaced", "terminated"])
+def test_a_part_that_comes_back_lowers_what_the_firm_owes(
+    works: Works, pages: ProjectPages, how: str
+) -> None:
+    ended(works, pages, how, 1_000, 3_000)
+    back(pages, 1)
+    assert "要退回的预付款减为¥1,800.00" in pages.letters("contractor1")
+    assert "预付款¥1,800.00" in pages.read("")
+    assert "¥1,800.00" in pages.read("finance", "/reclaim")
+    pages.press("finance", "/reclaim")
+    assert held(works) == {"contracted": 0, "retention": 90, "paid": 4_110}
+    assert "已经登记收回" in pages.press(
+        "finance", "/payments/2/reverse", 409, cause="bank", reason="户名不符"
+    )
+    assert findings() == []
+
+
+def test_nothing_is_recorded_as_paid_back_while_the_same_money_may_be_a_return(
+    works: Works, pages: ProjectPages
+) -> None:
+    ended(works, pages, "replaced", 3_000, 1_000)
+    pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
+    assert "已经在办冲回" in pages.press("finance", "/reclaim", 409)
+    pages.press("officer", "/payments/1/reverse/confirm")
+    back(pages, 2)
+    assert held(works) == {"contracted": 1_200, "retention": 90, "paid": 2_910}
+
+
+@pytest.mark.parametrize(("when", "cause", "owed"), [("before", "bank", 1_200), ("after", "mistake", 0)])
+def test_the_final_account_adds_up_whether_it_came_back_before_or_after(
+    works: Works, pages: ProjectPages, when: str, cause: str, owed: int
+) -> None:
+    ended(works, pages, "replaced", 4_000)
+    pages.next_firm("contractor1", 9_000)
+    if when == "before":
+        back(pages, 1, cause)
+    works.verified(1).pass_days(31)
+    works.accepted().paid("milestone", 9_000, 1, "B-1").settled()
+    if when == "after":
+        back(pages, 1, cause)
+    page = pages.opens("", "/account").html
+    assert held(works)["contracted"] == owed
+    assert sum_of(page, "各承接单位一共应得") == str(Money.yuan(12_000 + owed))
+    assert ("其中决算后冲回的" in page) == (when == "after")
+    assert findings() == []
+
+
+def test_once_the_year_is_over_what_was_asked_back_goes_to_the_treasury(
+    works: Works, pages: ProjectPages
+) -> None:
+    ended(works, pages, "terminated", 4_000)
+    works.pass_days(31)
+    assert works.cycle.state == "ended"
+    returned = ledger.balance(works.cycle_id, "returned")
+    back(pages, 1)
+    assert ledger.balance(works.cycle_id, "returned") == returned + Money.yuan(2_800)
+    works.paid("advance", 1_200)
+    assert held(works) == {"contracted": 0, "retention": 90, "paid": 4_110}
+    assert findings() == []
