@@ -11,6 +11,7 @@ import openpyxl
 import pytest
 
 from makers.bank import Bank, name
+from makers.project_pages import ProjectPages
 from support.people import People
 
 if TYPE_CHECKING:
@@ -121,3 +122,19 @@ def test_the_first_and_the_last_day_there_is_mean_everything(bank: Bank, client:
     for page in (PAGE, "/c/FT-LH/bank/invoices"):
         assert "¥4,000.00" in people.get(f"{page}?since=0001-01-01&until=9999-12-31")
         assert b"4000.00" in client.get(f"{page}.csv?since=0001-01-01&until=9999-12-31").get_data()
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("how", ["replaced", "terminating"])
+def test_an_advance_that_was_paid_back_lowers_what_was_spent(bank: Bank, client: Client, how: str) -> None:
+    """The firm earned ¥1,200 of its ¥4,000."""
+    pages = ProjectPages(getattr(bank.paid_advance().verified(1).paid("milestone", 3_000, 1), how)())
+    if how == "terminating":
+        pages.press("officer", "/terminate")
+    people = People(client).as_("finance")
+    people.post(GRANT, **CODES)
+    assert "2笔付款，共¥6,910.00" in people.get(PAGE)
+    pages.press("finance", "/reclaim")
+    spent = [one for one in rows(people) if one["科目名称"] == "行政支出"]
+    assert [one["借方金额"] for one in spent] == ["4000.00", "2910.00", "-2800.00"]
+    assert (spent[2]["业务编号"], spent[2]["摘要"][:2]) == (f"{bank.code}-P1", "收回")

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import case, func, select
+from sqlalchemy import Executable, case, func, literal, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.bank.queries import PAID_OUT
@@ -14,8 +14,16 @@ from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.vouchers.rules import Paid
 from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.payments.advance_queries import unearned_fen
 from micro_projects.execution.project.machine import KEPT
-from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
+from micro_projects.execution.project.models import (
+    AdvanceOwed,
+    Contract,
+    Contractor,
+    PaymentRequest,
+    Project,
+    Termination,
+)
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.statements import another
@@ -23,7 +31,7 @@ from micro_projects.web.show import ZONE
 
 
 def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
-    """Payments and reversals of a place and below it, as they were posted: two statements."""
+    """Payments, reversals and advances paid back, of a place and below it, as they were posted: three statements."""
     debit, credit = another(LedgerAccount, "debit"), another(LedgerAccount, "credit")
 
     def into(kind: str) -> Any:
@@ -49,15 +57,40 @@ def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
         .group_by(PaymentRequest.id, *act, *firm)
         .order_by(func.min(Posting.id))
     )
-    found: list[Any] = list(db.session.execute(query))
+    found: list[Any] = [*db.session.execute(query), *db.session.execute(_paid_back(path, since, until))]
+    found.sort(key=lambda row: row[2])
     codes = budget.of_payments([row[0].id for row in found], {row[3] for row in found}) if found else {}
     return [_paid(row, codes) for row in found]
+
+
+def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
+    """In the same columns; each under the last advance of its contract, whose codes it has."""
+    other = another(PaymentRequest, "other")
+    last = select(func.max(other.id)).where(
+        other.contract_id == Contract.id, other.kind == "advance", other.state == "released"
+    )
+    terminated = select(func.max(Termination.reclaimed_at)).where(
+        Termination.project_id == Contract.project_id, Contract.ended_at.is_(None)
+    )
+    at = func.coalesce(AdvanceOwed.returned_at, terminated.correlate(Contract).scalar_subquery())
+    act = (literal("reclaim"), at, SubjectRow.cycle_id, SubjectRow.code, Project.title)
+    return (
+        select(PaymentRequest, *act, Contractor.name, Contractor.credit_code, -unearned_fen(), literal(0))
+        .select_from(Contract)
+        .join(Project, Project.id == Contract.project_id)
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .join(Contractor, Contractor.id == Contract.contractor_id)
+        .join(PaymentRequest, PaymentRequest.id == last.correlate(Contract).scalar_subquery())
+        .outerjoin(AdvanceOwed, AdvanceOwed.contract_id == Contract.id)
+        .where(SubjectRow.path.startswith(path, autoescape=True), at >= since, at < until, unearned_fen() > 0)
+        .order_by(Contract.id)
+    )
 
 
 def _paid(row: Any, codes: Any) -> Paid:
     request, act, at, cycle_id, project, title, firm, firm_code, out, kept = row
     own = codes.get(request.id) or codes.get(None, {})
-    words = "冲回" if act == "reverse" else "付"  # zh only
+    words = {"reverse": "冲回", "reclaim": "收回"}.get(act, "付")  # zh only
     return Paid(
         payment_code(project, request.number),
         (project, request.number),

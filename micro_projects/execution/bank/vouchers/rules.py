@@ -24,7 +24,7 @@ HEADINGS = (*_BOOKED.split(), *_CLASSED.split())
 
 @dataclass(frozen=True, slots=True)
 class Paid:
-    """A payment as the ledger moved it; below zero where it was reversed."""
+    """A payment as the ledger moved it; below zero where it was reversed, or an advance was paid back."""
 
     code: str
     """``FT-LH-2026-003-P2``, as the bank's order has it."""
