@@ -97,7 +97,11 @@ def _last_part(
 ) -> list[Condition]:
     """What a delay costs, or can cost, stays unpaid; nothing to say where there can be no penalty."""
     kept = settlement_queries.kept_for_penalty(project, contract, now)
-    return [payment_rules.room_for_penalty(amount, left - kept, kept)] if kept else []
+    return (
+        [payment_rules.room_for_penalty(amount, max(left - kept, ZERO), min(kept, left))]
+        if kept and left
+        else []
+    )
 
 
 def _kept(contract_id: int, amount: Money) -> Condition:

@@ -36,9 +36,17 @@ def earned(contract: Contract) -> Money:
 
 
 def penalty_taken(contract: Contract, now: datetime) -> settlement_queries.Penalty:
-    """The penalty of a final account: no more than the firm still gets, of which a reduction may have left less."""
+    """The penalty as a final account would take it."""
     late = settlement_queries.penalty(contract, now)
-    return late._replace(stands=min(late.stands, owed(contract))) if late.stands else late
+    return late._replace(stands=within_unpaid(contract, late.stands))
+
+
+def within_unpaid(contract: Contract, penalty: Money) -> Money:
+    """No penalty is more than the firm still gets, of which a reduction may have left less."""
+    if not penalty:
+        return ZERO
+    plan = settlement_queries.plan(contract.id)
+    return min(penalty, plan.whole - plan.released)
 
 
 def claim(project: Project, contract: Contract, now: datetime) -> Money:

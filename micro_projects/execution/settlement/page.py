@@ -60,6 +60,8 @@ class Account:
     """Firms that worked before this one."""
     not_owed: Money = ZERO
     """What this one was paid by mistake and gave back after the account was closed."""
+    uncapped: Money = ZERO
+    """What the penalty would be, had the firm that much still to get."""
 
     @property
     def earned(self) -> Money:
@@ -126,8 +128,8 @@ def account_of(whole: Whole, now: datetime) -> Account | None:
     before = [_replaced(one, gone.get(one.contract.id, ZERO)) for one in worked]
     if not early:
         most = whole.settlement.penalty if whole.settlement else plan.whole - plan.released
-        late = late._replace(stands=min(late.stands, most))
-        return Account(varied, late, plan, left, back, None, ZERO, before, gone.get(contract.id, ZERO))
+        taken, not_owed = late._replace(stands=min(late.stands, most)), gone.get(contract.id, ZERO)
+        return Account(varied, taken, plan, left, back, None, ZERO, before, not_owed, late.stands)
     return Account(varied, late, plan, left, back, unearned(contract), claims.owed(contract), before)
 
 

@@ -133,7 +133,7 @@ def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetim
     require(reason.strip(), refusals.REASON_NEEDED)
     parties.require_apart(by, project)
     require(project.state not in AFTER_SETTLEMENT, refusals.NOT_RUNNING)
-    late = settlement_queries.penalty(parties.contract_in_force(project), now)
+    late = claims.penalty_taken(parties.contract_in_force(project), now)
     require(late.stands, rules.NO_PENALTY)
     require(stands < late.stands, rules.NOT_LESS, penalty=late.stands)
     row = PenaltyWaiver(

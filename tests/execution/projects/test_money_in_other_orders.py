@@ -136,3 +136,22 @@ def test_a_firm_that_has_all_is_not_told_to_ask_again(
     if not settled:
         works.settled()
     assert "request_again" not in pages.waits()
+
+
+def test_a_penalty_is_lowered_from_what_would_be_taken_and_the_account_says_why(
+    works: Works, pages: ProjectPages
+) -> None:
+    """The delay costs ¥800, and ¥500 are unpaid."""
+    works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
+    pages.vary(-6_500)
+    pages.carried()
+    pages.press("officer", "/variation")
+    works.pass_days(200)
+    assert "到今天要扣违约金¥500.00" in pages.read("")
+    assert "本来要扣¥800.00" in pages.read("", "/account")
+    works.verified(2).accepted()
+    refused = pages.press("contractor1", "/payments/new", 422, amount="100", number="X-1")
+    assert "要留出¥500.00给逾期违约金，现在最多付¥0.00" in refused
+    assert "少于现在的¥500.00" in pages.press("officer", "/account/waive", 422, penalty="600", reason="雨季")
+    page = pages.press("officer", "/account/waive", penalty="300", reason="雨季")
+    assert ("由¥500.00减为¥300.00" in page, "本来要扣" in page) == (True, False)
