@@ -219,3 +219,15 @@ def test_a_limit_that_ran_out_while_the_money_was_frozen_is_none(
     (again,) = desk_queries.to_order(bank.as_("finance"))
     assert first.due_at is not None
     assert again.due_at == (first.due_at if kept else None)
+
+
+def test_an_order_goes_to_the_accounts_that_its_form_showed(bank: Bank) -> None:
+    visits = Visits(bank.paid_advance().app, bank.clock)
+    tab = visits.opens("finance", "/c/FT-LH/bank/orders/new")
+    bank.confirmed(1, NUMBERS[3])
+    again = visits.presses("finance", tab, "/new", 409)
+    assert ("内容有了变化" in again.text, "尾号3333" in again.text) == (True, True)
+    assert queries.orders(bank.place.id) == []
+    bank.verified(1).paid("milestone", 3_000, 1)  # what was not chosen changes nothing
+    visits.presses("finance", again, "/new")
+    assert [one.number for one in queries.to_order(bank.place.path)] == [2]

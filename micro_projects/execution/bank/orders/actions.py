@@ -27,15 +27,22 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
+from micro_projects.web.unchanged import CHANGED, mark
 
 
-def make_order(by: Actor, place: Place, chosen: Collection[str], now: datetime) -> PaymentOrder:
-    """Put the chosen payments and refunds (by their codes) into one order, each to its payee's confirmed account."""
+def make_order(
+    by: Actor, place: Place, chosen: Collection[str], now: datetime, shown: Collection[str] | None = None
+) -> PaymentOrder:
+    """Put the chosen payments and refunds (by their codes) into one order, each to its payee's confirmed account.
+
+    `shown` are the marks of the accounts that the form named: nothing goes to one confirmed since.
+    """
     permit(by, "bank.order", place.id, place.path)
     account = found(queries.paying_account(place.id), refusals.NO_PAYING_ACCOUNT)
     require(chosen, refusals.NOTHING_CHOSEN)
     lines = [line for line in queries.to_order(account.path) if line.is_ready and line.code in chosen]
     require(len(lines) == len(set(chosen)), refusals.NOT_TO_ORDER)
+    require(shown is None or all(mark(line.account_id or 0) in shown for line in lines), CHANGED)
     order = PaymentOrder(
         account_id=account.id,
         place_id=place.id,

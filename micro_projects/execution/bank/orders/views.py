@@ -25,6 +25,7 @@ from micro_projects.web.access import allow, may
 from micro_projects.web.acting import act, me
 from micro_projects.web.downloads import save_as
 from micro_projects.web.show import named
+from micro_projects.web.unchanged import mark
 
 FILES = {
     "xlsx": (as_xlsx, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),
@@ -74,13 +75,17 @@ def new_order(place: str) -> Any:
     form = ChoosePayments(payments=list(ready))
     form.payments.choices = [SelectChoice(code, _said(one)) for code, one in ready.items()]
     made: list[int] = []
+    shown = request.form["accounts"].split() if "accounts" in request.form else None
     return answer(
         "execution/bank/new_order.html",
         form,
-        lambda now: made.append(order_actions.make_order(me(), here, form.payments.data or [], now).number),
+        lambda now: made.append(
+            order_actions.make_order(me(), here, form.payments.data or [], now, shown).number
+        ),
         lambda: url_for("bank.order", place=place, number=made[0]),
         place=here,
         ready=list(ready.values()),
+        accounts=" ".join(sorted({mark(one.account_id or 0) for one in ready.values()})),
         sum=Money.sum(one.amount for one in ready.values()),
         later=len(payable) - len(ready),
         blocked=[one for one in left if not one.is_ready],
