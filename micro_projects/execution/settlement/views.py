@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import render_template, url_for
@@ -9,17 +10,19 @@ from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.funds import rules as ledger_rules
-from micro_projects.execution.project import page_queries, queries
-from micro_projects.execution.project.answering import answer
+from micro_projects.execution.project import page_queries, parties, queries
+from micro_projects.execution.project.answering import answer, require_theirs
 from micro_projects.execution.project.forms import Confirm
-from micro_projects.execution.settlement import forms, rules
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement import claims, forms, rules
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import reply_actions as actions
 from micro_projects.execution.settlement.page import account_of
-from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.forms import between
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/projects/<code>/account")
@@ -59,19 +62,46 @@ def _account(code: str) -> str:
 @bp.route("/projects/<code>/account/agree", methods=["GET", "POST"])
 @allow("project.reply_account")
 def agree(code: str) -> Any:
-    """The contractor agrees."""
+    """The contractor agrees: to the sums, and the answers, that its page showed."""
     project, form = queries.project(code), Confirm()
+    require_theirs(project, "project.reply_account")
+    points = settlement_queries.drafted(project.id)[1]
+    state, due, penalty = _to_agree(project, now())
+    shows(str((state, due, penalty)))
+    lede = _("您的单位一共应得%(due)s。同意后由财务办理决算。还没付的款照样付。", due=due)
+    if penalty:
+        lede = _(
+            "您的单位一共应得%(due)s，已经扣除违约金%(penalty)s。同意后由财务办理决算。还没付的款照样付。",
+            due=due,
+            penalty=penalty,
+        )
+
+    def do(at: datetime) -> None:
+        if (there := _to_agree(project, at))[0] in rules.SILENT:  # else the act says why not
+            require_unchanged(str(there))
+        actions.agree(me(), project, at)
+
     return answer(
         project,
         "project.reply_account",
         form,
-        lambda at: actions.agree(me(), project, at),
+        do,
         title=_("同意决算草案"),
         states=("settling",),
-        lede=_("同意后由财务办理决算。还没付的款照样付。"),
+        template="execution/account_points.html" if points else "execution/act.html",
+        lede=lede,
         label=_("同意"),
         back=_account(code),
+        points=points,
+        abouts=rules.POINTS,
     )
+
+
+def _to_agree(project: Project, at: datetime) -> tuple[str, Money, Money]:
+    """Where the draft stands, what the firm gets in all, and the penalty."""
+    draft, contract = settlement_queries.draft(project.id), parties.contract_in_force(project)
+    penalty = claims.penalty_taken(contract, at).stands
+    return draft.state if draft else "", settlement_queries.plan(contract.id).whole - penalty, penalty
 
 
 @bp.route("/projects/<code>/account/dispute", methods=["GET", "POST"])

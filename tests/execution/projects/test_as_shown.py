@@ -111,3 +111,16 @@ def test_a_price_is_for_the_invitation_that_was_read(works: Works, visits: Visit
     assert "座椅八张" in again.text
     looked = visits.presses("contractor2", again, "/quote")
     assert "报价已经密封" in visits.presses("contractor2", looked, "/quote").text
+
+
+def test_a_firm_agrees_to_the_account_and_the_answer_that_it_read(works, pages: ProjectPages, visits) -> None:
+    works.to_execution().verified(1, 2).pass_days(70)
+    works.accepted().pass_days(14)
+    tab = visits.opens("contractor1", f"/projects/{works.code}/account/agree")
+    pages.press("contractor1", "/account/dispute", delay="雨天不该算")
+    pages.press("officer", "/account/answer", delay="只有两天下雨", penalty="64")
+    again = told(visits, "contractor1", tab, "/agree")
+    assert ("只有两天下雨" in again.text, "¥13,936.00" in again.text) == (True, True)
+    assert "reply_account" in pages.waits()
+    visits.presses("contractor1", again, "/agree")
+    assert "reply_account" not in pages.waits()
