@@ -18,12 +18,13 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.proposals.proposal import page_queries as proposal_pages
-from micro_projects.proposals.proposal.life import OF_ANY_CYCLE, TONES
+from micro_projects.proposals.proposal.life import OF_ANY_CYCLE, STEPS, TONES
 from micro_projects.web.language import language
 from micro_projects.web.sentence import Sentence, fill
 from micro_projects.web.show import ZONE
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
+_STOPPED = STEPS["proposal.stop"]
 
 
 def desk(who: Actor, now: datetime) -> dict[str, Any]:
@@ -47,10 +48,10 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
             {
                 "title": p.title or _("未命名的草稿"),
                 "url": link("proposals.proposal", code=p.code),
-                "state": _(OF_ANY_CYCLE[p.state]),
-                "tone": TONES.get(p.state, "ended"),
+                "state": _(_STOPPED if stopped else OF_ANY_CYCLE[p.state]),
+                "tone": "ended" if stopped else TONES.get(p.state, "ended"),
             }
-            for p in proposal_pages.newest_of(who.id)
+            for p, stopped in proposal_pages.newest_and_stopped(who.id)
         ],
     }
 

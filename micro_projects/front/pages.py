@@ -33,8 +33,9 @@ from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found
+from micro_projects.proposals.listing.queries import counts_and_stopped
 from micro_projects.proposals.proposal import page_queries as proposal_pages
-from micro_projects.proposals.proposal.life import state_names
+from micro_projects.proposals.proposal.life import STEPS, state_names
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.library import queries as library
 from micro_projects.voting.keepers.queries import closing
@@ -341,6 +342,15 @@ def _holders(place: Place, now: datetime) -> list[tuple[str, list[str]]]:
     ]
 
 
+def _by_state(cycle_id: int, resolve_by: str) -> list[tuple[str, int]]:
+    """How many proposals are in each state; urgent orders that an objection stopped are counted apart."""
+    counts, stopped = counts_and_stopped(cycle_id)
+    for state in stopped.values():
+        counts[state] -= 1
+    lines = [(word, counts.get(state, 0)) for state, word in state_names(resolve_by).items()]
+    return [(_(word), n) for word, n in (*lines, (STEPS["proposal.stop"], len(stopped))) if n]
+
+
 def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str, Any]:
     """A cycle's page."""
     years = {y.cycle.year: y for y in queries.cycles_of(place.id)}
@@ -348,7 +358,6 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
     shown = queries.notices([own.cycle.id], place.path, now)
     sessions, rounds = queries.meetings(place.path, now)
     line = progress(place, own, shown, rounds, now)
-    by_state = queries.by_state(own.cycle.id)
     pack = own.cycle.pack
     compared = next((y.cycle for y in years.values() if y.cycle.year < year and y.cycle.pack_hash), None)
     last = compared.pack if compared else None
@@ -361,9 +370,7 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
         "notices": [notice_line(s, {place.id: place}) for s in line.shown],
         "sessions": [_session_line(s) for s in sessions if s.cycle_id in (None, own.cycle.id)],
         "rounds": [_round_line(r, now) for r in rounds if r.cycle_id == own.cycle.id],
-        "states": [
-            (_(word), by_state[s]) for s, word in state_names(pack.resolve_by).items() if by_state.get(s)
-        ],
+        "states": _by_state(own.cycle.id, pack.resolve_by),
         "state": _(CYCLE_STATES[own.cycle.state]),
         "pool": Money(pack.pool),
         "budget": pack.round_budget(),

@@ -13,6 +13,9 @@ from micro_projects.proposals.listing.models import ProposalCount, ProposalNumbe
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once
 
+STOPPED = exists().where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.stop")
+"""Of a `Proposal` in a query: an urgent order that an objection stopped, whatever its state is."""
+
 
 def select_counts(cycle_id: int) -> Select[str, int]:
     """Each state that a cycle has submitted proposals in, and how many."""
@@ -29,14 +32,13 @@ def counts_and_stopped(cycle_id: int) -> tuple[dict[str, int], dict[str, str]]:
 
 @built_once
 def _counts_and_stopped(cycle_id: int) -> Executable:
-    stop = exists().where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.stop")
     stopped = (
         select(Proposal.state, literal(1), SubjectRow.code)
         .select_from(Notice)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .join(Proposal, Proposal.id == NoticeSubject.subject_id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(Notice.cycle_id == cycle_id, Notice.kind == "E8", stop)
+        .where(Notice.cycle_id == cycle_id, Notice.kind == "E8", STOPPED)
     )
     return union_all(select_counts(cycle_id).add_columns(null()), stopped)
 

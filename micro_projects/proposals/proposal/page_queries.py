@@ -33,7 +33,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.due_queries import approval_key, d3_let_go
 from micro_projects.proposals.listing.models import ProposalNumber
-from micro_projects.proposals.listing.queries import select_counts
+from micro_projects.proposals.listing.queries import STOPPED, select_counts
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
@@ -137,12 +137,18 @@ class Line(NamedTuple):
 
 def newest_of(person_id: int, most: int = 10) -> Sequence[Proposal]:
     """A person's own proposals, the newest first: one statement."""
-    return db.session.scalars(*_newest_of(person_id, most)).all()
+    return [proposal for proposal, _stopped in newest_and_stopped(person_id, most)]
+
+
+def newest_and_stopped(person_id: int, most: int = 10) -> Sequence[tuple[Proposal, bool]]:
+    """The same, each with whether it is an urgent order that an objection stopped."""
+    return [(row[0], bool(row[1])) for row in db.session.execute(*_newest_of(person_id, most))]
 
 
 @built_once
 def _newest_of(person_id: int, most: int) -> Executable:
-    return select(Proposal).where(Proposal.author_id == person_id).order_by(Proposal.id.desc()).limit(most)
+    query = select(Proposal, STOPPED).where(Proposal.author_id == person_id)
+    return query.order_by(Proposal.id.desc()).limit(most)
 
 
 def submitted_from(draft_code: str, person_id: int) -> str | None:

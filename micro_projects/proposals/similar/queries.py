@@ -10,6 +10,7 @@ from sqlalchemy import Select, desc, func, literal, select, union_all
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
+from micro_projects.proposals.listing.queries import STOPPED
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion
 from micro_projects.proposals.proposal.queries import seconded_by
 from micro_projects.proposals.similar import rules
@@ -97,7 +98,7 @@ def _rows(ids: Collection[int]) -> list[tuple[Similar, str]]:
             ProposalVersion,
             (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),
         )
-        .where(Proposal.id.in_(ids), Proposal.state != "withdrawn")
+        .where(Proposal.id.in_(ids), Proposal.state != "withdrawn", ~STOPPED)
     )
     rows = db.session.execute(query)
     return [(Similar(*cast(tuple[Any, ...], row)[1:]), row[0]) for row in rows]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from neighbourhood.test_pages import text
-from neighbourhood.troubles.test_urgent import WHY, on_notice, ordered, ratify
+from neighbourhood.troubles.test_urgent import WHY, decided_early, on_notice, ordered, ratify
 
 from makers.objecting import newest
 from makers.troubles import Neighbourhood
@@ -17,6 +17,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.troubles import actions
+from micro_projects.proposals.similar.queries import similar
 from micro_projects.supervision.oversight.rules import CHECKS
 from micro_projects.web.acting import act
 
@@ -85,6 +86,19 @@ def test_a_stopped_order_is_not_called_withdrawn(here: Neighbourhood, client) ->
     _, proposal, visits = on_notice(here, client)
     visits.decides(visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), CODE)))
     assert "已撤回" not in visits.sees("", f"/proposals/{CODE}")
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("ratified", [False, True])
+def test_nor_does_it_stand_or_count_as_withdrawn_in_any_list(here: Neighbourhood, client, ratified) -> None:
+    _, proposal, visits = on_notice(here, client)
+    at = visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), CODE))
+    if ratified:
+        decided_early(here, proposal, True)
+    visits.decides(at)
+    for page in (visits.sees("worker1", "/desk"), visits.sees("", "/c/FT-LH/2026")):
+        assert [word for word in ("已撤回", "已追认", "应急立项作废") if word in page] == ["应急立项作废"]
+    assert similar(proposal.place_id, proposal.title, "") == []
 
 
 def test_the_list_does_not_count_it_as_received_and_the_figure_says_that_it_does(born, client) -> None:
