@@ -27,7 +27,7 @@ from micro_projects.execution.project.letters import (
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project, Termination
 from micro_projects.execution.settlement import rules as settlement_rules
-from micro_projects.execution.settlement.actions import let_ask, unpaid
+from micro_projects.execution.settlement.actions import all_asked, let_ask, unpaid
 from micro_projects.execution.settlement.claims import kept_under_contract, owed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -103,6 +103,7 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
     firm = queries.firm_person(contract.contractor_id)
     inbox.send([firm], say(CONTRACT_ENDED, title=project.title), url(project), now, at_once=True)
     advance_actions.ask_back(project, contract, now)
+    all_asked(project, contract, now)  # of an advance that came back it asks again only for what it earned
     let_ask(project, contract, owed(contract), now, TO_ASK_REST)
     award = queries.award(project.id)
     assert award is not None

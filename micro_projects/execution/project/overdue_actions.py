@@ -11,10 +11,12 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.objections.rules import OPEN
 from micro_projects.execution import clock_queries
 from micro_projects.execution.funds.freezes import queries as freeze_queries
+from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.project import parties, queries, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import OVERDUE, STILL_YOURS, url
+from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import (
     Contract,
     Contractor,
@@ -23,11 +25,11 @@ from micro_projects.execution.project.models import (
     Project,
     Wait,
 )
-from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import fill, say
@@ -138,10 +140,13 @@ def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
     assert due is not None
     again = db.session.get_one(PaymentRequest, wait.ref_id) if wait.what == "request_again" else None
     contract = db.session.get_one(Contract, again.contract_id if again else wait.ref_id)
+    left = _left_to_ask(project, contract, again, now)
+    if not left:
+        waiting.meet(project, wait.what, now, wait.ref_id)
+        return
     wait.overdue_at, wait.due_at = now, None
     db.session.flush()
     journal.write(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
-    left = again.amount if again else claims.claim(project, contract, now)
     firm = db.session.get_one(Contractor, contract.contractor_id)
     words = say(STILL_YOURS, title=project.title, amount=left)
     inbox.send([firm.person_id], words, f"{url(project)}/payments/new", now)
@@ -149,6 +154,14 @@ def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
     disclose(
         project, "overdue", words, now, {"due_at": due.isoformat(), "holder": wait.holder, "what": wait.what}
     )
+
+
+def _left_to_ask(project: Project, contract: Contract, again: PaymentRequest | None, now: datetime) -> Money:
+    """What came back, or all that was not asked for; under a contract that is over no more than is left of it."""
+    if again and (again.kind in KEPT or not payment_conditions.is_alone(project, contract)):
+        return again.amount
+    left = payment_conditions.unasked(project, contract, now)
+    return min(again.amount, left) if again else left
 
 
 def _holders(project: Project, wait: Wait, now: datetime) -> set[int]:

@@ -13,6 +13,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.payments.conditions import unasked
 from micro_projects.execution.project import parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
@@ -107,7 +108,7 @@ def _draft(project: Project, now: datetime) -> None:
     firm = queries.firm_person(contract.contractor_id)
     words = say(ACCOUNT_DRAFTED, title=project.title, at=due)
     inbox.send([firm], words, f"/projects/{project.code}/account", now)
-    if left := claims.claim(project, contract, now):
+    if left := unasked(project, contract, now):
         words = say(TO_ASK_IN_TIME, title=project.title, amount=left, at=due)
         inbox.send([firm], words, f"/projects/{project.code}/payments/new", now)
     _disclose_draft(project, contract, due, now)
