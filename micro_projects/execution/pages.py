@@ -162,7 +162,7 @@ def _sentence(whole: page_queries.Whole, done: int) -> str:
 def _ended(whole: page_queries.Whole, firm: str) -> str:
     """What a terminated project cost: an advance that is owed back bought nothing."""
     if not (whole.contract and firm):
-        return str(_("没有签合同就终止了，%(amount)s全部退回。", amount=whole.project.approved))
+        return str(_("没有签合同就终止了，%(amount)s全部退回。", amount=whole.back))
     owed = _owed_back(whole)
     spent = whole.contracted_now - owed
     if owed:

@@ -92,7 +92,7 @@ def _contract(whole: Whole) -> Document:
             ]
         ),
         paper.table(_("节点和付款计划"), columns, rows),
-        *_varied(project.id),
+        *_varied(contract),
         paper.prose(
             _("联系人、电话和账号等个人和账户信息已遮盖。合同由街道签订，原件可到社区服务窗口查阅。")
         ),
@@ -112,8 +112,8 @@ def _late(contract: Contract) -> str:
     )
 
 
-def _varied(project_id: int) -> list[Data]:
-    done = [v for v in queries.variations(project_id) if v.state == "effective"]
+def _varied(contract: Contract) -> list[Data]:
+    done = sorted(queries.effective(contract.id), key=lambda v: v.number)
     if not done:
         return []
     columns = [

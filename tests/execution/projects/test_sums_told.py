@@ -5,11 +5,18 @@
 
 from __future__ import annotations
 
+from io import BytesIO
+
 import pytest
 from execution.projects.test_advance_back import back
+from execution.projects.test_never_stuck import sum_of
+from pypdf import PdfReader
 
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from micro_projects.execution.funds.pledges import actions as pledges
+from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 
@@ -36,3 +43,39 @@ def test_of_a_returned_advance_a_replaced_firm_is_promised_only_what_it_earned(
     assert "request_again" not in pages.waits()
     works.pass_days(31)
     assert pages.letters("contractor1").count("一直没有请款") == len(done)
+
+
+def test_the_account_does_not_count_the_penalty_as_gone_back_at_signing(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1).pass_days(70)
+    works.accepted().paid("milestone", 6_920, 2).settled()
+    page = pages.opens("", "/account").html
+    assert (sum_of(page, "逾期违约金"), sum_of(page, "结余以外退回的")) == ("¥80.00", "¥2,000.00")
+
+
+def test_a_project_ended_without_a_contract_gives_back_what_others_paid_too(
+    works: Works, pages: ProjectPages
+) -> None:
+    project, gift = works.born().project.subject, Money.yuan(2_000)
+    with act() as now:
+        pledges.agree(
+            works.as_("worker1"), project, pledges.Terms("organisation", "莲花药店", gift, "", "1号"), now
+        )
+        pledges.contribute(works.as_("finance"), project, 1, gift, "回单1", now)
+    works.terminating()
+    assert "没有签合同就终止了，¥20,000.00全部退回" in pages.press("officer", "/terminate")
+
+
+def test_a_contract_is_printed_with_its_own_variations(works: Works, pages: ProjectPages) -> None:
+    def printed() -> str:
+        sent = works.app.test_client().get(f"/projects/{works.code}/contract.pdf")
+        return "".join("".join(one.extract_text().split()) for one in PdfReader(BytesIO(sent.data)).pages)
+
+    works.to_execution()
+    pages.vary(100)
+    pages.press("officer", "/variation")
+    assert "第1号变更" in printed()
+    works.replaced()
+    pages.next_firm("contractor2", 11_000)
+    assert "第1号变更" not in printed()
