@@ -22,7 +22,7 @@ from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
-from micro_projects.execution.project import letters, parties, queries, refusals, waiting
+from micro_projects.execution.project import letters, overdue_actions, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import PAYMENT_REVERSED, REVERSAL_ASKED, REVERSAL_DECLINED, url
 from micro_projects.execution.project.machine import KEPT, PAYMENT
@@ -30,7 +30,7 @@ from micro_projects.execution.project.models import AdvanceOwed, Contract, Payme
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement.actions import let_ask
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
@@ -88,6 +88,7 @@ def propose_reversal(
     due = places.due_after(now, pack_of(project).verify_days)
     title = str(request.number)
     waiting.begin(project, "confirm_reversal", "finance", now, due=due, ref_id=request.id, title=title)
+    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
     offices = {h.person_id for h in people.holders(project.path, now, ("finance", "officer"))}
     words = say(REVERSAL_ASKED, title=project.title, number=request.number, at=due)
     inbox.send(offices - {by.id, request.released_by or 0}, words, url(project), now)

@@ -49,7 +49,12 @@ ABOVE = {
 """Whom an overdue step is told to."""
 OFFICES = {"council": ("moderator",)}
 """Who is spoken to where the holder is not one role: whoever convenes the council."""
-HELD = {"contract": "contract_days", "settle": "settle_days", "release_payment": "verify_days"}
+HELD = {
+    "contract": "contract_days",
+    "settle": "settle_days",
+    "release_payment": "verify_days",
+    "confirm_reversal": "verify_days",
+}
 """Steps that others can hold, and the rule pack's days for them once they are free."""
 BEHIND = {"contract": "E1", "settle": "E3"}
 """Those that a letter found late still holds, and behind which notice."""

@@ -80,6 +80,18 @@ def test_nor_is_it_late_while_the_money_is_frozen(works: Works, whose: str) -> N
     assert waited(works, "release_payment").overdue_at is not None
 
 
+def test_nor_is_who_cannot_confirm_a_reversal_meanwhile(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().paid("advance", 4_000)
+    number = frozen(works)
+    pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
+    assert "冻结" in pages.press("officer", "/payments/1/reverse/confirm", 409)
+    assert waited(works, "confirm_reversal").due_at is None
+    works.pass_days(40)
+    thawed(works, number)
+    wait = waited(works, "confirm_reversal")
+    assert (wait.overdue_at, wait.due_at is None) == (None, False)
+
+
 def test_a_short_freeze_takes_none_of_the_days_to_pay(works: Works) -> None:
     works.to_execution().requested("advance", 4_000)
     checked(works)
