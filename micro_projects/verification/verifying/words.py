@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping
 
+from micro_projects.verification.verifying.figure_words import FIGURES
 from micro_projects.verification.verifying.readable_words import READABLE
 from micro_projects.verification.verifying.succession_words import REACH, SUCCESSION
 
@@ -222,115 +223,8 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "its interval should be %(low)s to %(high)s hundredths of a per cent",
     ),
     "seated_other": ("照规则重新排位得到别的人", "seated again by the rules it gives others"),
-    # tally
-    "by_council": (
-        "%(round)s由议事会逐项表决，没有选票可重算：不能重算",
-        "%(round)s was resolved by the council: not recomputable",
-    ),
-    "frozen_hash": ("冻结内容的哈希不对", "what was frozen has another hash"),
-    "no_records": (
-        "%(round)s没有公开逐张记录：不能重算",
-        "%(round)s: cast-vote records not disclosed: not recomputable",
-    ),
-    "not_frozen": (
-        "%(round)s的冻结内容不在这里：不能重算",
-        "%(round)s: what was frozen is not here: not recomputable",
-    ),
-    "record_twice": ("%(round)s的逐张记录有重复编号", "%(round)s: a cast-vote record is there twice"),
-    "receipt_twice": (
-        "%(round)s有两张记录是同一个回执",
-        "%(round)s: two cast-vote records have the same receipt",
-    ),
-    "record_wrong": (
-        "%(round)s有一张记录不合选票规则",
-        "%(round)s: a cast-vote record breaks the ballot's rules",
-    ),
-    "records_unreadable": ("%(round)s的逐张记录读不懂", "%(round)s: the cast-vote records cannot be read"),
-    "tally_other": (
-        "%(round)s的“%(what)s”写的是%(said)s，重新计票是%(right)s",
-        "%(round)s: “%(what)s” says %(said)s; counted again it is %(right)s",
-    ),
-    "tie_not_drawn": (
-        "%(round)s的并列由抽签决定，抽签不在这里：不能重算",
-        "%(round)s: a lot decides between equals and is not here: not recomputable",
-    ),
-    # ledger
-    "below_zero": (
-        "第%(number)s笔分录使“%(account)s”变成负数（%(fen)s分）",
-        "posting %(number)s leaves “%(account)s” at %(fen)s fen",
-    ),
-    "carried_other": (
-        "从%(cycle)s结转%(said)s分，而那个周期结转的是%(right)s分",
-        "brings %(said)s fen forward from %(cycle)s, which carried over %(right)s",
-    ),
-    "carried_twice": ("%(cycle)s的结转转入了两次", "what %(cycle)s carried over comes in twice"),
-    "carried_unknown": (
-        "%(cycle)s的账目不在这里，结转不能核对",
-        "the ledger of %(cycle)s is not here: what was carried over cannot be compared",
-    ),
-    "final_postings": ("决算列出的分录与逐笔公开的不同", "lists other postings than were disclosed"),
-    "flow": (
-        "第%(number)s笔分录（%(act)s）的走向不允许",
-        "posting %(number)s (%(act)s) goes a way money may not go",
-    ),
-    "no_postings": ("没有列出分录，不能核对", "lists no postings: not recomputable"),
-    "posting_act": (
-        "第%(number)s笔分录的行为与条目不符",
-        "posting %(number)s is of another act than its entry",
-    ),
-    "posting_gap": ("第%(number)s笔分录没有公开过", "posting %(number)s was never disclosed"),
-    "posting_order": ("第%(number)s笔分录的编号不在前一笔之后", "posting %(number)s is out of turn"),
-    "posting_other": ("第%(number)s笔分录前后说法不一", "posting %(number)s is stated in two ways"),
-    "posting_twice": ("第%(number)s笔分录出现两次", "posting %(number)s is there twice"),
-    "posting_unsaid": (
-        "月报里的第%(number)s笔分录没有逐笔公开过",
-        "posting %(number)s of a month was never disclosed with its act",
-    ),
-    "postings_missing": (
-        "共%(total)s笔分录，缺%(count)s笔，余额不能重算",
-        "%(count)s of %(total)s postings are not here: sums not recomputable",
-    ),
-    "sum_other": (
-        "“%(what)s”写的是%(said)s分，重算是%(right)s分",
-        "“%(what)s” says %(said)s fen; added again it is %(right)s",
-    ),
-    "year_other": (
-        "年度决算的“%(part)s”与逐笔公开的分录算出来的不同",
-        "“%(part)s” of the year's statement is not what its postings add up to",
-    ),
-    # quotation
-    "opened_early": ("早于邀请里约定的时间开启", "opened before the time named in the invitation"),
-    "receipt_other": ("第%(n)s份报价的回执不是它的", "the receipt of quotation %(n)s is not its own"),
-    "no_quotations": ("项目的报价不在这里", "the project's quotations are not here"),
-    "not_quoted": ("中选的单位或金额不在开启的报价里", "who was awarded did not quote that"),
+    **FIGURES,
     **READABLE,
-    # payment
-    "hands_unknown": (
-        "没有公开经手人，三人是否不同不能核对",
-        "who requested, verified and released is not told apart here",
-    ),
-    "invoice_twice": ("发票%(number)s已在%(first)s付过", "invoice %(number)s was paid already in %(first)s"),
-    "no_contract": ("项目%(project)s的合同不在这里", "the contract of project %(project)s is not here"),
-    "no_invoice": ("没有公开发票号", "no invoice is disclosed"),
-    "no_payment": ("冲回的第%(number)s号付款不在这里", "payment %(number)s, reversed here, is not here"),
-    "reversed_alone": ("确认冲回的人也提出或放行过它", "who confirmed it had proposed or released it"),
-    "reversed_other": (
-        "第%(number)s号付款付了%(paid)s分，冲回了%(fen)s分",
-        "payment %(number)s took %(paid)s fen; %(fen)s were taken back",
-    ),
-    "not_resolved": (
-        "项目%(project)s的议定金额不在这里",
-        "what project %(project)s was resolved to cost is not here",
-    ),
-    "over_resolved": (
-        "项目%(project)s的%(fen)s分超过议定和追加的%(most)s分",
-        "project %(project)s: %(fen)s fen is more than resolved and supplemented, %(most)s",
-    ),
-    "overpaid": (
-        "项目%(project)s已付%(paid)s分，超过合同和追加的%(most)s分",
-        "project %(project)s: %(paid)s fen paid, %(most)s contracted and supplemented",
-    ),
-    "same_hand": ("经手的三个人不是三个不同的人", "the three hands are not three different people"),
 }
 
 CHECKS: Mapping[str, tuple[str, str]] = {
