@@ -20,25 +20,31 @@ from micro_projects.kernel.refusal import found
 __all__ = ["MAKERS", "Make", "dataset", "files", "files_of_project", "make", "names", "of_place", "where"]
 
 
-def files(place: str, year: int, upto: Mapping[str, int] | None = None) -> dict[str, bytes]:
+def files(
+    place: str, year: int, upto: Mapping[str, int] | None = None, also: queries.Also = ()
+) -> dict[str, bytes]:
     """All files of a cycle by name. `upto` gives sizes of logs (``{"QH": 234}``): nothing after them is told."""
-    return _all(dataset(places.community(place), year, upto))
+    return _all(dataset(places.community(place), year, upto, also=also))
 
 
-def files_of_project(code: str, upto: Mapping[str, int] | None = None) -> dict[str, bytes]:
+def files_of_project(
+    code: str, upto: Mapping[str, int] | None = None, also: queries.Also = ()
+) -> dict[str, bytes]:
     """The same files with what is about one project only."""
     place, year = queries.cycle_of_project(code)
-    return _all(dataset(place, year, upto, only=code))
+    return _all(dataset(place, year, upto, only=code, also=also))
 
 
 def _all(data: Dataset) -> dict[str, bytes]:
     return {name: body for name in names(data) if (body := make(data, name)) is not None}
 
 
-def dataset(place: Place, year: int, upto: Mapping[str, int] | None = None, only: str = "") -> Dataset:
+def dataset(
+    place: Place, year: int, upto: Mapping[str, int] | None = None, only: str = "", also: queries.Also = ()
+) -> Dataset:
     """What is disclosed of a cycle, ready to be written; refused (404) when nothing is."""
     state = queries.state(place, year)
-    told = queries.of_cycle(state.cycle_id, upto)
+    told = queries.of_cycle(state.cycle_id, upto, also)
     if only:
         told = [one for one in told if _bears_on(one, only)]
     found(told or None, NO_CYCLE)

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, and_, func, literal, or_, select
+from sqlalchemy import ColumnElement, Select, and_, func, literal, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -77,9 +77,13 @@ def _subject() -> Any:
     return and_(SubjectRow.kind == LogEntry.subject_kind, SubjectRow.id == LogEntry.subject_id)
 
 
-def of_cycle(cycle_id: int, upto: Mapping[str, int] | None = None) -> list[Disclosure]:
+Also = Sequence[ColumnElement[bool]]
+"""Which entries are wanted besides a cycle's own."""
+
+
+def of_cycle(cycle_id: int, upto: Mapping[str, int] | None = None, also: Also = ()) -> list[Disclosure]:
     """Every disclosure of a cycle in the order of the log, up to these sizes of logs: two statements."""
-    return _read(_entries().where(SubjectRow.cycle_id == cycle_id), upto)
+    return _read(_entries().where(or_(SubjectRow.cycle_id == cycle_id, *also)), upto)
 
 
 def cycle_of_project(code: str) -> tuple[Place, int]:

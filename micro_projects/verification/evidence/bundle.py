@@ -95,10 +95,11 @@ def _files(about: Scope, heads: list[Head]) -> Files:
 
 
 def _data(about: Scope, heads: list[Head]) -> dict[str, bytes]:
-    sizes = queries.sizes(heads)
+    """Of all entries in the bundle, as the verifier makes it again."""
+    sizes, guests = queries.sizes(heads), [queries.guests(about, head) for head in heads]
     if about.project is None:
-        return producing.files(about.place.code, about.year, sizes)
-    return producing.files_of_project(about.project, sizes) if about.born else {}
+        return producing.files(about.place.code, about.year, sizes, guests)
+    return producing.files_of_project(about.project, sizes, guests) if about.born else {}
 
 
 def _log(about: Scope, head: Head) -> Files:

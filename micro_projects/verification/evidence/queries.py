@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, String, and_, cast, func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
+from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.signing.actions import LEAVES
@@ -30,6 +31,8 @@ ALWAYS = ("calendar.%", "log.%", "uptime.%")
 """Kinds that belong to no subject and that checks rest on."""
 SHARED = tuple(f"{kind}%" for kind in producing.SHARED)
 """Kinds that checks of one project need of all others of its cycle."""
+OF_SESSION = ("session.%", "motion.%", "lot.%", "redaction%")
+"""Kinds that tell of a session, and rest on no notice of its own cycle."""
 
 
 class Scope(NamedTuple):
@@ -187,8 +190,29 @@ def within(about: Scope) -> ColumnElement[bool]:
 
 
 def upto(about: Scope, head: Head) -> ColumnElement[bool]:
-    """The same, as far as they can be proven."""
-    return and_(within(about), LogEntry.index < head.size)
+    """The same and the cycle's `guests`, as far as they can be proven."""
+    return and_(or_(within(about), guests(about, head)), LogEntry.index < head.size)
+
+
+def guests(about: Scope, head: Head) -> ColumnElement[bool]:
+    """The entries of every session that had a matter of the cycle before it, whichever cycle the session is of.
+
+    From its minutes on: until then its agenda may grow, and what belongs under a head must not change.
+    """
+    matter, minutes = another(SubjectRow, "matter"), another(LogEntry, "minutes")
+    sessions = select(AgendaItem.session_id).join(matter, matter.id == AgendaItem.subject_id)
+    minuted = select(minutes.subject_id).where(
+        minutes.subject_kind == "session",
+        minutes.subject_id.in_(sessions.where(matter.cycle_id == about.cycle_id)),
+        minutes.kind == "session.minutes",
+        or_(minutes.log_id < head.log.id, and_(minutes.log_id == head.log.id, minutes.index < head.size)),
+    )
+    return and_(
+        LogEntry.log_id == head.log.id,
+        LogEntry.subject_kind == "session",
+        LogEntry.subject_id.in_(minuted),
+        or_(*(LogEntry.kind.like(kind) for kind in OF_SESSION)),
+    )
 
 
 def leaves(head: Head) -> Iterator[bytes]:

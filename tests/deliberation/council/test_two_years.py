@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
 
@@ -17,8 +18,11 @@ from micro_projects.deliberation.council import checks
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.recusals import interest_actions
 from micro_projects.deliberation.council.recusals.rules import At
+from micro_projects.disclosure.log import queries as log
 from micro_projects.proposals.points.actions import set_point
 from micro_projects.proposals.points.rules import Where
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.evidence import queries as evidence
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -66,6 +70,38 @@ def test_open_data_knows_what_a_session_of_another_year_made_of_a_proposal(
     minuted(council)
     assert faults(council, "FT-LH/2026", tmp_path) == []
     assert [row["stage"] for row in table("proposals.csv")] == ["not_advanced"]
+
+
+@pytest.mark.each_database
+def test_a_session_is_in_the_bundle_of_every_year_that_it_had_a_matter_of(
+    council: Council, tmp_path: Path
+) -> None:
+    story = Story(council.app, council.clock, council.founded).begin()
+    proposal = story.deliberating()
+    cycles.opened(council.founded, council.now, year=2027)
+    council.convene("别的事")
+    council.tick()
+    size = evidence.heads(evidence.scope("FT-LH/2026"))[-1].size
+    before = b"".join(bundle.make("FT-LH/2026"))
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    with act() as now:
+        due = convening_actions.due_motions(proposal.place_id, now)
+        convening_actions.add_items(council.session, due, [], now, after=1)
+    council.open()
+    council.put_off(1)
+    council.open_item(2)
+    council.call()
+    council.vote(yes=range(1, 17))
+    council.declare()
+    minuted(council)
+    told = {f"logs/QH/disclosures/{one.index}.json" for one in log.entries_of(council.session.ref)}
+    for of in ("FT-LH/2026", "FT-LH/2027", proposal.code):
+        assert faults(council, of, tmp_path) == []
+        with ZipFile(tmp_path / "b.zip") as opened:
+            assert told <= set(opened.namelist()), of
+    assert (table("decisions.csv"), len(table("sessions.csv", 2027))) == ([], 1), "open data counts it once"
+    assert b"".join(bundle.make("FT-LH/2026", size)) == before
 
 
 @pytest.mark.parametrize(
