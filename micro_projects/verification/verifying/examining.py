@@ -10,7 +10,7 @@ from micro_projects.verification.verifying.checks.content import withheld
 from micro_projects.verification.verifying.checks.corrections import corrections
 from micro_projects.verification.verifying.checks.draw import draw
 from micro_projects.verification.verifying.checks.evaluation import evaluation
-from micro_projects.verification.verifying.checks.files import agreed, files
+from micro_projects.verification.verifying.checks.files import agreed, complete, files
 from micro_projects.verification.verifying.checks.gate import gate
 from micro_projects.verification.verifying.checks.ledger import ledger
 from micro_projects.verification.verifying.checks.lot import lot
@@ -31,6 +31,7 @@ from micro_projects.verification.verifying.report import Line, Report
 
 CHECKS: tuple[tuple[str, Callable[[Case], Iterator[Line]]], ...] = (
     ("files", agreed),
+    ("files", complete),
     ("root", proofs),
     ("content", withheld),
     ("consistency", consistency),

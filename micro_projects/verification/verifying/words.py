@@ -56,6 +56,10 @@ WORDS: Mapping[str, tuple[str, str]] = {
     "damaged": ("文件损坏", "is damaged"),
     "file_hash": ("内容与 manifest.json 里的哈希不符", "is not what manifest.json names"),
     "file_more": ("manifest.json 没有这个文件", "is not named in manifest.json"),
+    "left_out": (
+        "证据包里没有这个文件：被拿掉了，或者生成它的版本较早；请重新下载",
+        "is not in the bundle: it was taken out, or an earlier version made none; download anew",
+    ),
     "manifest_log": ("关于日志%(log)s的条数或根与检查点不符", "says another size or root of log %(log)s"),
     "manifest_of": ("“%(of)s”在公开条目里找不到", "no disclosure is about “%(of)s”"),
     "missing": ("文件缺失", "is missing"),

@@ -234,7 +234,8 @@ def test_a_bundle_proves_that_the_key_of_an_old_sheet_handed_over(
     with ZipFile(io.BytesIO(b"".join(bundle.make("FT-LH/2026")))) as opened:
         true = {name: opened.read(name) for name in opened.namelist()}
     forged = true | {"logs/QH/checkpoint": alone.encode(), "logs/QH/key": signer.line.encode()}
-    earlier = {name: body for name, body in true.items() if "handovers.json" not in name}
+    stripped = {name: body for name, body in true.items() if "handovers.json" not in name}
+    earlier = {name: body for name, body in true.items() if "/handovers." not in name}
 
     def verified(files: dict[str, bytes], known: str) -> tuple[int, set[str]]:
         status, report = asked(zipped(with_manifest(files), tmp_path / "b.zip"), "--at-least", known)
@@ -244,6 +245,7 @@ def test_a_bundle_proves_that_the_key_of_an_old_sheet_handed_over(
     for known, code in ((sheet, "sheet_key"), (str(tmp_path / "note"), "known_other_key")):
         assert verified(forged, known) == (1, {code, "key_unproved"})
         assert verified(true, known) == (0, set())
+        assert verified(stripped, known) == (1, {"no_handover", "key_unproved"})
         assert verified(earlier, known) == (0, {"no_handover", "key_unproved"})
 
     (tmp_path / "note").write_text(said(inside, HEAD), encoding="utf-8")

@@ -17,6 +17,8 @@ from micro_projects.verification.verifying.report import Broken, Checked, Line, 
 
 MANIFEST = "manifest.json"
 _KEYS = {"files", "logs", "of", "v"}
+_FOLLOWS_KEYS = "micro_projects/verification/verifying/handovers.py"
+"""Every version that gives its verifier this module gives the handovers too."""
 
 
 def files(case: Case, progress: Progress) -> Iterator[Line]:
@@ -74,6 +76,21 @@ def _is_canonical(raw: bytes) -> bool:
     except canonical.NotCanonical:
         return False
     return True
+
+
+def complete(case: Case) -> Iterator[Line]:
+    """What its entries call for is there, whatever the manifest names: anybody can write one. Told under `files`."""
+    found = case.record.files
+    if found is None:
+        return
+    there = found.sizes.keys() | case.doubted
+    for log in case.logs.values():
+        signed = [index for index in log.subjects if log.head and index < log.head.size]
+        proofs = (case.record.where(log.id, f"proofs/{index}.json") for index in signed)
+        yield from (fault(path, "missing") for path in proofs if path not in there)
+        path = case.record.where(log.id, "handovers.json")
+        if path not in there and any(log.subjects[index][0] == "log.key_added" for index in signed):
+            yield fault(path, "missing") if f"verifier/{_FOLLOWS_KEYS}" in there else cannot(path, "left_out")
 
 
 def agreed(case: Case) -> Iterator[Line]:

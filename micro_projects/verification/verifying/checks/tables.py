@@ -10,6 +10,8 @@ import io
 import json
 import re
 from collections.abc import Iterator, Mapping
+from collections.abc import Set as AbstractSet
+from contextlib import suppress
 from dataclasses import replace
 from html import unescape
 from typing import Any
@@ -55,12 +57,25 @@ def tables(case: Case) -> Iterator[Line]:
         except Broken as broken:
             yield broken.fault
     data = _dataset(case, given)
+    if any(path.startswith("verifier/") for path in found.sizes):  # the application made it
+        there = found.sizes.keys() | case.doubted
+        yield from (cannot(path, "left_out") for path in _lacking(data, there))
     earlier = _as_earlier(data) if data else ()
     for name, body in sorted(given.items()):
         line = _compared(FOLDER + name, body, _made(data, name))
         if isinstance(line, Fault) and any(_is_of(one, name, body) for one in earlier):
             line = cannot(FOLDER + name, "table_earlier")
         yield line
+
+
+def _lacking(data: Dataset | None, there: AbstractSet[str]) -> list[str]:
+    """What people read in a whole bundle, and is not in this one. Of a proposal that is no project there is no data."""
+    paths = [path for path in ("check.html", "index.html") if path not in there]
+    with suppress(*_WRONG):
+        if data and (not data.only or data.only in data.lives):
+            absent = (name for name in making.names(data) if FOLDER + name not in there)
+            paths += [FOLDER + name for name in absent if _made(data, name) is not None]
+    return paths
 
 
 def _as_earlier(data: Dataset) -> tuple[Dataset, ...]:
