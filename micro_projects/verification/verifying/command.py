@@ -133,7 +133,7 @@ def _key_lines(given: str) -> list[str]:
         if "+" in given and not path.is_file():
             return [given]
         raw = path.read_bytes()[:MOST_KEYS]
-        return [line for line in raw.decode("utf-8").split("\n") if line]
+        return raw.decode("utf-8-sig").split()
     except (OSError, ValueError):
         raise Unreadable(given, "cannot_open") from None
 

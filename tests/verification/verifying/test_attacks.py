@@ -270,6 +270,17 @@ def test_cosignatures_beside_the_bundle(tmp_path: Path) -> None:
     assert found(asked(path, "--witness", key)[1]) == {("signature", "bad_cosignature")}
 
 
+def test_witnesses_lines_count_as_an_editor_on_windows_saves_them(tmp_path: Path) -> None:
+    bench = story()
+    path = zipped(bench.files(), tmp_path / "b.zip")
+    line = cosignature.sign(bench.note().partition("\n\n")[0] + "\n", "witness.example", WITNESS, 1)
+    key = cosignature.Verifier("witness.example", note.public_of(WITNESS)).line
+    for name, text in (("b.zip.cosignatures", line), ("keys", f"{key} \n\n")):
+        (tmp_path / name).write_text(text, "utf-8-sig", newline="\r\n")
+    status, report = asked(path, "--witness", str(tmp_path / "keys"))
+    assert (status, report["checked"]["signature"]) == (0, 2)
+
+
 def test_a_tile_above_that_its_leaves_do_not_make(ask: Ask) -> None:
     bench = Bench()
     for number in range(300):

@@ -102,7 +102,7 @@ def _cosignatures(case: Case, log: Log, opened: note.Note) -> Iterator[Line]:
     lines = [one.line for one in opened.signatures if one.key_hash not in own]
     given = case.cosignatures if log.id == list(case.logs)[-1] else None  # of the log that is written to
     where = f"{case.record.name}.cosignatures" if given is not None else ""
-    beside = (given or b"").decode("utf-8", "replace").split("\n")
+    beside = (given or b"").decode("utf-8-sig", "replace").splitlines()
     lines += [line + "\n" for line in beside if line.startswith("\u2014 ")]
     witnesses = yield from _witnesses(case)
     for line in dict.fromkeys(lines):
