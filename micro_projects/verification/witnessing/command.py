@@ -10,6 +10,7 @@ from pathlib import Path
 
 import click
 
+from micro_projects.kernel.tlog import note
 from micro_projects.verification.witnessing import answering, words
 from micro_projects.verification.witnessing.accepting import NotSigned
 from micro_projects.verification.witnessing.memory import Memory
@@ -48,7 +49,10 @@ def witness(
     if (url is None) == (port is None):
         raise click.UsageError("give the address of a log, or --serve PORT")
     made = not (state / "witness.key").exists()
-    memory = Memory(state, name)
+    try:
+        memory = Memory(state, name)
+    except note.BadNote as bad:
+        raise click.BadParameter(str(bad), param_hint="--name") from None
     if made:
         click.echo(words.say(words.MINE, said), err=True)
         click.echo(memory.line, err=True)
