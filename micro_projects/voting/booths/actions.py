@@ -69,7 +69,7 @@ def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> N
 
 
 def _disclose(kind: str, msgid: str, round_: Round, shift: BoothShift, now: datetime) -> None:
-    ends = shift.closed_at or shift.ends_at
+    ends = shift.starts_at if shift.taken_back else shift.until
     disclose_about(
         round_,
         kind,

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import json
 from datetime import timedelta
 
 from voting.without_account.test_booths import HOURS, cast, check_in, open_booth, typed
 
+from micro_projects.disclosure.log import queries as log
 from micro_projects.voting import week
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes.models import BoothShift
@@ -43,6 +45,16 @@ def test_a_booth_taken_back_is_said_never_to_open_and_another_is_asked_for(
     said = client.get("/log/QH/entries").text
     assert ("取消，不再开放" in said, "提前关闭，开到" in said) == (True, False)
     assert week.ANNOUNCE in [item.what for item in week.desk(worker, now)]
+
+
+def test_the_log_says_of_a_booth_taken_back_that_it_was_open_for_no_time(voting: Story) -> None:
+    worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
+    with act() as now:
+        shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
+    close(voting, shift)
+    (entry,) = (one for one in log.entries_of(voting.round.ref) if one.kind == "round.booth_closed")
+    (facts,) = (json.loads(part.body or b"") for part in log.parts(entry) if part.name == "facts")
+    assert facts["starts"] == facts["ends"] == shift.starts_at.isoformat()
 
 
 def test_a_booth_taken_back_does_not_close_before_it_opens(client: Client, voting: Story, sees) -> None:
