@@ -169,12 +169,15 @@ def clock(right: bool) -> None:
 
 @cli.command()
 @click.option("--json", "as_json", is_flag=True, help="Print the findings as JSON.")
-def doctor(as_json: bool) -> None:
+@click.option(
+    "--files", is_flag=True, help="Read every stored file and compare it with its hash; takes long."
+)
+def doctor(as_json: bool, files: bool = False) -> None:
     """Check settings, schema, ledger, log and every invariant on the data."""
     from micro_projects.doctor import examine
 
     with application() as app:
-        findings = examine(app)
+        findings = examine(app, files=files)
     if as_json:
         click.echo(json.dumps([f._asdict() for f in findings], ensure_ascii=False, indent=1))
     else:

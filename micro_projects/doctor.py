@@ -15,6 +15,7 @@ from pathlib import Path
 from flask import Flask
 
 from micro_projects import migrating, packages, schema, sqlite
+from micro_projects.community.files import checks as file_checks
 from micro_projects.extensions import db
 from micro_projects.kernel.finding import Finding
 from micro_projects.settings import Settings, misspelt
@@ -25,23 +26,23 @@ LEAST_FREE = 512 * 1024 * 1024
 MOST_DRIFT = 60
 
 
-def examine(app: Flask) -> list[Finding]:
-    """Everything that is wrong; nothing, when all is well."""
+def examine(app: Flask, *, files: bool = False) -> list[Finding]:
+    """Everything that is wrong; nothing, when all is well. With `files`, every stored file is read as well."""
     findings = list(_place(app))
     if any(f.check == "schema" for f in findings):
         return findings
-    for module in packages.modules("checks"):
-        for check in module.CHECKS:
-            try:
-                findings += check()
-            except Exception as error:
-                if is_unavailable(error):
-                    raise
-                said = " ".join(f"{type(error).__name__} {error}".split())
-                findings.append(
-                    Finding("unchecked", f"{check.__module__}.{check.__name__} broke off: {said}")
-                )
-            db.session.rollback()
+    checks = [check for module in packages.modules("checks") for check in module.CHECKS]
+    if files:
+        checks.append(file_checks.whole)
+    for check in checks:
+        try:
+            findings += check()
+        except Exception as error:
+            if is_unavailable(error):
+                raise
+            said = " ".join(f"{type(error).__name__} {error}".split())
+            findings.append(Finding("unchecked", f"{check.__module__}.{check.__name__} broke off: {said}"))
+        db.session.rollback()
     return findings
 
 

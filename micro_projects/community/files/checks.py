@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterator
 
-from micro_projects.community.files import queries, storage
+from micro_projects.community.files import queries, rules, storage
+from micro_projects.extensions import db
 from micro_projects.kernel.finding import Finding
 
 
@@ -15,6 +17,29 @@ def stored() -> Iterator[Finding]:
         return
     for token in sorted(queries.lost()):
         yield Finding("files", f"the database names the file {token}, which is not stored")
+
+
+def whole() -> Iterator[Finding]:
+    """Each stored file is what was uploaded; a photo's smaller pictures have no hash, and are there.
+
+    It reads them all, one at a time: `doctor` does it only when asked. What `stored` says is not said again.
+    """
+    store, named = storage.store(), queries.named()
+    db.session.rollback()  # no transaction stays open that long
+    tokens = set() if store.fault() else set(store.tokens())
+    for token, part, sha256 in (one for one in named if one.token in tokens):
+        try:
+            there = store.parts(token)
+            for name in map(str, rules.WIDTHS) if part.isdecimal() else [part]:
+                if name not in there:
+                    yield Finding("files", f"the file {token}/{name} is missing; a back-up may have it")
+            if part in there and hashlib.sha256(store.read(token, part)).digest() != sha256:
+                yield Finding("files", f"the file {token}/{part} is damaged; a back-up may have it whole")
+        except OSError as error:
+            yield Finding("files", f"the file {token}/{part} cannot be read: {error.strerror}")
+            if fault := store.fault():
+                yield Finding("files", f"the other files were not read: {fault}")
+                return
 
 
 CHECKS = (stored,)

@@ -1,0 +1,53 @@
+"""`doctor --files` reads what is stored."""
+
+from __future__ import annotations
+
+import io
+import json
+
+import pytest
+from click.testing import CliRunner
+from PIL import Image
+
+from micro_projects.commands import attach
+from micro_projects.community.files import actions, preparing, rules, storage
+from micro_projects.web.acting import act
+from support import ballot
+
+pytestmark = pytest.mark.founded
+
+
+def photo(founded, shade: int) -> str:
+    """The token of one that is kept."""
+    body, place = io.BytesIO(), founded.place()
+    Image.new("RGB", (64, 48), (shade, 0, 0)).save(body, "JPEG")
+    body.seek(0)
+    prepared = preparing.prepare(body)
+    with act() as now:
+        return actions.keep(
+            founded.actor("worker1", now), prepared, None, place.id, place.path, "路灯", now
+        ).token
+
+
+def test_each_file_that_is_not_what_was_uploaded_is_named_once(inside, founded, environment) -> None:
+    def said(*flags: str) -> list[str]:
+        told = CliRunner().invoke(attach(), ["doctor", "--json", *flags], env=environment).stdout
+        return [one["what"] for one in json.loads(told) if one["check"] == "files"]
+
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    _whole, cut, half, unreadable, gone = (photo(founded, shade) for shade in range(5))
+    small, large = str(rules.WIDTHS[0]), str(rules.WIDTHS[-1])
+    assert said("--files") == []
+    storage.part(cut, large).write_bytes(storage.read(cut, large)[:-1])
+    storage.part(half, small).unlink()
+    storage.part(unreadable, large).unlink()
+    storage.part(unreadable, large).mkdir()
+    storage.discard(gone)
+    lost = f"the database names the file {gone}, which is not stored"
+    assert said() == [lost]
+    assert set(said("--files")) == {
+        lost,
+        f"the file {cut}/{large} is damaged; a back-up may have it whole",
+        f"the file {half}/{small} is missing; a back-up may have it",
+        f"the file {unreadable}/{large} cannot be read: Is a directory",
+    }
