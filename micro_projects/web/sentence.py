@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from flask_babel import gettext as _
 
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.show import day, last_minute, moment
@@ -32,6 +33,7 @@ class Sentence:
         return fill(self.msgid, self.kept(), "zh")
 
 
+@unpacks_until("text_hash")
 class AgendaDue(NamedTuple):
     """Something that waits for a motion of the council: about what, and the motion's text."""
 

@@ -49,6 +49,26 @@ for line in open(sys.argv[1]):
         except (TypeError, AssertionError) as wrong:
             print(module, name, wrong)
 """
+TUPLES = NAMES.with_name("public_tuples.txt")
+"""Which of them were released as named tuples."""
+UNPACK = """
+import inspect, re, sys, warnings
+warnings.simplefilter("ignore")
+from importlib import import_module
+takes = dict(line.split(": ", 1) for line in open(sys.argv[1]))
+for line in open(sys.argv[2]):
+    module, names = line.split(": ", 1)
+    said = dict(re.findall(r"(\\S+)\\((\\S+)\\)", takes[module]))
+    for name in names.split():
+        kind = getattr(import_module(f"micro_projects.{module}"), name)
+        fields = tuple(said[name].replace("=", "").split(","))
+        every = list(inspect.signature(kind).parameters)
+        for one in (kind(*fields), kind(*every), kind._make(every)):
+            if not (one == fields == kind._fields and one._asdict() == dict(zip(fields, fields))):
+                print(module, name, "has other fields:", *one)
+        if [getattr(one, field) for field in every] != every:
+            print(module, name, "loses a value")
+"""
 
 
 def test_every_public_name_is_still_there() -> None:
@@ -81,5 +101,13 @@ def test_an_argument_answers_to_the_name_it_was_released_with() -> None:
 def test_everything_is_called_as_it_was_released() -> None:
     asked = subprocess.run(
         [sys.executable, "-c", CALL, ARGUMENTS], capture_output=True, text=True, check=False
+    )
+    assert asked.stdout + asked.stderr == ""
+
+
+def test_every_tuple_unpacks_as_it_was_released() -> None:
+    """A further field stands after `@unpacks_until` (`kernel/grown.py`)."""
+    asked = subprocess.run(
+        [sys.executable, "-c", UNPACK, ARGUMENTS, TUPLES], capture_output=True, text=True, check=False
     )
     assert asked.stdout + asked.stderr == ""

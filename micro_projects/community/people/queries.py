@@ -43,6 +43,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db, read_alone
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import another, as_text, built_once
 from micro_projects.web.show import ZONE
@@ -148,6 +149,7 @@ def _attempts(keys: Sequence[bytes], since: datetime) -> Select[datetime]:
     return select(SignInAttempt.at).where(SignInAttempt.key.in_(keys), SignInAttempt.at > since)
 
 
+@unpacks_until("until_on")
 class Holder(NamedTuple):
     """One line of a list of role holders."""
 
@@ -280,6 +282,7 @@ def open_holding(person_id: int, role: str, place_id: int, on: date) -> RoleHold
     return db.session.scalar(query.limit(1))
 
 
+@unpacks_until("until_on")
 class RoleTerm(NamedTuple):
     """A term in a place as its administrator sees it, with the account."""
 
@@ -319,6 +322,7 @@ def holding(holding_id: int) -> RoleHolding:
     return found(db.session.get(RoleHolding, holding_id), NO_HOLDING)
 
 
+@unpacks_until("login")
 class Listed(NamedTuple):
     """A roll entry in force with what its page shows."""
 

@@ -26,12 +26,14 @@ from micro_projects.deliberation.council.sessions.rules import head_count, share
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.proposals.proposal.author_queries import select_written
 from micro_projects.statements import built_once, in_or_below
 from micro_projects.web.acting import now
 from micro_projects.web.show import ZONE
 
 
+@unpacks_until("must_sign")
 class SessionLine(NamedTuple):
     """A session that is not over, as a desk needs it."""
 
@@ -167,6 +169,7 @@ def _mine(path: InstrumentedAttribute[str], actor: Actor) -> ColumnElement[bool]
     return in_or_below(path, (h.path for h in actor.holdings))
 
 
+@unpacks_until("signed")
 class RequirementLine(NamedTuple):
     """A requirement that waits for signatures or a session."""
 

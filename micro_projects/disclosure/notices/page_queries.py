@@ -34,6 +34,7 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.disclosure.sheets.models import NoticeSheet
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.kernel.tlog import merkle
@@ -42,6 +43,7 @@ from micro_projects.statements import another, built_once
 Made = TypeVar("Made")
 
 
+@unpacks_until("made")
 class Posted(NamedTuple):
     """A notice with its leaf, log and place."""
 

@@ -41,6 +41,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.renamed import renamed
@@ -260,6 +261,7 @@ def _milestones(contract_id: int) -> Executable:
     )
 
 
+@unpacks_until("released_by")
 class PaymentLine(NamedTuple):
     """A payment request with the names of those who carried it."""
 

@@ -29,6 +29,7 @@ from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.due_queries import approval_key, d3_let_go
@@ -121,6 +122,7 @@ def refused(place_id: int) -> Sequence[Proposal]:
     return db.session.scalars(query.order_by(Proposal.id)).all()
 
 
+@unpacks_until("state")
 class Line(NamedTuple):
     """One row of the list."""
 
@@ -203,6 +205,7 @@ def counts(cycle_id: int) -> dict[str, int]:
 _counts = built_once(select_counts)
 
 
+@unpacks_until("seconded")
 class Sheet(NamedTuple):
     """Everything of a proposal that its own page shows first."""
 

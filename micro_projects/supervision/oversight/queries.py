@@ -18,6 +18,7 @@ from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import built_once, starts_with
 from micro_projects.supervision.oversight import rules
@@ -175,6 +176,7 @@ def seat_of(project_id: int, person_id: int) -> Supervisor:
     return found(db.session.scalar(query), rules.NOT_SERVING)
 
 
+@unpacks_until("read_at")
 class Seat(NamedTuple):
     """A seat as the page shows it."""
 

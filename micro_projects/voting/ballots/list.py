@@ -13,6 +13,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.pack import KINDS
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.ballots.forms import BallotForm
@@ -28,6 +29,7 @@ _APART = r"(?!(?<=\d)\d|(?<=[一二三四五六七八九十])[一二三四五六
 """Not in the middle of a number."""
 
 
+@unpacks_until("grid")
 class Item(NamedTuple):
     """One project on the page. `typed`: the place or points beside it. `excludes`: whom it stands against.
 

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from sqlalchemy import Executable, and_, func, select
 
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal.models import ProposalVersion
@@ -16,6 +17,7 @@ from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.models import Round, RoundProject
 
 
+@unpacks_until("location")
 class BallotLine(NamedTuple):
     """One project as the ballot lists it. `group`: the exclusive group it is in, or empty."""
 

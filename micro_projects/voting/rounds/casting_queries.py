@@ -17,6 +17,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds.ballot_rules import Terms
@@ -81,6 +82,7 @@ def _frozen_costs(round_id: int, frozen_hash: bytes) -> Mapping[str, int]:
     return MappingProxyType({project["code"]: project["cost"] for project in frozen["projects"]})
 
 
+@unpacks_until("channel")
 class Mine(NamedTuple):
     """A person's place in a round: on its roll, and by which channel a ballot is recorded, if one is."""
 

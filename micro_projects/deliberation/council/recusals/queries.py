@@ -16,6 +16,7 @@ from micro_projects.deliberation.council.recusals.models import Challenge, Recus
 from micro_projects.deliberation.council.recusals.rules import NO_CHALLENGE
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import built_once
 
@@ -78,6 +79,7 @@ def challenges_in(session_id: int) -> list[OpenChallenge]:
     return [OpenChallenge(*row) for row in rows]
 
 
+@unpacks_until("reason")
 class Stood(NamedTuple):
     """A member who stands aside, as the page shows it."""
 

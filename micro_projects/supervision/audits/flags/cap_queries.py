@@ -10,6 +10,7 @@ from sqlalchemy import Executable, and_, false, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.pack import Pack
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import another, built_once
@@ -20,6 +21,7 @@ LOOKED_AT = 5_000
 """Newest pairs looked at."""
 
 
+@unpacks_until("percent")
 class NearCap(NamedTuple):
     """A proposal whose estimate lies close under its cap, with others like it in the same cycle."""
 

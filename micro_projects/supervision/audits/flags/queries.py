@@ -45,6 +45,7 @@ from micro_projects.execution.project.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.statements import another, built_once
 from micro_projects.supervision.audits.flags import rules as flag_rules
@@ -244,6 +245,7 @@ def last_minute(
     return counts(paths, cycles(paths)[1] if windows is None else windows)[1]
 
 
+@unpacks_until("on_board_at")
 class LatePosting(NamedTuple):
     """A notice that hung late on the board, or was never reported there."""
 

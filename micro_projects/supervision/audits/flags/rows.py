@@ -5,9 +5,11 @@ from __future__ import annotations
 from datetime import date
 from typing import NamedTuple
 
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 
 
+@unpacks_until("compared_from")
 class Project(NamedTuple):
     """What the flags know of one project."""
 
@@ -47,6 +49,7 @@ class Project(NamedTuple):
         return f"/projects/{self.code}"
 
 
+@unpacks_until("percent")
 class Firm(NamedTuple):
     """A firm with many contracts in one place."""
 
@@ -60,6 +63,7 @@ class Firm(NamedTuple):
     url: str = ""
 
 
+@unpacks_until("last_on")
 class Split(NamedTuple):
     """Contracts that each stay under the amount from which quotations must be compared, together above it."""
 

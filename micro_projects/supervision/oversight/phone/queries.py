@@ -13,6 +13,7 @@ from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import Contract, Milestone, MilestoneCheck, Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.statements import built_once
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import review_queries
@@ -62,6 +63,7 @@ def of_visit(inspection_id: int) -> PhoneEntry | None:
     return db.session.scalar(select(PhoneEntry).where(PhoneEntry.inspection_id == inspection_id))
 
 
+@unpacks_until("seen_on")
 class Own(NamedTuple):
     """A project somebody supervises, or did without having written their report."""
 
