@@ -239,6 +239,7 @@ ANSWERS = {
     ("agenda_due", "project.terminate"): terminate_due,
     ("motion_decided", "project.terminate"): terminate_decided,
     ("said", "impression"): acceptance_queries.said,
+    ("file_only_for", "impression"): acceptance_queries.photo_only_for,
     ("desk", "projects"): desk,
 }
 LISTENS = (

@@ -61,6 +61,7 @@ ANSWERS = exchange.ANSWERS | {
     ("turn_address", "matter"): turn_address,
     ("describe", "matter"): describe,
     ("said", "matter"): queries.said,
+    ("file_only_for", "matter"): queries.photo_only_for,
     ("firm_defects", "contractor"): queries.firm_defects,
     ("desk", "neighbourhood"): desk,
 }

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Select, and_, case, exists, func, or_, select, true
 from sqlalchemy.orm import aliased
 
+from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account
@@ -218,6 +219,12 @@ def said(ids: Sequence[int]) -> dict[int, Said]:
         turn.id: Said(turn.by_id or 0, turn.text, f"/matters/{row.code}", row.place_id, row.path)
         for turn, row in db.session.execute(query)
     }
+
+
+def photo_only_for() -> ColumnElement[int]:
+    """The photo of a hidden report is its reporter's alone (call ``file_only_for``)."""
+    beside = (MatterTurn.matter_id == File.subject_id, MatterTurn.file_id == File.id)
+    return conduct.author_if_hidden("matter", MatterTurn.id, *beside)
 
 
 # -- the clock ---------------------------------------------------------------------------------------------

@@ -149,6 +149,28 @@ def test_what_was_reported_may_be_hidden_by_the_rules_of_conduct(in_use: Reporte
     assert "已隐藏" in page
 
 
+@pytest.mark.each_database
+def test_a_photo_is_hidden_with_its_words_and_comes_back_with_them(in_use: Reported, client) -> None:
+    send(signed_in(client, "resident05"), in_use, photo=(BytesIO(picture()), "a.jpg"))
+    here, visitor = f"/matters/{newest().code}", in_use.app.test_client()
+    in_use.answer(newest(), "contractor1")
+    page = text(signed_in(client, "resident06").get(here))
+    photo, report = (re.findall(one, page)[0] for one in (r"/files/[\w-]+/480", r"/words/[\w-]+/report"))
+    client.post(report, data={"ground": "personal", "text": "拍到了门牌"})
+    with counted() as statements:
+        assert visitor.get(photo).status_code == 200
+    assert len(statements) == 1
+    review = "/words/reviews/" + db.session.execute(db.text("SELECT token FROM words_review")).scalar_one()
+    hide = {"outcome": "hide", "ground": "personal", "reason": "拍到了门牌"}
+    signed_in(client, "moderator").post(f"{review}/decide", data=hide)
+    assert visitor.get(photo).status_code == 404
+    for login, status in (("worker1", 404), ("resident05", 200)):
+        assert signed_in(client, login).get(photo).status_code == status
+    client.post(f"{review}/appeal", data={"text": "是我自己家的"})
+    signed_in(client, "affairs").post(f"{review}/decide-appeal", data={"upheld": "yes", "reason": "属实"})
+    assert visitor.get(photo).status_code == 200
+
+
 def test_pages_ask_little(in_use: Reported, client) -> None:
     matter = in_use.report()
     for n in range(6):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import Executable, func, null, select
 from sqlalchemy.orm import load_only
 
 from micro_projects.community.files import rules, storage
@@ -14,6 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found, require
+from micro_projects.statements import built_once
 
 
 def file(token: str) -> File:
@@ -27,10 +28,23 @@ def is_named(token: str) -> bool:
 
 
 def openable(token: str, by: Actor | None) -> File:
-    """The file, if `by` may open it: public, one's own, or held by a role of its place; else as if it were not."""
-    row = file(token)
-    require(row.public or (by is not None and _may_open(by, row)), rules.NO_FILE)
+    """The file, if `by` may open it: public, one's own, or held by a role of its place; else as if it were not.
+
+    What it belongs to may leave it to one person alone (call ``file_only_for``), though it was public.
+    """
+    row: File
+    row, only_for = found(db.session.execute(*_with_only_for(token)).first(), rules.NO_FILE)
+    if only_for is not None:
+        require(by is not None and by.person_id == only_for, rules.NO_FILE)
+    else:
+        require(row.public or (by is not None and _may_open(by, row)), rules.NO_FILE)
     return row
+
+
+@built_once
+def _with_only_for(token: str) -> Executable:
+    answers = [calls("file_only_for", kind) for kind in calls.kinds("file_only_for")]
+    return select(File, func.coalesce(*answers, null())).where(File.token == token)
 
 
 def _may_open(by: Actor, row: File) -> bool:

@@ -14,6 +14,8 @@ from micro_projects.web.access import allow
 from micro_projects.web.acting import me_or_none
 
 POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
+FOR_EVER, BRIEFLY = "public, max-age=31536000, immutable", "private, max-age=600"
+"""A photo may be hidden or taken away: no cache on the way keeps it, a browser for ten minutes."""
 
 
 @bp.get("/files/<token>/<int:width>")
@@ -53,7 +55,6 @@ def sent(row: File, width: int | None = None) -> Response:
     response.headers["Content-Security-Policy"] = POLICY
     response.headers["X-Content-Type-Options"] = "nosniff"
     response.headers["Cross-Origin-Resource-Policy"] = "same-origin"
-    response.headers["Cache-Control"] = (
-        "public, max-age=31536000, immutable" if row.public else "private, no-store"
-    )
+    lasting = BRIEFLY if row.is_photo else FOR_EVER
+    response.headers["Cache-Control"] = lasting if row.public else "private, no-store"
     return response

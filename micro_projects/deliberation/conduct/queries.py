@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import Select, and_, or_, select
+from sqlalchemy import ColumnElement, ScalarSelect, Select, and_, or_, select
 
 from micro_projects.deliberation.conduct.models import Contribution, WordsDecision, WordsReview
 from micro_projects.deliberation.conduct.rules import HIDING, Hidden
@@ -83,3 +83,9 @@ def contributed(token: str) -> Contribution | None:
 def hidden_ids(kind: str) -> Select[int]:
     """The ids of all hidden contributions of a kind, to be put into another statement."""
     return select(WordsReview.said_id).where(WordsReview.kind == kind, WordsReview.state.in_(HIDING))
+
+
+def author_if_hidden(kind: str, said_id: Any, *which: ColumnElement[bool]) -> ScalarSelect[int]:
+    """Within a statement: who said the contribution that `which` picks, while it is hidden; `said_id` is its column."""
+    hidden_ = hidden_ids(kind).where(WordsReview.said_id == said_id, *which)
+    return hidden_.with_only_columns(WordsReview.author_id).limit(1).scalar_subquery()

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from functools import partial
 
 from micro_projects.deliberation.discussion import council_actions, desk_queries, part, rules
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.deliberation.discussion.photos import queries as photo_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
@@ -69,6 +71,8 @@ ANSWERS = {
     ("said", "comment"): comment_queries.said,
     ("editions", "comment"): comment_queries.editions,
     ("said", "question"): question_queries.said,
+    ("file_only_for", "comment"): partial(photo_queries.only_for, "comment"),
+    ("file_only_for", "question"): partial(photo_queries.only_for, "question"),
     ("desk", "deliberation"): desk_queries.desk,
 }
 LISTENS = (

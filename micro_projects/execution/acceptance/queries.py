@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import Executable, func, select
+from sqlalchemy import ColumnElement, Executable, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
@@ -181,6 +181,12 @@ def impression(project_id: int, token: str) -> Impression:
 def answered(impression_id: int) -> bool:
     """Whether an impression was answered."""
     return db.session.get(ImpressionAnswer, impression_id) is not None
+
+
+def photo_only_for() -> ColumnElement[int]:
+    """The photo of a hidden impression is its author's alone (call ``file_only_for``)."""
+    beside = (Impression.project_id == File.subject_id, Impression.file_id == File.id)
+    return conduct.author_if_hidden("impression", Impression.id, *beside)
 
 
 def said(ids: Sequence[int]) -> dict[int, Said]:

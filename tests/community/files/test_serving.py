@@ -44,7 +44,7 @@ def test_a_photo_is_public_and_cannot_act(client, keep):
     assert answer.headers["Content-Security-Policy"].startswith("default-src 'none'")
     assert answer.headers["X-Content-Type-Options"] == "nosniff"
     assert "attachment" not in answer.headers["Content-Disposition"]
-    assert "immutable" in answer.headers["Cache-Control"]
+    assert answer.headers["Cache-Control"] == "private, max-age=600"  # it may be hidden or taken away
 
 
 def test_a_document_is_only_ever_saved(client, keep):

@@ -10,6 +10,7 @@ import sqlalchemy as sa
 
 from makers.pictures import picture
 from makers.proposals import Story
+from micro_projects.community.files.models import File
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import WordsReview
@@ -84,5 +85,7 @@ def test_a_photo_is_shown_for_as_long_as_the_words_are(story: Story, client: Cli
         review_actions.decide(story.as_("moderator"), review, True, "personal", "拍到了门牌。", now)
     assert client.get(url).status_code == 404
     assert not picture_on(client.get(f"{here}/discussion").text)
+    sign_in(client, "worker1")
+    assert client.get(f"/files/{db.session.scalars(sa.select(File.token)).one()}/480").status_code == 404
     sign_in(client, "resident05")
     assert client.get(url).status_code == 200

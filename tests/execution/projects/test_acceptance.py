@@ -4,13 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import timedelta
+from io import BytesIO
 from typing import TYPE_CHECKING, Any
 
 import pytest
 import sqlalchemy as sa
 
+from makers.pictures import picture
 from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
+from micro_projects.community.files import actions as files
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct import review_actions, review_queries
 from micro_projects.disclosure.log import queries as notices
@@ -245,11 +248,14 @@ def test_residents_say_how_it_is_in_use_and_a_fault_is_answered(works: Works) ->
 
 def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     finished(works)
+    taken, resident, project = files.prepare(BytesIO(picture())), works.as_("resident10"), works.project
     with act() as now:
-        impressions.say_impression(works.as_("resident10"), works.project, "某某是骗子", True, None, now)
+        photo = files.keep(resident, taken, project.ref, project.place_id, project.path, "某某", now)
+        impressions.say_impression(resident, project, "某某是骗子", True, photo.id, now)
         token = acceptance_queries.impressions(works.project.id, 0, 1)[0].standing.token
     path = f"/projects/{works.code}/acceptance"
     assert "某某是骗子" in client.get(path).get_data(as_text=True)
+    assert client.get(f"/files/{taken.token}/480").status_code == 200
     with act() as now:
         words = conduct.contributed(token)
         assert words is not None
@@ -261,6 +267,7 @@ def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     page = client.get(path).get_data(as_text=True)
     assert "某某是骗子" not in page
     assert "这条发言已隐藏" in page
+    assert client.get(f"/files/{taken.token}/480").status_code == 404
     worker, answering = ProjectPages(works), f"/impressions/{token}/answer"
     assert answering in worker.opens("worker1", "/acceptance").html  # its fault is still waited for
     assert "某某是骗子" not in worker.read("worker1", answering)

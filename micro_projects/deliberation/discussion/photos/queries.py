@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import and_, or_, select
+from sqlalchemy import ColumnElement, and_, or_, select
 
 from micro_projects.community.files.models import File
+from micro_projects.deliberation.conduct.queries import author_if_hidden
 from micro_projects.deliberation.discussion.photos.models import SaidPhoto
 from micro_projects.extensions import db
 
@@ -17,3 +18,8 @@ def beside(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple[str,
     those = or_(*(and_(SaidPhoto.kind == kind, SaidPhoto.said_id.in_(ids)) for kind, ids in wanted))
     query = select(SaidPhoto.kind, SaidPhoto.said_id, File).join(File, File.id == SaidPhoto.file_id)
     return {(kind, said): file for kind, said, file in db.session.execute(query.where(those))}
+
+
+def only_for(kind: str) -> ColumnElement[int]:
+    """The photo of hidden words is their author's alone (call ``file_only_for``)."""
+    return author_if_hidden(kind, SaidPhoto.said_id, SaidPhoto.kind == kind, SaidPhoto.file_id == File.id)
