@@ -178,6 +178,7 @@ ANSWERS = {
     ("goes_on_in", "proposal"): goes_on_in,
     ("site", "proposal"): site,
     ("owns_file", "proposal"): photo_queries.is_authors,
+    ("file_only_for", "proposal"): photo_queries.only_for,
     ("agenda_due", "proposal.readmit"): readmissions,
     ("motion_decided", "proposal.readmit"): readmission_decided,
     ("agenda_due", "proposal.ask_district"): refusals,

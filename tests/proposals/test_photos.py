@@ -72,6 +72,15 @@ def test_six_at_most_and_only_the_authors(story: Story, client: Client) -> None:
     assert add(client, code, 9) == 303
 
 
+def test_one_that_was_taken_away_is_not_at_its_address_either(story: Story, client: Client) -> None:
+    code, stranger = story.submitted().code, client.application.test_client()
+    sign_in(client, "resident01")
+    assert [add(client, code, shade) for shade in (1, 2)] == [303, 303]
+    tokens = list(dict.fromkeys(shown(client, f"/proposals/{code}")))
+    client.post(re.findall(r'action="([^"]+/remove)"', client.get(f"/proposals/{code}/photos").text)[0])
+    assert [stranger.get(f"/files/{token}/480").status_code for token in tokens] == [404, 200]
+
+
 def test_what_is_no_photo_is_refused_and_nothing_is_kept(story: Story, client: Client) -> None:
     code = story.submitted().code
     sign_in(client, "resident01")

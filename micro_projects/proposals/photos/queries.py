@@ -31,6 +31,14 @@ def is_authors(person_id: int | None, file_id: int) -> bool:
     return db.session.scalar(query) is not None
 
 
+def only_for() -> ScalarSelect[int]:
+    """A picture that was taken away is the author's alone (call ``file_only_for``)."""
+    query = select(Proposal.author_id).join(ProposalPhoto, ProposalPhoto.proposal_id == Proposal.id)
+    return query.where(
+        ProposalPhoto.file_id == File.id, ProposalPhoto.removed_at.is_not(None)
+    ).scalar_subquery()
+
+
 def first(
     proposal_id: ColumnElement[int] | InstrumentedAttribute[int] | InstrumentedAttribute[int | None],
 ) -> ScalarSelect[str]:
