@@ -39,6 +39,7 @@ ANSWERS = {
     ("audit_covers", "place"): covers,
     ("describe", "audit"): describe,
     ("desk", "audits"): desk,
+    ("file_only_for", "audit"): queries.attachment_only_for,
     ("unmasked", "place"): desk_reading.unmasked,
 }
 LISTENS = (

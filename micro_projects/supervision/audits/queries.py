@@ -6,8 +6,9 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import ScalarSelect, func, select
 
+from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
@@ -136,6 +137,12 @@ def items(audit_id: int, number: int | None = None) -> Sequence[AuditItem]:
     if number is not None:
         query = query.where(AuditItem.sample == number)
     return db.session.scalars(query.order_by(AuditItem.sample, AuditItem.rank)).all()
+
+
+def attachment_only_for() -> ScalarSelect[int]:
+    """What is attached to a working paper is its writer's alone (call ``file_only_for``); others open it on record."""
+    attached = (AuditPaper.audit_id == File.subject_id, AuditPaper.file_id == File.id)
+    return select(AuditPaper.by_id).where(*attached).scalar_subquery()
 
 
 def papers(audit_id: int) -> Sequence[AuditPaper]:

@@ -201,6 +201,15 @@ def test_a_file_that_is_not_public_opens_for_the_auditor_by_post_only(works: Wat
     assert [desk_reading.unmasked(path).total for path in paths] == [1, 1, 0]
 
 
+def test_those_audited_open_nothing_that_is_attached_to_a_working_paper(works: Watched, client) -> None:
+    address = opened(works, signed_in(client, "auditor"), "FT-LH")
+    written = {"title": "询证函", "text": "见附件", "document": (BytesIO(picture()), "a.jpg")}
+    assert client.post(f"{address}/papers/new", data=written).status_code == 303
+    token = re.findall(r"/audit/files/([\w-]+)", text(client.get("/audit/files")))[0]
+    for login, status in (("auditor", 200), ("worker1", 404), ("officer", 404)):
+        assert signed_in(client, login).get(f"/files/{token}/480").status_code == status
+
+
 def test_an_auditor_of_elsewhere_reads_no_working_paper(works: Watched, client) -> None:
     """Neither the papers in order, nor those that the form of the next one shows."""
     works.drawn()
