@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
+from io import BytesIO
 from typing import TYPE_CHECKING
 
 import pytest
 import sqlalchemy as sa
 
+from makers.pictures import picture
 from makers.projects import SUPERVISOR, credit
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
@@ -16,11 +19,13 @@ from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
+from support.people import People
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
     from makers.projects import Works
     from micro_projects.demo.visitor import Page
+    from support.client import Client
 
 pytestmark = pytest.mark.founded
 PAGE = f"/contractors/{credit(1)}/speaker"
@@ -151,3 +156,18 @@ def test_the_successor_hears_of_a_milestone_sent_back(works: Works, pages: Proje
     visits.presses("finance", PAGE, "/confirm")
     pages.press(SUPERVISOR, "/milestones/1/inspect", passed="no", text="螺丝没有拧紧")
     assert "螺丝没有拧紧" in pages.letters("contractor4")
+
+
+def test_the_successor_sees_the_evidence_that_the_other_gathered(
+    works: Works, visits: Visits, client: Client
+) -> None:
+    works.to_execution()
+    firm, base = People(client), f"/projects/{works.code}/milestones/1"
+    firm.as_("contractor1").post(f"{base}/files", file=(BytesIO(picture()), "a.jpg"), alt="扶手")
+    may_contract(works, "contractor4")
+    named(visits)
+    visits.presses("finance", PAGE, "/confirm")
+    photo = re.findall(r"/files/[\w-]+/480", firm.as_("contractor4").get(f"{base}/deliver"))[0]
+    assert client.get(photo).status_code == 200
+    firm.as_("contractor2")
+    assert client.get(photo).status_code == 404
