@@ -134,7 +134,8 @@ def _keep(form: DecisionForm, proposal: Any, at: Any) -> int | None:
     if prepared is None:
         return None
     alt = _("提案%(code)s的会议决定", code=proposal.code)
-    return file_actions.keep(me(), prepared, proposal.ref, proposal.place_id, proposal.path, alt, at).id
+    where = proposal.ref, proposal.place_id, proposal.path
+    return file_actions.keep(me(), prepared, *where, alt, at, public=False).id
 
 
 def _decision_page(code: str, form: Any, extra: Any = ()) -> str:

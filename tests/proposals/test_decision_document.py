@@ -1,0 +1,27 @@
+"""The meeting's decision that an officer attaches stands on no public page: auditors find it."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+import pytest
+
+from makers.pictures import PDF
+from makers.proposals import Story
+from micro_projects.web.show import ZONE
+from support.client import Client
+from support.people import People
+
+pytestmark = pytest.mark.founded
+
+
+def test_it_is_among_the_files_that_an_auditor_can_open(story: Story, client: Client) -> None:
+    code, people = story.selected().code, People(client)
+    people.as_("officer").post(
+        f"/proposals/{code}/decision",
+        approved="yes",
+        meeting_number="福街会1号",
+        meeting_on=story.now.astimezone(ZONE).date().isoformat(),
+        document=(BytesIO(PDF), "决定.pdf"),
+    )
+    assert f"提案{code}的会议决定" in people.as_("auditor").get("/audit/files")
