@@ -14,7 +14,7 @@ from werkzeug.datastructures import FileStorage
 from wtforms import StringField
 from wtforms.utils import unset_value
 
-from micro_projects.community.files import rules
+from micro_projects.community.files import rules, storage
 from micro_projects.community.files.preparing import (
     Prepared,
     discard,
@@ -48,7 +48,7 @@ class UploadField(FileField):  # type: ignore[misc]
         """What was chosen now, else what was sent before the page showed what would be published."""
         super().process_formdata(valuelist)
         known = None if self.data else preview.kept_file(self.name)
-        if known:
+        if known and storage.store().parts(known["token"]):  # a page may be sent back for longer than a day
             self._kept = Prepared.again(known)
             self.data = FileStorage(BytesIO(), self._kept.token)
 

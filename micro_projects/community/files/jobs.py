@@ -20,7 +20,7 @@ from micro_projects.web.show import ZONE
 
 log = logging.getLogger(__name__)
 OLD = 24 * 3600
-"""Seconds after which no page can bring a file back that it stored (`preview.KEPT_SECONDS` is less)."""
+"""Seconds after which a page that still carries a file has to ask for it again (`preview.KEPT_SECONDS` is less)."""
 LOOKED = "files_looked_on"
 
 

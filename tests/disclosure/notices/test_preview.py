@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import func, select
 
 from makers.pictures import picture
+from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.community.letters.models import Letter
 from micro_projects.demo.visitor import Page
@@ -165,6 +166,17 @@ def test_the_button_pressed_twice_takes_no_evidence_away(case, reader):
         assert reader.post(form.action, data=again).status_code in (303, 409, 422)
         assert reader.get(f"/files/{kept.token}/960").status_code == 200
     assert len(db.session.scalars(select(PostingReport)).all()) == reports
+
+
+def test_a_photo_that_was_swept_away_meanwhile_is_asked_for_again(case, reader):
+    """A form that is shown again renews its signature; the sweep goes by the day on which the photo came."""
+    sheet_made(case)
+    sign_in(reader, "worker1")
+    sent = {"board": "东门公告栏", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
+    _, form = shown(reader.post(f"/notices/{case.code}/report", data=sent))
+    storage.discard_old(*storage.tokens())
+    assert "请重新选择" in reader.post(form.action, data=form.values).text
+    assert db.session.scalars(select(File.id)).all() == []
 
 
 def test_a_file_kept_for_one_person_is_no_use_to_another(case, reader):
