@@ -87,5 +87,6 @@ def hidden_ids(kind: str) -> Select[int]:
 
 def author_if_hidden(kind: str, said_id: Any, *which: ColumnElement[bool]) -> ScalarSelect[int]:
     """Within a statement: who said the contribution that `which` picks, while it is hidden; `said_id` is its column."""
-    hidden_ = hidden_ids(kind).where(WordsReview.said_id == said_id, *which)
+    picked = select(said_id).where(*which).correlate_except(said_id.class_).limit(1).scalar_subquery()
+    hidden_ = hidden_ids(kind).where(WordsReview.said_id == picked)  # a join reads all of its kind
     return hidden_.with_only_columns(WordsReview.author_id).limit(1).scalar_subquery()
