@@ -79,6 +79,9 @@ WHO_IS_IT = Refusal(
     422,
 )
 NO_ENTRY = Refusal("no_entry", N_("名册上没有这一位。"), N_("可能已经移出；请回到名册查找。"), 404)
+SHARED_PHONE = Refusal(
+    "shared_phone", N_("名册上有不止一位居民用这个电话。"), N_("请改填本人的证件号码或名册编号。"), 422
+)
 NO_PERSON = Refusal("no_person", N_("没有这个人。"), N_("请从名册或者任职名单重新打开。"), 404)
 SAME_PERSON = Refusal("same_person", N_("这已经是同一个人。"), N_("请写两个不同的编号。"), 422)
 DOUBLE_HAS_ACTED = Refusal(

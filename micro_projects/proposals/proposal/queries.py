@@ -9,8 +9,8 @@ from sqlalchemy import Executable, Exists, Select, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
-from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import search
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle, Phase
@@ -231,10 +231,8 @@ def entry(code: str, place_id: int) -> RollEntry:
 
 
 def entry_typed(typed: str, place_id: int) -> RollEntry:
-    """The entry a worker means: by the roll's code, a national id or a phone number; refused when there is none."""
-    known = people.person_with("national_id", typed) or people.person_with("phone", typed)
-    there = entry_of(known, place_id) if known is not None else None
-    return there or entry(typed, place_id)
+    """The entry a worker means: by the roll's code, a national id or a phone number; refused unless there is one."""
+    return search.by_number(place_id, typed) or entry(typed, place_id)
 
 
 def entry_of(person_id: int, place_id: int) -> RollEntry | None:

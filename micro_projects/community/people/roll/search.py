@@ -12,7 +12,7 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.models import Account, Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clue_rules, clues
 from micro_projects.community.people.roll.clue_rules import Known, Way
-from micro_projects.community.people.rules import NO_ENTRY
+from micro_projects.community.people.rules import NO_ENTRY, SHARED_PHONE
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import text
@@ -80,6 +80,13 @@ def several(place_id: int, typed: Sequence[str]) -> list[Found]:
         too_short = line in asked and (not all(ways or [[]]) or (more and not fitting))
         found.append(Found(line, fitting[:SHOWN], more, too_short))
     return found
+
+
+def by_number(place_id: int, typed: str) -> RollEntry | None:
+    """Whose whole identity number or telephone it is; refused when several on this roll have that telephone."""
+    ids = _whole(place_id, [typed]).get(typed, set())
+    require(len(ids) < 2, SHARED_PHONE)
+    return db.session.get_one(RollEntry, ids.pop()) if ids else None
 
 
 def _words(typed: str) -> list[str]:

@@ -1,0 +1,76 @@
+"""The resident whom a worker names in a form by a telephone or an identity number."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+from sqlalchemy import select
+
+from makers.proposals import Story
+from makers.visits import Visits
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people.models import RollEntry
+from micro_projects.extensions import db
+from micro_projects.proposals.proposal.models import Second
+from micro_projects.web.acting import act
+
+if TYPE_CHECKING:
+    from flask import Flask
+
+    from micro_projects.demo.founding import Founded
+    from micro_projects.kernel.clock import ManualClock
+
+pytestmark = pytest.mark.founded
+PHONE = "13900001234"
+
+
+class Counter:
+    """A proposal that seeks seconds, and a worker who enters them."""
+
+    def __init__(self, app: Flask, clock: ManualClock, founded: Founded) -> None:
+        self.founded, self.visits = founded, Visits(app, clock)
+        self.at = f"/proposals/{Story(app, clock, founded).begin().submitted().code}/second-for"
+
+    def lives(self, name: str, number: str, place_id: int) -> int:
+        """Somebody new on a roll, with the family's telephone: their entry."""
+        with act() as now:
+            by = self.founded.actor("admin", now)
+            person = people_actions.add_person(by, name, now, national_id=number, phone=PHONE)
+            entry = people_actions.enrol(place_id, None, person.id, "9-901", now)
+        return entry.id
+
+    def seconded(self) -> list[int]:
+        """Whose entries."""
+        return list(db.session.scalars(select(Second.entry_id)))
+
+
+@pytest.fixture
+def counter(inside: Flask, clock: ManualClock, founded: Founded) -> Counter:
+    return Counter(inside, clock, founded)
+
+
+def test_a_telephone_of_two_residents_names_neither(counter: Counter) -> None:
+    here = counter.founded.place().id
+    counter.lives("测试甲", "TEST00000001", here)
+    second = counter.lives("测试乙", "TEST00000002", here)
+    page = counter.visits.presses("worker1", counter.at, "/second-for", 422, resident=PHONE)
+    assert "不止一位居民" in page.text
+    assert counter.seconded() == []
+    counter.visits.presses("worker1", page, "/second-for", resident="TEST00000002")
+    assert counter.seconded() == [second]
+
+
+@pytest.mark.parametrize("typed", [PHONE, "139 0000 1234", "test 0000 0002"])
+def test_a_resident_is_found_though_somebody_elsewhere_has_their_telephone(
+    counter: Counter, typed: str
+) -> None:
+    here = counter.founded.place().id
+    elsewhere = db.session.scalars(
+        select(RollEntry.place_id).where(RollEntry.place_id != here).limit(1)
+    ).one()
+    counter.lives("测试甲", "TEST00000001", elsewhere)
+    own = counter.lives("测试乙", "TEST00000002", here)
+    counter.visits.presses("worker1", counter.at, "/second-for", 422, resident="TEST00000001")
+    counter.visits.presses("worker1", counter.at, "/second-for", resident=typed)
+    assert counter.seconded() == [own]
