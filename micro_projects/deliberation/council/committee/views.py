@@ -22,6 +22,7 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, me_or_none
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/c/<place>/council/committee")
@@ -35,11 +36,14 @@ def committee(place: str) -> Any:
     if current is not None:  # who has left the council has left its committee
         still = {m.person_id: m.name for m in members if m.person_id in current.members}
         current = current._replace(members=still)
+    draft = next((c for c in every if c.row.state == "drafted"), None)
+    if draft is not None:
+        shows(draft.row.id)
     return render_template(
         "deliberation/council/committee.html",
         place=community,
         current=current,
-        draft=next((c for c in every if c.row.state == "drafted"), None),
+        draft=draft,
         earlier=[c for c in every if c.row.state in ("replaced", "dropped")],
         running=current is not None and committee_rules.runs(current.row.until_on, today()),
         sessions=committee_queries.sessions(community.id),
@@ -80,8 +84,10 @@ def _draft_page(place: Place, form: DraftCommittee, extra: Any = None) -> str:
 @bp.post("/c/<place>/council/committee/withdraw")
 @allow("committee.draft")
 def withdraw_committee(place: str) -> Any:
-    """Take the draft back."""
+    """Take the draft back that the page showed."""
     community = places.community(place)
     with act() as at:
+        if waiting := committee_queries.drafted(community.id):
+            require_unchanged(waiting.row.id)
         committee_actions.withdraw(me(), community, at)
     return redirect(url_for("council.committee", place=place), 303)

@@ -28,6 +28,7 @@ from micro_projects.web.access import may
 from micro_projects.web.acting import me_or_none, now
 from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.show import ZONE
+from micro_projects.web.unchanged import mark
 
 
 class Demand(NamedTuple):
@@ -76,6 +77,7 @@ def sessions_page(community: Place, form: Topic | None = None, extra: list[str] 
         place=community,
         page=page(rows, lambda s: s.id),
         demands=demands,
+        mark_of=mark,
         pack=pack,
         may_convene=may(who, "session.convene", community.id, community.path),
     )

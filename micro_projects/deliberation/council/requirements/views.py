@@ -21,6 +21,7 @@ from micro_projects.web.acting import me
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged
 
 
 @bp.post("/c/<place>/sessions/requirement")
@@ -41,12 +42,13 @@ def start_requirement(place: str) -> Any:
 @bp.post("/c/<place>/sessions/requirement/sign")
 @allow("requirement.sign")
 def sign_requirement(place: str) -> Any:
-    """Sign the requirement that is open."""
+    """Sign the requirement that is open: the one that the page showed."""
     community, form = places.community(place), Counter()
     by, entry = form.by.data or requirement_rules.MEMBERS, form.entry.data or ""
 
     def sign(at: datetime) -> None:
         waiting = found(queries.requirement(community.id, by), refusals.NO_REQUIREMENT)
+        require_unchanged(waiting[0].id)
         requirement_actions.sign(me(), waiting[0], at, entry_code=entry)
 
     return handle_form(

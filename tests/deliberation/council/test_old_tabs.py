@@ -1,0 +1,55 @@
+"""A button is about what its page showed, also when another has taken its place since."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from deliberation.council.test_pages import tokens
+
+from makers.council import Council
+from makers.visits import Visits
+from micro_projects.community.people import queries as people
+from micro_projects.deliberation.council.committee import queries as committee_queries
+from micro_projects.deliberation.council.sessions import queries
+
+pytestmark = pytest.mark.founded
+SESSIONS = "/c/FT-LH/sessions"
+COMMITTEE = "/c/FT-LH/council/committee"
+
+
+@pytest.mark.parametrize("who", ["resident02", "worker1"])
+def test_nobody_signs_a_requirement_that_they_were_not_shown(council: Council, who: str) -> None:
+    visits, place = Visits(council.app, council.clock), council.founded.place().id
+    typed = (
+        {"entry": people.entry_of(council.founded.actor("resident02", council.now).id).code}
+        if who == "worker1"
+        else {}
+    )
+    visits.sends("resident01", f"{SESSIONS}/requirement", by="residents", topic="电梯停运")
+    council.clock.forward(timedelta(days=30, minutes=-5))
+    visits = Visits(council.app, council.clock)
+    old = visits.opens(who, SESSIONS)
+    council.clock.forward(timedelta(minutes=10))
+    visits.days(0)
+    visits.sends("resident03", f"{SESSIONS}/requirement", by="residents", topic="取消广场舞")
+    page = visits.presses(who, old, "/sign", 409, **typed)
+    assert "取消广场舞" in page.text
+    assert queries.requirement(place, "residents")[1] == 1
+    visits.presses(who, page, "/sign", **typed)
+    assert queries.requirement(place, "residents")[1] == 2
+
+
+def test_only_the_draft_of_a_committee_that_was_shown_is_taken_back(council: Council) -> None:
+    visits, place = Visits(council.app, council.clock), council.founded.place().id
+    drafted = {
+        "members": tokens(council, 1, 2, 3, 4, 5),
+        "purposes": ["project.vary"],
+        "until_on": "2027-01-01",
+    }
+    visits.sends("moderator", f"{COMMITTEE}/draft", limit="50000", **drafted)
+    old = visits.opens("moderator", COMMITTEE)
+    visits.presses("moderator", COMMITTEE, "/withdraw")
+    visits.sends("moderator", f"{COMMITTEE}/draft", limit="20000", **drafted)
+    visits.presses("moderator", old, "/withdraw", 409)
+    assert committee_queries.drafted(place) is not None
