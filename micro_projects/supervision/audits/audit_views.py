@@ -27,7 +27,7 @@ from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING
 from micro_projects.supervision.oversight.rules import SEVERITIES
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import act, me, me_or_none, now
+from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
@@ -228,7 +228,6 @@ def draw(code: str) -> Any:
         lambda refused: _page(queries.audit(code), form=form, refused=refused),
         url_for("audits.audit", code=code),
         ahead=lambda: sample_actions.population(me(), one, form.what.data),
-        within=act,
     )
 
 

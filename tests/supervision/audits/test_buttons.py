@@ -151,3 +151,14 @@ def test_only_who_may_look_again_is_reminded(works: Watched, handles: bool) -> N
             hold(works.as_("admin"), works.founded.community, who.id, "worker", works.today(), None, now)
     visits.days(1)
     assert ("到了后续检查的日期" in visits.sees("auditor", "/letters")) != handles
+
+
+def test_a_sample_whose_form_is_sent_twice_is_drawn_once(works: Watched) -> None:
+    audit = opened(works)
+    visits, at = Visits(works.app, works.clock), f"/audits/{audit.code}"
+    page = visits.opens("auditor", at)
+    for _ in range(2):
+        visits.presses("auditor", page, "/samples", what="notices", size="1")
+    assert len(queries.samples(audit.id)) == 1
+    visits.presses("auditor", at, "/samples", what="notices", size="1")
+    assert len(queries.samples(audit.id)) == 2
