@@ -18,7 +18,7 @@ from micro_projects.execution.project import queries
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me
+from micro_projects.web.acting import adding, me
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
 
@@ -40,7 +40,7 @@ def say_impression(code: str) -> Any:
         do,
         lambda refused: acceptance_page(code, form, lines(refused)),
         url_for("projects.acceptance", code=code, _anchor="impressions"),
-        within=act,
+        within=adding,
     )
 
 

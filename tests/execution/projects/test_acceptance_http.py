@@ -9,6 +9,7 @@ import pytest
 
 from makers.pictures import picture
 from makers.projects import SUPERVISOR, Works
+from makers.visits import Visits
 from support.founded import PASSWORD
 from support.statements import counted
 
@@ -123,3 +124,12 @@ def test_public_pages_cost_eight_statements(works: Works, client: Client) -> Non
         with counted() as asked:
             assert client.get(path).status_code == 200
         assert len(asked) <= 8, (page, asked)
+
+
+def test_an_impression_that_is_sent_twice_is_there_once(works: Works) -> None:
+    works.to_execution().verified(1, 2).asked_to_accept()
+    visits = Visits(works.app, works.clock)
+    page = visits.opens("resident10", f"/projects/{works.code}/acceptance")
+    for _ in range(2):
+        after = visits.presses("resident10", page, "/impressions", text="晚上看不清", fault="y")
+    assert after.text.count("晚上看不清") == 1
