@@ -16,7 +16,7 @@ from micro_projects.community.people.rules import WINDOW, wait
 from micro_projects.founding import rules
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.web.acting import act
+from micro_projects.web.acting import counting
 
 _FILE = "founding_code"
 _OPENED = "founding"
@@ -45,7 +45,7 @@ def typed(code: str, address: str) -> None:
     require(base32.is_whole(plain, rules.LENGTH), rules.MISTYPED, length=rules.LENGTH)
     if not hmac.compare_digest(_hash(plain), _kept()):
         key = people.vault().index("founding", address)
-        with act() as at:
+        with counting() as at:
             minutes = _wait(key, at)
             require(minutes == 0, rules.WAIT, minutes=minutes)
             people_actions.note_tries([key], at)

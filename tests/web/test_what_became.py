@@ -5,12 +5,15 @@ from __future__ import annotations
 from io import BytesIO
 
 import pytest
-from flask import Flask
+from flask import Flask, before_render_template
+from jinja2 import Template
 from sqlalchemy.exc import OperationalError
 
 from makers.pictures import picture
+from makers.visits import Visits
 from micro_projects.community.files import storage
 from micro_projects.community.files.preparing import prepare_photo, taken
+from micro_projects.kernel import base32
 from micro_projects.neighbourhood import visiting
 from micro_projects.postgresql import Unanswered
 from micro_projects.web.acting import act
@@ -55,3 +58,28 @@ def test_a_photo_stays_when_a_row_may_name_it(inside: Flask, error: Exception, s
         with pytest.raises(type(error)), taken(photo):
             raise error
         assert storage.folder(photo.token).exists() is stays
+
+
+@pytest.mark.founded
+@pytest.mark.logs_errors
+@pytest.mark.parametrize(
+    ("path", "typed"),
+    [
+        ("/sign-in", {"login": "resident01", "password": "不是这个密码"}),
+        ("/activate", {"code": base32.drawn(12)}),
+        ("/vote", {"code": base32.drawn(18)}),
+        ("/account/phone", {"national_id": "NEW0000001", "phone": "13800000051"}),
+    ],
+)
+def test_a_wrong_try_is_not_said_to_be_saved(
+    inside, clock, founded, path: str, typed: dict[str, str]
+) -> None:
+    def fail(_app: Flask, template: Template, **_: object) -> None:
+        if not str(template.name).startswith("_frame/"):
+            raise RuntimeError
+
+    visits = Visits(inside, clock)
+    visits.browser("resident01")
+    inside.testing = False
+    with before_render_template.connected_to(fail, inside):
+        assert "什么也没有改动" in visits.sends("resident01", path, 500, **typed)

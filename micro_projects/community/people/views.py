@@ -16,7 +16,8 @@ from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import act, counting, me, now
+from micro_projects.web.leaving import leave_for
 from micro_projects.web.refusals import lines, words
 
 
@@ -56,7 +57,7 @@ def _checked(form: SignIn) -> Account:
     require(minutes == 0, rules.WAIT, minutes=minutes)
     account = queries.account(form.login.data)
     if not actions.password_fits(account, form.password.data):
-        with act() as at:
+        with counting() as at:
             actions.note_attempt(form.login.data, request.remote_addr or "", at)
         raise Refused(rules.WRONG_SIGN_IN)
     assert account is not None

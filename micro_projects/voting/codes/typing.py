@@ -18,7 +18,7 @@ from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift, VotingCode
 from micro_projects.voting.rounds import queries, rules
-from micro_projects.web.acting import act, now
+from micro_projects.web.acting import counting, now
 
 
 def letter(typed: str, address: str) -> VotingCode:
@@ -59,7 +59,7 @@ def _wrong(limits: Mapping[str, int]) -> Refused:
     minutes = max(_minutes(key, most, now()) for key, most in keys.items())
     if minutes:
         return Refused(code_rules.WAIT, minutes=minutes)
-    with act() as at:
+    with counting() as at:
         code_actions.note_wrong(code_actions.VISITOR, list(keys), at)
     return Refused(code_rules.UNKNOWN)
 

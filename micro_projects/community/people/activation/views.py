@@ -21,7 +21,7 @@ from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import act, counting, me, now
 from micro_projects.web.refusals import line
 
 TICKET = "activating"
@@ -70,7 +70,7 @@ def _wrong(address: str) -> Refused:
     )
     if minutes:
         return Refused(code_rules.WAIT, minutes=minutes)
-    with act() as at:
+    with counting() as at:
         actions.note_tries(keys, at)
     return Refused(code_rules.UNKNOWN)
 

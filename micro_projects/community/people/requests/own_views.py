@@ -20,7 +20,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import act, counting, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.handed import hand, handed, take_back
@@ -66,7 +66,7 @@ def confirm_phone() -> Any:
 def _count(what: str) -> None:
     """Every try counts, right or wrong."""
     key = queries.vault().index("attempt", f"{what}|{me().id}")
-    with act() as at:
+    with counting() as at:
         minutes = wait(queries.attempts([key], at - WINDOW), at, rules.PER_NUMBER)
         require(minutes == 0, PHONE_WAIT, minutes=minutes)
         actions.note_tries([key], at)

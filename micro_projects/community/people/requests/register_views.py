@@ -26,7 +26,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, now, pressed
+from micro_projects.web.acting import act, counting, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.handed import hand, handed
 from micro_projects.web.refusals import lines
@@ -69,7 +69,7 @@ def _count(national_id: str, address: str) -> None:
         "register": rules.ALL_TRIES,
     }
     keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
-    with act() as at:
+    with counting() as at:
         minutes = max(wait(queries.attempts([key], at - WINDOW), at, most) for key, most in keys.items())
         require(minutes == 0, rules.TOO_MANY, minutes=minutes)
         actions.note_tries(keys, at)

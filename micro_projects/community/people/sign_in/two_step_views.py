@@ -22,7 +22,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.domain import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import act, counting, me, now
 from micro_projects.web.handed import hand, handed
 from micro_projects.web.refusals import lines, words
 from micro_projects.web.security import same_site
@@ -87,7 +87,7 @@ def _half_way() -> Account | None:
 def _checked(person_id: int, typed: str) -> int:
     """When a code was right, in seconds. Refuse a wrong one, and all for a while after too many; tries are kept."""
     key = queries.vault().index("attempt", f"code|{person_id}")
-    with act() as at:
+    with counting() as at:
         minutes = wait(queries.attempts([key], at - WINDOW), at, rules.TRIES)
         right = not minutes and steps.fits(person_id, typed, at)
         if not minutes and not right:

@@ -17,7 +17,7 @@ from micro_projects.deliberation.council.sessions import queries, rules, wording
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import act, counting, me, now
 from micro_projects.web.handed import hand, handed
 from micro_projects.web.refusals import lines
 
@@ -107,7 +107,7 @@ def _unknown(code: str) -> Refused:
     minutes = secret_queries.minutes_to_wait(code, now())
     if minutes:
         return Refused(vote_refusals.SLIP_WAIT, minutes=minutes)
-    with act() as at:
+    with counting() as at:
         secret_actions.note_wrong(secret_actions.VISITOR, code, at)
     return Refused(vote_refusals.NO_SLIP)
 
