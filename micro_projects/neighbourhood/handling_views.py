@@ -6,7 +6,7 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any
 
-from flask import make_response, redirect, render_template, url_for
+from flask import make_response, render_template, url_for
 
 from micro_projects.neighbourhood import handling_actions as actions
 from micro_projects.neighbourhood import queries
@@ -19,6 +19,7 @@ from micro_projects.web.acting import act, me, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged
 
 
 @bp.post("/matters/<code>/answer")
@@ -65,9 +66,15 @@ def step(
     code: str, name: str, form: Any, do: Callable[[Matter, datetime], None], *, public: bool = True
 ) -> Any:
     """One step of a matter: the form checked, what would be `public` shown, refusals beside what was typed."""
+
+    def as_shown(at: datetime) -> None:
+        matter = queries.matter(code)
+        require_unchanged(queries.last_said(queries.course(matter)))
+        do(matter, at)
+
     return handle_form(
         form,
-        lambda at: do(queries.matter(code), at),
+        as_shown,
         lambda refused: _page(code, **{name: form}, extra=lines(refused)),
         url_for("neighbourhood.matter", code=code),
         within=publish if public else pressed,
@@ -82,9 +89,7 @@ def _page(code: str, **sent: Any) -> Any:
 @allow("matter.show")
 def show(code: str) -> Any:
     """What came without an account may be read by everybody."""
-    with act() as at:
-        actions.show(me(), queries.matter(code), at)
-    return redirect(url_for("neighbourhood.matter", code=code), 303)
+    return step(code, "show", None, lambda matter, at: actions.show(me(), matter, at), public=False)
 
 
 @bp.post("/matters/<code>/contact")

@@ -114,7 +114,7 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     own_answer = asked and answered
     if asked and not own_answer:
         offers["reply"] = reply_form(matter, formdata=None)
-        shows(matter.reopened)
+    shows(queries.last_said(rows))
     told = next((name for name in sent if name in offers), "")
     gone = not told and bool(sent.keys() - {"extra", "contact"})  # the frame says why, with what was typed
     return {

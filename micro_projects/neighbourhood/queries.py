@@ -77,6 +77,12 @@ def course(matter: Matter) -> Sequence[MatterTurn]:
     return db.session.scalars(query.order_by(MatterTurn.id)).all()
 
 
+def last_said(course: Sequence[MatterTurn]) -> int:
+    """The newest turn in which a reporter wrote or showed something: what a page of the matter is about."""
+    said = (one.id for one in course if one.act in ("report", "deny") and (one.text or one.file_id))
+    return max(said, default=0)
+
+
 def reporters(matter: Matter) -> set[int]:
     """Who reported it, and who reported what was joined to it or raised it as a signal."""
     joined = select(Matter.reporter_id).where(

@@ -61,7 +61,7 @@ def reply(code: str) -> Any:
         matter = queries.matter(code)
         by, helper = speaker(matter)
         by = found(by, rules.NOT_REPORTER)
-        require_unchanged(matter.reopened)
+        require_unchanged(queries.last_said(queries.course(matter)))
         if form.yes:
             reply_actions.confirm(by, matter, at, helper=helper)
         else:

@@ -1,9 +1,15 @@
-"""Whoever says whether a matter is solved means the answer that they read, and what they ticked."""
+"""Whoever answers a matter, shows it or says whether it is solved means what they read, and what they ticked."""
 
 from __future__ import annotations
 
+import pytest
+
 from makers.matters import Reported
 from makers.visits import Visits
+from micro_projects.kernel.actor import Actor
+from micro_projects.neighbourhood import reply_actions
+from micro_projects.neighbourhood.actions import Stranger
+from micro_projects.web.acting import act
 
 
 def test_solved_is_said_of_the_answer_that_was_read(in_use: Reported) -> None:
@@ -24,3 +30,27 @@ def test_a_second_yes_with_thanks_does_not_open_it_again(in_use: Reported) -> No
     visits.presses("resident05", old, "/reply", solved="yes", text="谢谢")
     visits.presses("resident05", old, "/reply", 409, solved="yes", text="谢谢")
     assert in_use.read(matter).state == "solved"
+
+
+@pytest.mark.parametrize("at", ["/matters", "/supervise/matters"])
+def test_an_answer_is_to_what_its_page_showed(in_use: Reported, at: str) -> None:
+    matter, visits = in_use.report(), Visits(in_use.app, in_use.clock)
+    old = visits.opens("contractor1", f"{at}/{matter.code}")
+    matter = in_use.not_solved(in_use.answer(matter, "contractor1"))
+    told = visits.presses("contractor1", old, "/answer", 409, text="昨天已经拧紧")
+    assert "还是晃" in told.text
+    assert in_use.read(matter).state == "dispatched"
+    visits.presses("contractor1", told, "/answer", text="换了一张")
+    assert in_use.read(matter).state == "answered"
+
+
+def test_words_that_came_since_are_not_shown_unread(in_use: Reported) -> None:
+    matter, visits = in_use.report(who="", stranger=Stranger()), Visits(in_use.app, in_use.clock)
+    old = visits.opens("worker1", f"/matters/{matter.code}")
+    matter = in_use.answer(matter, "contractor1")
+    with act() as now:
+        reply_actions.deny(Actor(matter.reporter_id, ""), matter, "三楼的王某弄坏的", now)
+    told = visits.presses("worker1", old, "/show", 409)
+    assert "三楼的王某" not in visits.sees("", f"/matters/{matter.code}")
+    visits.presses("worker1", told, "/show")
+    assert "三楼的王某" in visits.sees("", f"/matters/{matter.code}")

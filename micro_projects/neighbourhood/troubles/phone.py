@@ -17,6 +17,7 @@ from micro_projects.neighbourhood.troubles.handling import helps
 from micro_projects.supervision.oversight.phone.answering import for_phone
 from micro_projects.supervision.oversight.phone.tasks import Task
 from micro_projects.supervision.oversight.phone.views import phone
+from micro_projects.web.unchanged import shows
 
 MOST = 50
 
@@ -47,6 +48,7 @@ def page(matter: Matter, who: Actor) -> str:
     course = queries.course(matter)
     turns = [one for one in course if theirs and one.act in ("report", "deny") and one.text]
     hidden = conduct.hidden("matter", [one.id for one in turns]) if turns else {}
+    shows(queries.last_said(course))
     return render_template(
         "neighbourhood/troubles/phone.html",
         matter=matter,

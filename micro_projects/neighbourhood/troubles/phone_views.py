@@ -12,6 +12,7 @@ from micro_projects.neighbourhood.troubles import phone
 from micro_projects.supervision.oversight.phone.answering import Ids, received
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me
+from micro_projects.web.unchanged import require_unchanged
 
 
 @bp.get("/supervise/matters/<code>")
@@ -28,6 +29,7 @@ def send_answer(code: str) -> Any:
     matter, form = queries.matter(code), Answer()
 
     def write(at: datetime) -> Ids:
+        require_unchanged(queries.last_said(queries.course(matter)))
         photo, alt = form.photo.prepared, form.alt.data or ""
         handling_actions.answer(me(), matter, form.text.data, at, photo=photo, alt=alt)
         return None, None, queries.turns(matter.id)[-1].id
