@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import current_app, render_template, request, url_for
@@ -19,6 +20,7 @@ from micro_projects.supervision.library import actions, queries, rules
 from micro_projects.supervision.library.blueprint import bp
 from micro_projects.supervision.library.forms import Lesson
 from micro_projects.supervision.library.guiding import price_guidance
+from micro_projects.supervision.library.models import PastProject
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.acting import adding, me, me_or_none
@@ -26,6 +28,7 @@ from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import named
+from micro_projects.web.unchanged import require_unchanged, shows
 
 
 @bp.get("/library")
@@ -101,9 +104,14 @@ def lesson(code: str) -> Any:
 def _lesson(code: str, form: Lesson, refused: Refused | None = None) -> str:
     one = queries.past(code)
     permit(me(), "library.write_lesson", one.past.place_id, one.past.path)
+    shows(_written(one.past))
     return render_template(
         "supervision/library/lesson.html", past=one.past, code=code, form=form, extra=lines(refused)
     )
+
+
+def _written(row: PastProject) -> str:
+    return repr((row.lesson, row.what, row.quantity, row.unit))
 
 
 @bp.post("/library/<code>/lesson")
@@ -111,9 +119,14 @@ def _lesson(code: str, form: Lesson, refused: Refused | None = None) -> str:
 def write_lesson(code: str) -> Any:
     """Publish it."""
     form = Lesson()
+
+    def do(at: datetime) -> None:
+        require_unchanged(_written(queries.past(code).past))
+        actions.write_lesson(me(), projects.project(code), form.lesson.data, form.measure(), at)
+
     return handle_form(
         form,
-        lambda at: actions.write_lesson(me(), projects.project(code), form.lesson.data, form.measure(), at),
+        do,
         lambda refused: _lesson(code, form, refused),
         url_for("library.past", code=code),
         within=publish,

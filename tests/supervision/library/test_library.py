@@ -12,6 +12,7 @@ from sqlalchemy.exc import DBAPIError
 from makers import cycles
 from makers.projects import Works
 from makers.proposals import TEXT
+from makers.visits import Visits
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
@@ -149,3 +150,13 @@ def test_work_done_before_its_planned_start_took_no_days_below_zero(works: Works
     assert one.in_use_on < one.started_on
     page = text(client, f"/library/{works.code}")
     assert [words in page for words in ("从开工到启用", "<dt>启用</dt>")] == [False, True]
+
+
+def test_a_lesson_does_not_replace_one_that_was_not_read(works: Works) -> None:
+    visits, at = Visits(works.app, works.clock), f"/library/{works.code}/lesson"
+    old = visits.opens("worker1", at)
+    visits.presses("worker1", at, "/lesson", lesson="先量好再下单。")
+    told = visits.presses("worker1", old, "/lesson", 409, lesson="雨季不要开工。")
+    assert "先量好再下单" in told.text
+    assert "先量好再下单" in visits.sees("", f"/library/{works.code}")
+    assert "雨季不要开工" in visits.presses("worker1", told, "/lesson", lesson="雨季不要开工。").text
