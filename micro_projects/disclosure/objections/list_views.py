@@ -108,6 +108,7 @@ def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
         **case._asdict(),
         title=showing.title(case.notice),
         beside=beside,
+        appeals={b.objection.id: queries.appeals(b.objection.id) for b in beside if b.objection.level},
         ticked=set(request.form.getlist("chosen")) or {code},
         form=form,
         extra=lines(refused),

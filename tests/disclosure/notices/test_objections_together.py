@@ -174,3 +174,16 @@ def test_twenty_together_take_as_many_questions_as_two(d1):
     assert asked([file(d1, f"resident{n:02d}", about=1) for n in range(3, 23)]) <= two
     for kind in ("objection.acknowledged", "objection.decided"):
         assert len(db.session.scalars(select(LogEntry.index).where(LogEntry.kind == kind)).all()) == 22
+
+
+def test_who_answers_together_reads_why_it_was_appealed(d1, client):
+    made = file(d1, affected="就住在楼上")
+    first = d1.actor(handler(d1, made))
+    with act() as now:
+        deciding.acknowledge_together(first, [made], now)
+        deciding.decide_together(first, [made], "rejected", "没有根据。", now)
+    d1.do(objections.appeal, "resident01", made, "签名表上没有三号楼")
+    sign_in(client, handler(d1, made))
+    page = client.get(f"/objections/{made.code}/together").text
+    assert "签名表上没有三号楼" in page
+    assert "就住在楼上" in page
