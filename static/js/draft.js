@@ -1,7 +1,7 @@
 // Keeps what is typed into <form data-draft="name"> for this tab until it was taken, or one signs out. Never passwords,
 // files, hidden fields or what names a person, nor a form without the attribute (ballots).
 const KEPT = "textarea, select, input:not([type=password], [type=file], [type=hidden], [type=submit])";
-const PERSONAL = "[inputmode=tel], [autocomplete=name], [name=resident]";
+const PERSONAL = "[inputmode=tel], [autocomplete=name], [name=name][autocomplete=off], [name=resident]";
 const SENT = "draft-sent";
 const NOT_TAKEN = "[aria-invalid], .errors[autofocus], .refusal:not([data-done])";
 

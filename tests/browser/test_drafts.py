@@ -110,3 +110,12 @@ def test_the_sign_in_page_is_not_shown_as_a_similar_proposal(story: Story, page:
     page.fill("[name=title]", "楼上的空调滴水")
     page.wait_for_function("() => window.answered")
     assert page.inner_html("[data-similar]") == ""
+
+
+def test_the_name_of_whom_a_worker_helps_is_not_kept(page: Page) -> None:
+    comes(page, "worker1", TROUBLE)
+    page.get_by_text("代居民填写").click()
+    page.fill("[name=name]", "王秀兰")
+    page.goto("/")
+    page.goto(TROUBLE)
+    assert page.input_value("[name=name]") == ""
