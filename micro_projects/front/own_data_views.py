@@ -5,8 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from flask import Response, redirect, render_template, session, url_for
-from flask_login import logout_user
+from flask import Response, render_template, url_for
 
 from micro_projects.community.people.own_data import actions
 from micro_projects.front import own_data
@@ -16,6 +15,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.acting import me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.downloads import save_as
+from micro_projects.web.leaving import leave_for
 from micro_projects.web.refusals import words
 
 
@@ -59,6 +59,4 @@ def close_account() -> Any:
 
 
 def _left() -> Any:
-    logout_user()
-    session.clear()
-    return redirect(url_for("front.home"), 303)
+    return leave_for(url_for("front.home"))

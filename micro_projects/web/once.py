@@ -21,6 +21,7 @@ from werkzeug.datastructures import FileStorage
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.statements import built_once
+from micro_projects.web.leaving import last_leaving
 from micro_projects.web.models import SentForm
 
 PAGE, WORDS = "page", "words"
@@ -100,6 +101,11 @@ def _size(file: FileStorage) -> int:
     return size
 
 
+def was_left() -> bool:
+    """Whether somebody has left this browser since the page of the form in hand was drawn."""
+    return not request.form.get(ONCE, "").startswith(last_leaving())
+
+
 def where_it_led() -> str:
     """Where the first press led, as the browser was told; empty when it did not wait for that."""
     sent, where = session.get(_LED, ("", ""))
@@ -112,7 +118,7 @@ def init(app: Flask) -> None:
     @app.template_global("page_number")
     def page_number() -> str:
         if "page_number" not in g:
-            g.page_number = secrets.token_urlsafe(9)
+            g.page_number = last_leaving() + secrets.token_urlsafe(9)
         return str(g.page_number)
 
     @app.after_request

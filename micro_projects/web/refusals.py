@@ -17,7 +17,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.web.acting import ACTED, now
 from micro_projects.web.language import language
-from micro_projects.web.once import DONE_BEFORE, SentBefore, was_done, where_it_led
+from micro_projects.web.once import DONE_BEFORE, SentBefore, was_done, was_left, where_it_led
 from micro_projects.web.seats import AGAIN_SECONDS
 from micro_projects.web.security import came_from, pressed_here
 from micro_projects.web.show import day, last_minute, moment
@@ -164,7 +164,7 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(CSRFError)
     def expired(error: CSRFError) -> Any:
-        g.own_expired = pressed_here()
+        g.own_expired = pressed_here() and not was_left()
         return answer(EXPIRED_FORM)
 
     @app.errorhandler(HTTPException)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from urllib.parse import urlsplit
+
 import pytest
 from flask import Flask, Response, g
 from sqlalchemy.exc import OperationalError
@@ -16,6 +18,7 @@ from micro_projects.web.acting import ACTED
 from micro_projects.web.forms import Form, pasted_rows
 from micro_projects.web.preview import SEEN
 from support.client import Client
+from support.founded import PASSWORD
 
 WRITTEN = "地下发现<燃气>管线\n要等燃气公司迁改"
 SHOWN = "readonly>地下发现&lt;燃气&gt;管线\n要等燃气公司迁改</textarea>"
@@ -113,3 +116,26 @@ def test_who_is_signed_in_no_more_gets_it_back_before_signing_in(app: Flask, cli
     assert (told.status_code, SHOWN in told.text) == (400, True)
     assert f'class="button" href="/sign-in?next={ASKS}"' in told.text
     assert sent_from(app, client, category="care").location == f"/sign-in?next={ASKS}&unsent=1"
+
+
+@pytest.mark.founded
+@pytest.mark.parametrize("signs_out", [False, True])
+def test_not_to_the_next_after_signing_out(inside, clock, founded, signs_out: bool) -> None:
+    visits = Visits(inside, clock)
+    client = visits.browser("resident01")
+    client.post("/sign-out")  # who sat here before
+    client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
+    page = visits.opens("resident01", ASKS)
+    form = {**page.form("/new", frozenset({"text"})).values, "text": WRITTEN}
+    if signs_out:
+        client.post("/sign-out")
+    else:
+        client.delete_cookie("login", domain=urlsplit(inside.extensions["settings"].base_url).hostname)
+    assert (SHOWN in sent_from(inside, client, **form).text) is not signs_out
+    client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
+    assert (SHOWN in sent_from(inside, client, **form).text) is not signs_out
+
+
+def test_signing_out_counts_when_the_sign_in_had_run_out(app: Flask, client: Client) -> None:
+    client.post("/sign-out")
+    assert "<textarea" not in sent_from(app, client, csrf_token="of before", once="before", text=WRITTEN).text

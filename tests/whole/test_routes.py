@@ -73,7 +73,7 @@ BY_WHOEVER_SEES_IT = {
 
 
 def test_a_write_is_never_open_to_everybody(app: Flask) -> None:
-    """Signing in, choosing a language, looking a receipt up; a witness's line and a voter's code carry their own proof."""
+    """Signing in and out, a language, looking a receipt up; a witness's line and a voter's code carry their own proof."""
     posts = {
         rule.endpoint
         for rule in app.url_map.iter_rules()
@@ -86,6 +86,7 @@ def test_a_write_is_never_open_to_everybody(app: Flask) -> None:
         "notices.cosign",
         "people.sign_in_code",
         "people.sign_in_post",
+        "people.sign_out",
         "voting.look_up",
     }
     assert posts - BY_CODE - BY_OPENING_CODE - BY_SLIP_OR_ROLL == others | BY_WHOEVER_SEES_IT

@@ -4,7 +4,7 @@ from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 
 ACTS = {
     "people.sign_in": ANYONE,
-    "people.sign_out": SIGNED_IN,
+    "people.sign_out": ANYONE,
     "people.account": SIGNED_IN,
     "people.change_password": SIGNED_IN,
     "people.two_step": SIGNED_IN,

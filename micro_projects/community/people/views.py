@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import current_app, redirect, render_template, request, session, url_for
-from flask_login import current_user, login_user, logout_user
+from flask import current_app, redirect, render_template, request, url_for
+from flask_login import current_user, login_user
 
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.blueprint import bp
@@ -67,10 +67,8 @@ def _checked(form: SignIn) -> Account:
 @bp.post("/sign-out")
 @allow("people.sign_out")
 def sign_out() -> Any:
-    """Sign out."""
-    logout_user()
-    session.clear()
-    return redirect(url_for("front.home"), 303)
+    """Sign out; also when the sign-in had run out, for the browser is left all the same."""
+    return leave_for(url_for("front.home"))
 
 
 @bp.route("/account", methods=["GET", "POST"])

@@ -1,8 +1,8 @@
 """The ticket between typing a code and casting: a short signed cookie, no sign-in, that says only which code it was.
 
 It goes to the addresses below its own path only, not to scripts and not with requests from other sites, holds for
-`rules.TICKET_LIFE`, and is taken back when the ballot is cast or the voter leaves. The act looks at the code
-again.
+`rules.TICKET_LIFE`, and is taken back when the ballot is cast or the voter leaves; once somebody signs out it
+holds no more. The act looks at the code again.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from flask import Response, current_app, request
 from itsdangerous import BadSignature, URLSafeSerializer
 
 from micro_projects.voting.codes.rules import TICKET_LIFE, Kind, Proof
+from micro_projects.web.leaving import last_leaving
 
 COOKIE = "ballot-ticket"
 
@@ -53,4 +54,4 @@ def end(answer: Response, path: str) -> None:
 
 
 def _signer() -> URLSafeSerializer:
-    return URLSafeSerializer(str(current_app.secret_key), salt="ballot-ticket")
+    return URLSafeSerializer(str(current_app.secret_key), salt=f"ballot-ticket{last_leaving()}")

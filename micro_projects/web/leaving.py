@@ -1,0 +1,37 @@
+"""Somebody leaves a browser to the next person: what was begun in it before is over.
+
+A sign-in that runs out ends nothing of this kind. So leaving has a cookie of its own, which outlasts sessions; it is
+random, and says only that somebody left.
+"""
+
+from __future__ import annotations
+
+import secrets
+from datetime import timedelta
+
+from flask import current_app, redirect, request, session
+from flask_login import logout_user
+from werkzeug.wrappers import Response
+
+_COOKIE = "left"
+
+
+def leave_for(address: str) -> Response:
+    """Forget whoever was here, and lead on."""
+    logout_user()
+    session.clear()
+    answer = redirect(address, 303)
+    answer.set_cookie(
+        _COOKIE,
+        secrets.token_urlsafe(6),
+        max_age=timedelta(days=365),
+        httponly=True,
+        secure=bool(current_app.config["SESSION_COOKIE_SECURE"]),
+        samesite="Lax",
+    )
+    return answer
+
+
+def last_leaving() -> str:
+    """Another each time that somebody leaves this browser; empty before the first."""
+    return request.cookies.get(_COOKIE, "")
