@@ -13,8 +13,9 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.forms import Follow
 from micro_projects.neighbourhood.pages import matter_page, reply_form, speaker
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, now
+from micro_projects.web.acting import act, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.leaving import leave_for
 from micro_projects.web.refusals import lines
 from micro_projects.web.unchanged import require_unchanged
 
@@ -46,7 +47,9 @@ def follow_post() -> Any:
 @bp.post("/matters/leave")
 @allow("matter.follow")
 def leave() -> Any:
-    """On a borrowed phone: forget the code."""
+    """On a borrowed phone: forget the code, and of a visitor everything."""
+    if me_or_none() is None:
+        return leave_for(url_for("neighbourhood.follow"))
     visiting.leave()
     return redirect(url_for("neighbourhood.follow"), 303)
 

@@ -1,0 +1,35 @@
+"""Neighbours without an account who use one phone, one after the other."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from makers.visits import Visits
+from micro_projects.demo.visitor import Page
+
+pytestmark = pytest.mark.founded
+NEW = "/c/FT-LH/matters/new"
+
+
+def test_the_next_has_the_same_trouble_in_their_own_right(inside, clock, founded) -> None:
+    visits = Visits(inside, clock)
+    at = visits.sends("resident01", NEW, text="路灯不亮").partition("?")[0]
+
+    def code_given(page: Page) -> list[str]:
+        visits.presses("", page, "/leave")
+        return re.findall(r"查询码：(\S+)", page.text)
+
+    first = code_given(visits.presses("", at, "/also"))
+    second = visits.presses("", at, "/also")
+    assert "收到了，谢谢您" in second.text
+    assert code_given(second) != first
+
+
+def test_a_worker_who_forgets_a_code_stays_signed_in(inside, clock, founded) -> None:
+    visits = Visits(inside, clock)
+    at = visits.sends("worker1", NEW, text="路灯不亮", helping="y")
+    visits.presses("worker1", at, "/leave")
+    assert "查询码：" not in visits.sees("worker1", at)
+    visits.sees("worker1", "/desk")
