@@ -19,11 +19,8 @@ from micro_projects.kernel.refusal import Refused, found
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.moving import is_worker
-from micro_projects.voting.codes import ticket as code_ticket
 from micro_projects.voting.codes import typing as code_typing
-from micro_projects.voting.codes.pages import unkept
-from micro_projects.voting.codes.rules import Proof
-from micro_projects.voting.codes.views import PATH as LETTER_PATH
+from micro_projects.voting.codes.views import to_ballot
 from micro_projects.web.access import NOT_ALLOWED, allow
 from micro_projects.web.acting import me, now
 from micro_projects.web.answering import handle_form
@@ -93,9 +90,7 @@ def _letter(place: str, typed: str) -> Any:
         letter = code_typing.letter(typed, request.remote_addr or "")
     except Refused as refused:
         return _asking(place, extra=lines(refused)), refused.refusal.status
-    answer = unkept(redirect(url_for("voting.code_ballot"), 303))
-    code_ticket.begin(answer, Proof("letter_code", letter.id), LETTER_PATH, now())
-    return answer
+    return to_ballot(letter)
 
 
 def _inside(path: str, community: Place) -> str:

@@ -11,25 +11,29 @@ import json
 from datetime import datetime, timedelta
 from typing import Any
 
-from flask import current_app, session
+from flask import current_app, request, session
 from nacl.encoding import URLSafeBase64Encoder
 from nacl.exceptions import CryptoError
 from nacl.secret import SecretBox
 
 LIFE = timedelta(minutes=15)
-_KEY = "handed"
+_KEY, _WHICH = "handed", "n"
 
 
-def hand(at: str, value: Any, now: datetime) -> None:
-    """Keep a few words or codes for the page at the address `at`."""
+def hand(at: str, value: Any, now: datetime) -> str:
+    """Keep a few words or codes for the page at `at`; an address of it that never shows what is handed later."""
     said = json.dumps([at, now.timestamp(), value], ensure_ascii=False).encode()
     session[_KEY] = _box().encrypt(said, encoder=URLSafeBase64Encoder).decode()
+    return f"{at}?{_WHICH}={session[_KEY][:8]}"  # the box begins with its nonce
 
 
 def handed(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
     """What was last kept, if it is for that address and not older than `life`."""
+    box = str(session.get(_KEY, ""))
+    if not box.startswith(request.args.get(_WHICH, "")):
+        return None
     try:
-        said = _box().decrypt(str(session.get(_KEY, "")).encode(), encoder=URLSafeBase64Encoder)
+        said = _box().decrypt(box.encode(), encoder=URLSafeBase64Encoder)
     except (CryptoError, ValueError):
         return None
     where, since, value = json.loads(said)

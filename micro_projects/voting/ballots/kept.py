@@ -22,10 +22,10 @@ class Kept(NamedTuple):
     seal: str = ""
 
 
-def keep(at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime) -> None:
-    """For the page at that address, instead of what was kept before."""
+def keep(at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime) -> str:
+    """For the page at that address, instead of what was kept before; the address of this one alone."""
     given = (receipt.code, word, receipt.seal) if receipt else ()
-    hand(at, [round_code, *given], now)
+    return hand(at, [round_code, *given], now)
 
 
 def kept(at: str, now: datetime, life: timedelta | None = LIFE) -> Kept | None:

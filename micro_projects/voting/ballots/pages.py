@@ -165,11 +165,11 @@ def not_cast(round_: Round, form: BallotForm, way: Way, refused: Refused) -> Res
 
 def cast(round_: Round, way: Way, receipt: Receipt | None, word: str, at: datetime) -> Response:
     """The answer to casting: on to the page that says so, whose receipt is in the voter's session alone."""
-    return lead_on(round_.code, way.cast, receipt, word, at)
+    return unkept(redirect(kept.keep(way.cast, round_.code, receipt, word, at), 303))
 
 
 def lead_on(code: str, to: str, receipt: Receipt | None, word: str, at: datetime) -> Response:
-    """The same for who has read neither the round of that `code` nor its way: `to` is the address of casting."""
+    """The same for an account, whose one address `to` shows its latest ballot; the round of that `code` is not read."""
     kept.keep(to, code, receipt, word, at)
     return unkept(redirect(to, 303))
 

@@ -77,6 +77,7 @@ def tablet_typed(token: str) -> Any:
         form.code.errors = lines(refused)
         form.code.data, form.code.raw_data = "", None  # what somebody typed is not left for the next
         return _start(shift, form, refused.refusal.status)
+    take_back(_cast(shift), now())
     answer = unkept(redirect(url_for("voting.tablet_ballot", token=token), 303))
     code_ticket.begin(answer, Proof("booth", checkin.id), _home(shift), now())
     return answer

@@ -144,8 +144,8 @@ def check_in(code: str, number: int) -> Any:
         return booth_actions.check_in(by, round_, shift, to.entry_id, at)
 
     def show(given: CheckedIn) -> Response:
-        hand(here, [given.code, given.expires_at.isoformat()], now())
-        return ballot_pages.unkept(redirect(here, 303))
+        theirs = hand(here, [given.code, given.expires_at.isoformat()], now())
+        return ballot_pages.unkept(redirect(theirs, 303))
 
     return handle_form(
         None,

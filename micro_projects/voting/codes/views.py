@@ -54,6 +54,12 @@ def code_typed() -> Any:
     except Refused as refused:
         form.code.errors = lines(refused)
         return _start(form, refused.refusal.status)
+    return to_ballot(letter)
+
+
+def to_ballot(letter: VotingCode) -> Response:
+    """On to the ballot of a letter whose code was typed; the receipt of the voter before goes."""
+    take_back(url_for("voting.code_cast"), now())
     answer = unkept(redirect(url_for("voting.code_ballot"), 303))
     code_ticket.begin(answer, Proof("letter_code", letter.id), PATH, now())
     return answer

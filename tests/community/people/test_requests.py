@@ -278,3 +278,14 @@ def test_the_page_says_that_the_household_of_who_is_on_the_roll_stays(visits):
         "3-101",
         counter.NEW_PHONE,
     )
+
+
+def test_the_page_of_one_code_never_shows_that_of_who_asked_next(client, founded):
+    def asked(**said):
+        register(client, **said)
+        return client.post("/register/address", data={"place": "FT-LH", "household": "3栋502"}).location
+
+    first, second = asked(), asked(name="何老伴", national_id="NEW0000002")
+    assert client.get(first).status_code == 303
+    shown = client.get(second)
+    assert (shown.status_code, shown.headers["Cache-Control"]) == (200, "no-store")

@@ -75,7 +75,7 @@ def typed(client: Client, shift: BoothShift, code: str) -> tuple[int, str]:
 def cast(client: Client, shift: BoothShift, *codes: str) -> tuple[int, str]:
     answer = client.post(f"/booth/{shift.token}/cast", data={"choices": list(codes)})
     assert answer.headers["Cache-Control"] == "no-store"
-    if answer.headers.get("Location") == f"/booth/{shift.token}/cast":
+    if answer.headers.get("Location", "").startswith(f"/booth/{shift.token}/cast?"):
         answer = client.get(answer.headers["Location"])
         assert answer.headers["Cache-Control"] == "no-store"
     return answer.status_code, answer.headers.get("Location", "") or answer.get_data(as_text=True)

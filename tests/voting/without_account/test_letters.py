@@ -87,8 +87,8 @@ def typed(client: Client, code: str, address: str = "127.0.0.1") -> tuple[int, s
 
 def cast(client: Client, *codes: str) -> tuple[int, str]:
     answer = client.post("/vote/cast", data={"choices": list(codes)})
-    if answer.headers.get("Location") == "/vote/cast":
-        answer = client.get("/vote/cast")
+    if answer.headers.get("Location", "").startswith("/vote/cast?"):
+        answer = client.get(answer.location)
     assert answer.headers["Cache-Control"] == "no-store"
     return answer.status_code, answer.get_data(as_text=True)
 

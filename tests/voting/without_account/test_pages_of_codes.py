@@ -7,6 +7,7 @@ from collections.abc import Callable
 import pytest
 
 from makers.visits import Visits
+from micro_projects.community.people import queries as people
 from micro_projects.demo.visitor import Page
 from micro_projects.kernel import base32
 from micro_projects.voting.booths import actions as booth_actions
@@ -77,3 +78,47 @@ def test_what_one_voter_chose_is_not_cast_with_the_code_typed_since(voting: Stor
     assert not [entry for entry in entries if queries.mine(round_.id, entry).channel]
     visits.presses("", reviewed(codes[0]), "/cast")
     assert [bool(queries.mine(round_.id, entry).channel) for entry in entries] == [True, False]
+
+
+def two_letters(voting: Story) -> list[str]:
+    entries = [
+        voting.actor(login).roll_entry(voting.round.place_id) for login in ("resident01", "resident05")
+    ]
+    codes = [base32.drawn(18), base32.drawn(18)]
+    with act() as now:
+        code_actions.issue(voting.actor("worker1"), voting.round, dict(zip(entries, codes, strict=True)), now)
+    return codes
+
+
+@pytest.mark.parametrize(("at", "field"), [("/vote", "code"), ("/c/FT-LH/counter", "q")])
+def test_no_voter_is_shown_the_receipt_of_another(client, voting, sign_in, at: str, field: str) -> None:
+    first, second = two_letters(voting)
+    sign_in("worker1")
+    client.post(at, data={field: first})
+    receipt = client.post("/vote/cast", data={"choices": voting.codes[0]}).location
+    assert "您的选票已记录" in client.get(receipt).text
+    client.post(at, data={field: second})
+    assert client.get(receipt).status_code == 303
+    next_receipt = client.post("/vote/cast", data={"choices": voting.codes[1]}).location
+    assert client.get(receipt).status_code == 303
+    assert "您的选票已记录" in client.get(next_receipt).text
+
+
+def test_a_letter_left_open_at_the_counter_goes_with_signing_out(client, voting, sign_in) -> None:
+    sign_in("worker1")
+    client.post("/c/FT-LH/counter", data={"q": two_letters(voting)[0]})
+    assert client.get("/vote/ballot").status_code == 200
+    client.post("/sign-out")
+    assert client.get("/vote/ballot").status_code == 303
+
+
+def test_going_back_to_one_voters_code_does_not_show_that_of_the_next(client, voting, sign_in) -> None:
+    round_, worker = voting.round, voting.actor("worker1")
+    with act() as now:
+        booth_actions.open_shift(worker, round_, "南门", round_.opens_at, round_.closes_at, now)
+    sign_in("worker1")
+    at = f"/rounds/{round_.code}/booths/1/check-in"
+    codes = [entry.code for entry in people.roll(round_.place_id)[:2]]
+    first, second = (client.post(at, data={"entry": code}).location for code in codes)
+    assert client.get(first).status_code == 303
+    assert "请居民自己到平板上输入" in client.get(second).text

@@ -122,8 +122,9 @@ def register_address() -> Any:
     def asked(made: tuple[str, str]) -> str:
         name, code = made
         pending_files.drop(session.pop(SAID))
-        hand(url_for("people.registered"), [name, base32.grouped(code, GROUP).replace("-", " ")], now())
-        return url_for("people.registered")
+        return hand(
+            url_for("people.registered"), [name, base32.grouped(code, GROUP).replace("-", " ")], now()
+        )
 
     return handle_form(form, ask, page, asked, within=act)
 
@@ -135,4 +136,5 @@ def registered() -> Any:
     found = handed(url_for("people.registered"), now())
     if found is None:
         return redirect(url_for("people.register"), 303)
-    return render_template("community/people/requests/asked.html", place=found[0], code=found[1])
+    page = render_template("community/people/requests/asked.html", place=found[0], code=found[1])
+    return page, {"Cache-Control": "no-store"}

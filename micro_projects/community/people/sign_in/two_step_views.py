@@ -136,7 +136,7 @@ def spare_codes() -> Any:
     codes = handed(url_for("people.spare_codes"), now())
     if codes is None:
         return redirect(url_for("people.two_step"), 303)
-    return render_template("community/people/spare_codes.html", codes=codes)
+    return render_template("community/people/spare_codes.html", codes=codes), {"Cache-Control": "no-store"}
 
 
 @bp.post("/account/two-step/stop")
