@@ -3,12 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
+
+_NEWEST = select(func.max(JournalEntry.id))
+
+
+def newest_act(now: datetime) -> int | None:
+    """The last row of the journal: work `turns_on` it that a step which is not disclosed can make due."""
+    return db.session.scalar(_NEWEST)
 
 
 def history(ref: Subject) -> Sequence[JournalEntry]:

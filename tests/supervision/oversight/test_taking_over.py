@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import inspect
+
 import pytest
 
 from makers import projects as project_makers
 from makers.oversight import Watched
 from makers.visits import Visits
+from micro_projects import clockwork
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
@@ -16,6 +19,7 @@ from micro_projects.supervision.oversight.findings import actions
 from micro_projects.supervision.oversight.findings import queries as findings
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.acting import act
+from support.statements import counted
 from support.terms import leaves, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
@@ -133,3 +137,15 @@ def test_a_supervisor_whose_term_was_ended_does_not_keep_the_seat(works: Watched
     leaves(works.founded, before[0], "supervisor")
     works.pass_days(1)
     assert (before[0] in works.seated(), len(works.seated())) == (False, len(before))
+
+
+def test_a_tick_goes_through_the_seats_only_after_somebody_acted(works: Watched) -> None:
+    due_of = inspect.unwrap(clockwork.due_of)
+    (job,) = (one for one in clockwork.jobs() if one.name == "oversight.discharge")
+    first = works.drawn().seated()[0]
+    assert due_of(job, works.now) == []
+    with counted() as asked:
+        assert due_of(job, works.now) == []
+    assert [one for one in asked if "supervisor" in one] == []
+    leaves(works.founded, first, "supervisor")
+    assert len(due_of(job, works.now)) == 1
