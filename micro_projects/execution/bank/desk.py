@@ -10,6 +10,7 @@ from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 
 CHECK = N_("回拨电话，核实%(firm)s的收款账户")
+ANOTHER = N_("由另一位财务核实")
 BACK = N_("登记%(name)s的收款账户：“%(project)s”有出资要退回")
 ORDER = N_("%(place)s：%(count)d笔款等您交给银行")
 OPEN = N_("%(place)s：%(count)d笔款付不出去，请先登记付款账户")
@@ -22,7 +23,8 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     items = []
     if "finance" in actor.roles:
         items += [
-            DeskItem(CHECK, *one.page, None, {"firm": one.payee}) for one in desk_queries.to_check(actor)
+            DeskItem(CHECK, *one.page, None, {"firm": one.payee}, (ANOTHER,) if own else (), waits=own)
+            for one, own in desk_queries.checks(actor)
         ]
         for p in desk_queries.to_order(actor):
             what, endpoint = (ORDER, "bank.new_order") if p.is_payable else (OPEN, "bank.paying_account")

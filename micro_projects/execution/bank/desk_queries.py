@@ -55,13 +55,18 @@ class ToCheck(NamedTuple):
 
 def to_check(by: Actor) -> Sequence[ToCheck]:
     """Accounts of firms and contributors in somebody's places, longest waiting first: one statement."""
-    return [ToCheck(*row) for row in db.session.execute(*_to_check(by))]
+    return [one for one, _ in checks(by)]
+
+
+def checks(by: Actor) -> Sequence[tuple[ToCheck, bool]]:
+    """The same, each with whether they entered it themselves: then another one calls back."""
+    return [(ToCheck(*row), who == by.id) for *row, who in db.session.execute(*_to_check(by))]
 
 
 @built_once
 def _to_check(actor: Actor) -> Executable:
     works = select(working(in_places(actor)).c.contractor_id)
-    account = (PayeeAccount.tail, PayeeAccount.entered_at)
+    account = (PayeeAccount.tail, PayeeAccount.entered_at, PayeeAccount.person_id)
     firms = (
         select(Contractor.name, Contractor.credit_code, cast(null(), Integer), *account)
         .join(Contractor, Contractor.id == PayeeAccount.contractor_id)

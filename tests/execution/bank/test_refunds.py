@@ -26,7 +26,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.acting import act
+from support.desks import desk_lines
 from support.people import People
+from support.terms import takes_office
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -226,3 +228,10 @@ def test_no_rule_explains_what_came_back_without_its_code(owing: Bank, who: str,
     ]
     owing.imported(csv_of(entries, Money.yuan(9_000)))
     assert [row.line.number for row in statement_queries.undecided(owing.account.id)] == [2]
+
+
+def test_who_entered_the_account_waits_for_another_to_call_back(owing: Bank) -> None:
+    enter(owing)
+    takes_office(owing.founded, "worker1", "finance", "FT")
+    lines = [desk_lines(owing.as_(login), owing.now, f"核实{PHARMACY}") for login in ("worker1", "finance")]
+    assert [(one["waits"], one["blocked"]) for (one,) in lines] == [(True, ["由另一位财务核实"]), (False, [])]
