@@ -25,6 +25,7 @@ from micro_projects.voting.entry import desk as paper_desk
 from micro_projects.voting.freezing.queries import review_until, roll_until
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
+from micro_projects.voting.keepers.queries import to_vote_or_kept
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -234,19 +235,10 @@ def unfinished(cycle_id: int) -> bool:
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Ballots not cast yet; paper to enter; what waits for the council, and for the district."""
+    """Ballots not cast yet, a share kept beyond one's term; paper; what waits for the council and the district."""
     items = paper_desk.items(actor, now)
-    if actor.rolls:
-        items += [
-            DeskItem(
-                N_("%(round)s：请您投票"),
-                "voting.vote" if r.on_web else "voting.round",
-                {"code": r.code},
-                deadline=r.closes_at,
-                facts={"round": pages.title_of(r)},
-            )
-            for r in queries.to_vote([roll.entry_id for roll in actor.rolls], now)
-        ]
+    for own in to_vote_or_kept(actor, now) if actor.rolls or not actor.roles else ():
+        items += [_to_cast(own)] if own.state == "open" else keeper_pages.of_former(actor, own)
     paths = [h.path for h in actor.holdings if h.role in ("moderator", "district")]
     since = now - timedelta(days=rules.REPEAT_DAYS) if "district" in actor.roles else None
     for round_, request in queries.for_desk(paths, since) if paths else ():
@@ -256,6 +248,11 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         if "district" in there:
             items += _of_district(round_, request, now)
     return items
+
+
+def _to_cast(round_: Round) -> DeskItem:
+    endpoint, facts = "voting.vote" if round_.on_web else "voting.round", {"round": pages.title_of(round_)}
+    return DeskItem(N_("%(round)s：请您投票"), endpoint, {"code": round_.code}, round_.closes_at, facts)
 
 
 def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:

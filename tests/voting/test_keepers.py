@@ -417,6 +417,7 @@ def test_a_share_left_unconfirmed_goes_to_the_next_in_office(kept: Story, sees) 
     share = take(kept, "affairs", "resident30")
     appoint("affairs", "auditor")  # who has seen one share is shown no second
     assert "显示我的份额" not in sees("affairs", key)
+    assert desk(kept.actor("affairs"), kept.clock.now()) == []
     with refused("one_share"):
         take(kept, "auditor", "affairs")
     confirm(kept, "affairs", share, "resident30")

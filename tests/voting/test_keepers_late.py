@@ -5,9 +5,15 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pypdfium2
+import pytest
 
+from micro_projects.voting.keepers import actions as keeper_actions
+from micro_projects.voting.keepers.words import words
+from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute, short_day
-from support.keepers import confirm, frozen, take
+from support.desks import desk_lines
+from support.keepers import confirm, frozen, opened, take
+from support.papers import leave_office
 from support.voting import Story
 
 
@@ -40,3 +46,20 @@ def test_nor_do_the_first_pages_name_the_days_that_are_put_off(story: Story, see
         assert last_minute(old) not in page
     assert last_minute(new) in sees("resident02", "/rounds/mine")
     assert "投票推迟" in sees("resident02", f"/proposals/{kept.codes[0]}")
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("seat", ["moderator", "auditor"])
+def test_a_keeper_who_has_left_office_is_asked_until_the_share_is_back(story: Story, seat: str) -> None:
+    def asked(login: str) -> int:
+        return len(desk_lines(story.actor(login), story.clock.now(), "开票钥匙份额"))
+
+    shares = opened(frozen(story))
+    leave_office(story, seat, seat)
+    story.cast_many([[story.codes[0]]] * 16)
+    assert asked(seat) == 0
+    story.close()
+    assert [asked(login) for login in (seat, "affairs", "resident01")] == [1, 1, 0]
+    with act() as now:
+        keeper_actions.give_back(story.actor(seat), story.round, " ".join(words(shares[seat])), now)
+    assert asked(seat) == 0

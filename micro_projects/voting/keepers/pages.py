@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -84,9 +84,15 @@ def _row(seat: Seat) -> dict[str, Any]:
 def _may_take(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tuple[str, str]]:
     if actor is None or round_.state != "frozen":
         return []
-    free = [s.seat for s in seats if s.share is None and actor.holds(frozenset({s.seat}), round_.path)]
-    seen = keeper_queries.seen_by(round_.id, actor.id) if free else set()
-    return [(seat, _(keeper_rules.SEATS[seat])) for seat in free if seen <= {seat}]
+    free = [one.seat for one in seats if one.share is None]
+    return [(seat, _(keeper_rules.SEATS[seat])) for seat in _open_to(round_, actor, free)]
+
+
+def _open_to(round_: Round, actor: Actor, free: Iterable[str]) -> list[str]:
+    """Of free seats, those whose role somebody holds; nobody is shown two shares."""
+    theirs = [seat for seat in free if actor.holds(frozenset({seat}), round_.path)]
+    seen = keeper_queries.seen_by(round_.id, actor.id) if theirs else set()
+    return [seat for seat in theirs if seen <= {seat}]
 
 
 def _back(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
@@ -109,12 +115,22 @@ def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> b
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """For a keeper: take, check, give back. At most three statements, and one for a round with a share unchecked."""
+    """For a keeper: take, check, give back. At most three statements, and two for a round not yet open."""
     if not actor.roles & keeper_rules.ROLES:
         return []
     waiting = keeper_queries.for_desk(actor)
     items = (_item(actor, one, keeper_queries.standing(one, shares, now)) for one, shares in waiting)
     return [item for item in items if item]
+
+
+def of_former(actor: Actor, round_: Round) -> list[DeskItem]:
+    """For whoever has a share of a closed round, and no role by which `desk` asks them."""
+    item = (
+        None
+        if actor.roles & keeper_rules.ROLES
+        else _item(actor, round_, [*keeper_queries.shares(round_.id)])
+    )
+    return [item] if item else []
 
 
 def _item(actor: Actor, round_: Round, shares: list[KeyShare]) -> DeskItem | None:
@@ -128,7 +144,7 @@ def _item(actor: Actor, round_: Round, shares: list[KeyShare]) -> DeskItem | Non
     if mine is not None and mine.confirmed_at is None:
         return DeskItem(N_("核对写下来的%(round)s开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
     free = keeper_rules.ROLES - {share.seat for share in shares}
-    if mine is None and any(actor.holds(frozenset({seat}), round_.path) for seat in free):
+    if mine is None and _open_to(round_, actor, free):
         return DeskItem(N_("领取%(round)s的开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
     return None
 

@@ -7,17 +7,19 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, func, select
+from sqlalchemy import ColumnElement, Select, func, select, union
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.statements import built_once
 from micro_projects.voting.keepers.models import KeyShare, KeySplit
 from micro_projects.voting.keepers.rules import ROLES, SEATS
 from micro_projects.voting.keepers.words import NEEDED, SHARES
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.queries import select_to_vote
 
 
 def has_keepers(round_: Round) -> bool:
@@ -180,3 +182,18 @@ def for_desk(actor: Actor) -> list[tuple[Round, list[KeyShare]]]:
         for round_, shares in found.values()
         if actor.holds(ROLES, round_.path) or any(s.person_id == actor.person_id for s in shares)
     ]
+
+
+def to_vote_or_kept(actor: Actor, now: datetime) -> Sequence[Round]:
+    """Open rounds in which somebody has not voted, and closed ones whose share is still with them: one statement."""
+    return db.session.scalars(*_to_vote_or_kept([one.entry_id for one in actor.rolls], actor.id, now)).all()
+
+
+@built_once
+def _to_vote_or_kept(entry_ids: Sequence[int], person_id: int, now: datetime) -> Select[Round]:
+    to_vote = select_to_vote(entry_ids, now).with_only_columns(Round.id).order_by(None)
+    kept = select(Round.id).join(KeyShare, KeyShare.round_id == Round.id)
+    kept = kept.where(*_kept(*AFTER), Round.opened_at.is_(None))
+    kept = kept.where(KeyShare.person_id == person_id, KeyShare.returned_at.is_(None))
+    either = union(to_vote.correlate(None), kept.correlate(None))
+    return select(Round).where(Round.id.in_(either)).order_by(Round.closes_at)

@@ -351,11 +351,11 @@ def void_requests(place_id: int) -> Sequence[tuple[VoidRequest, Round]]:
 
 def to_vote(entry_ids: Sequence[int], now: datetime) -> Sequence[Round]:
     """Open rounds in which one of these entries may vote and has not, soonest end first."""
-    return db.session.scalars(*_to_vote(entry_ids, now)).all()
+    return db.session.scalars(select_to_vote(entry_ids, now)).all()
 
 
-@built_once
-def _to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
+def select_to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
+    """The statement for it."""
     marked = exists().where(RollMark.round_id == Round.id, RollMark.entry_id == RoundVoter.entry_id)
     query = (
         select(Round)
