@@ -30,17 +30,20 @@ from micro_projects.execution.payments.queries import select_tied_to_payee
 from micro_projects.execution.procurement.tie_queries import mendings_barred
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import (
+    Acceptance,
     BidderTie,
     Contract,
     Contractor,
     Impression,
     Mending,
+    Milestone,
     PaymentRequest,
     Procurement,
     Project,
     Quotation,
     Reversal,
     SettlementDraft,
+    Termination,
     Variation,
     Wait,
 )
@@ -99,11 +102,6 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
     )
     tied = select_tied_to_payee(Wait.ref_id).where(BidderTie.person_id == actor.id).exists()
     said = exists().where(Impression.id == Wait.ref_id, Impression.author_id == actor.id)
-    proposed = exists().where(
-        Variation.project_id == Wait.project_id,
-        Variation.state.in_(OPEN_VARIATIONS),
-        Variation.proposed_by == actor.id,
-    )
     mending = select(PaymentRequest.id).where(
         PaymentRequest.id == Wait.ref_id, PaymentRequest.mending_id.is_not(None)
     )
@@ -120,11 +118,13 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
             or_(Wait.what != "decide_account", ~_took_part(actor.id)),
             or_(Wait.what != "answer_impression", ~said),
-            or_(Wait.what != "vary_officer", ~proposed),
+            ~_took_the_step_before(actor.id),
             or_(Wait.what.not_in(APART), ~has_interest(actor.id)),
             or_(Wait.what.not_in(PAYING), ~tied),
         )
     )
+    if "admin" in actor.roles:
+        waits = waits.where(Wait.what.not_in(PAYING))
     if "finance" not in actor.roles:
         return waits.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id).limit(limit)
     both = union_all(waits.add_columns(Wait.id), _speakers_to_confirm(actor)).subquery()
@@ -147,6 +147,42 @@ def _turn_of(role: str) -> ColumnElement[bool]:
     """What waits for an office; that money came back is confirmed by finance or by an officer."""
     own = Wait.holder == role
     return or_(own, Wait.what == "confirm_reversal") if role in ("finance", "officer") else own
+
+
+def _took_the_step_before(person_id: int) -> ColumnElement[bool]:
+    """As `waiting.hands_before`, of each row: whatever office they hold now, the next step is another's."""
+    request = exists().where(
+        PaymentRequest.id == Wait.ref_id,
+        or_(PaymentRequest.requested_by == person_id, PaymentRequest.verified_by == person_id),
+    )
+    milestone = exists().where(
+        Milestone.id == Wait.ref_id,
+        or_(Milestone.delivered_by == person_id, Milestone.inspected_by == person_id),
+    )
+    later = aliased(Acceptance)
+    acceptance = exists().where(
+        Acceptance.project_id == Wait.project_id,
+        or_(Acceptance.requested_by == person_id, Acceptance.cosigned_by == person_id),
+        ~exists().where(later.project_id == Acceptance.project_id, later.number > Acceptance.number),
+    )
+    variation = exists().where(
+        Variation.project_id == Wait.project_id,
+        Variation.state.in_(OPEN_VARIATIONS),
+        Variation.proposed_by == person_id,
+    )
+    ending = exists().where(
+        Termination.project_id == Wait.project_id,
+        Termination.closed_at.is_(None),
+        Termination.proposed_by == person_id,
+    )
+    return case(
+        (Wait.what.in_(PAYING), request),
+        (Wait.what == "verify", milestone),
+        (Wait.what == "accept", acceptance),
+        (Wait.what == "vary_officer", variation),
+        (Wait.what == "replace_finance", ending),
+        else_=false(),
+    )
 
 
 def _had_a_hand(person_id: int) -> ColumnElement[bool]:

@@ -126,7 +126,7 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "settling" and whole.settlement is None:
         made.append(Offer(_("看决算和违约金"), _at(seen, "account")))
     if state == "acceptance":
-        made.append(_to_accept(seen))
+        made += _to_accept(seen, by)
     variation = seen.variation
     if variation and variation.state != "noticed" and state != "terminated":
         made += _to_vary(seen, variation, by)
@@ -150,10 +150,12 @@ def _to_vary(seen: Seen, variation: Variation, by: Actor) -> list[Offer]:
     return [] if variation.waits_for_council else [refuse]
 
 
-def _to_accept(seen: Seen) -> Offer:
+def _to_accept(seen: Seen, by: Actor) -> list[Offer]:
     acceptance = seen.whole.acceptance
+    if acceptance and by.id in (acceptance.requested_by, acceptance.cosigned_by):
+        return []
     blocked = _while_ending(seen) if acceptance and acceptance.cosigned_at else (_("监督员还没有会签。"),)
-    return Offer(_("确认验收"), _at(seen, "accept"), blocked, apart=True)
+    return [Offer(_("确认验收"), _at(seen, "accept"), blocked, apart=True)]
 
 
 def _while_ending(seen: Seen) -> tuple[str, ...]:
@@ -252,7 +254,7 @@ def _supervisor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     acceptance = seen.whole.acceptance
     if project.state in ("acceptance", "rectifying") and acceptance and acceptance.cosigned_at is None:
         made.append(Offer(_("逐项验收"), _at(seen, "cosign")))
-    return made + _to_verify(seen)
+    return made + _to_verify(seen, by)
 
 
 def _to_open(seen: Seen, now: datetime) -> Offer | None:
@@ -277,11 +279,22 @@ def _to_confirm(seen: Seen, by: Actor, can: Can) -> list[Offer]:
     ]
 
 
-def _to_verify(seen: Seen) -> list[Offer]:
+def _payments(seen: Seen, by: Actor, state: str) -> list[PaymentRequest]:
+    """Those in a state that somebody may carry on; an administrator none."""
+    return [
+        one
+        for one in seen.payments
+        if one.state == state
+        and one.id not in seen.tied
+        and by.id not in (one.requested_by, one.verified_by)
+        and "admin" not in by.roles
+    ]
+
+
+def _to_verify(seen: Seen, by: Actor) -> list[Offer]:
     return [
         Offer(_("核对第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number), apart=True)
-        for one in seen.payments
-        if one.state == "requested" and one.id not in seen.tied
+        for one in _payments(seen, by, "requested")
     ]
 
 
@@ -297,12 +310,13 @@ def _worker(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         )
         for line in seen.milestones
         if line.milestone.state == "inspected"
+        and by.id not in (line.milestone.delivered_by, line.milestone.inspected_by)
     ]
     if state == "procuring" and (opening := _to_open(seen, now)):
         made.append(opening)
     if state == "contracted":
         made.append(Offer(_("登记开工"), _at(seen, "start")))
-    made += _to_verify(seen)
+    made += _to_verify(seen, by)
     if state in VARIABLE and seen.variation is None:
         made.append(Offer(_("提出变更"), _at(seen, "vary"), optional=True))
     return made
@@ -323,15 +337,14 @@ def _finance(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     whole = seen.whole
     made = [
         Offer(_("拨付第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number), apart=True)
-        for one in seen.payments
-        if one.state == "verified" and one.id not in seen.tied
+        for one in _payments(seen, by, "verified")
     ]
     if whole.project.state == "settling":
         paying = (_("还有%(n)d笔请款没有办完。", n=len(seen.payments)),) if seen.payments else ()
         blocked = seen.gate("E3", now, _("验收公示还没有结束。")) or paying
         made.append(Offer(_("办理决算"), _at(seen, "settle"), blocked))
     ending = whole.termination
-    if ending and ending.contract_id and ending.closed_at is None:
+    if ending and ending.contract_id and ending.closed_at is None and ending.proposed_by != by.id:
         hearing = ending.heard_at is None and ending.hear_until and now < ending.hear_until
         blocked = (_("承接单位还可以说明情况。"),) if hearing else ()
         made.append(Offer(_("决定要不要更换承接单位"), _at(seen, "replace"), blocked, apart=True))

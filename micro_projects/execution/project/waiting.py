@@ -14,7 +14,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.execution.procurement.tie_queries import barred_from
 from micro_projects.execution.project import asked_queries, queries, rules
 from micro_projects.execution.project.letters import ALL_APART, url
-from micro_projects.execution.project.models import PaymentRequest, Project, Wait
+from micro_projects.execution.project.models import Milestone, PaymentRequest, Project, Wait
 from micro_projects.execution.project.rules import ASKS as ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
@@ -85,14 +85,30 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
         return
     held = people.holders(project.path, now, (holder, "officer", "admin"))
     office = {one.person_id for one in held if one.role == holder}
-    apart = asked_queries.standing_aside(project.id)
+    apart = hands_before(project, what, ref_id) | asked_queries.standing_aside(project.id)
     if what in PAYING:
         apart |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
-    if what == "vary_officer" and (variation := queries.open_variation(project.id)):
-        apart.add(variation.proposed_by)
+        apart |= {one.person_id for one in held if one.role == "admin"}
     if office and office <= apart:
         words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
         inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)
+
+
+def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:
+    """Who took the steps that this one checks, and so does not take it."""
+    if what in PAYING:
+        request = db.session.get_one(PaymentRequest, ref_id)
+        return {request.requested_by, request.verified_by}
+    if what == "verify":
+        milestone = db.session.get_one(Milestone, ref_id)
+        return {milestone.delivered_by, milestone.inspected_by}
+    if what == "accept" and (acceptance := queries.acceptance(project.id)):
+        return {acceptance.requested_by, acceptance.cosigned_by}
+    if what == "vary_officer" and (variation := queries.open_variation(project.id)):
+        return {variation.proposed_by}
+    if what == "replace_finance" and (ending := queries.termination(project.id)):
+        return {ending.proposed_by}
+    return set()
 
 
 def is_open(project: Project, what: str, ref_id: int = 0) -> bool:

@@ -1,0 +1,75 @@
+"""Who took one step and holds the office of the next is not asked for it; where nobody else is, another is."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.project_pages import ProjectPages
+from makers.projects import SUPERVISOR, Works
+from makers.visits import Visits
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import Account
+from micro_projects.execution import desk_queries
+from micro_projects.execution.ending import replacement_actions
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+from support.terms import leaves, takes_office
+
+pytestmark = pytest.mark.founded
+
+
+def checked(works: Works) -> None:
+    number = works.requested("advance", 4_000)
+    Visits(works.app, works.clock).presses("worker1", f"/projects/{works.code}/payments/{number}", "/verify")
+
+
+def proposed(works: Works) -> None:
+    with act() as now:
+        replacement_actions.propose_replacement(works.as_("officer"), works.project, "停工", "nobody", now)
+
+
+def cosigned(works: Works) -> None:
+    works.verified(1, 2).asked_to_accept().looked_at()
+
+
+STEPS = {
+    "release_payment": (checked, "worker1", "finance", "拨付第1号请款"),
+    "verify_payment": (lambda w: w.requested("advance", 4_000), "contractor1", "worker", "核对第1号请款"),
+    "verify": (lambda w: w.delivered(1).inspected(1), SUPERVISOR, "worker", "核实节点“第1步”"),
+    "accept": (cosigned, SUPERVISOR, "officer", "确认验收"),
+    "replace_finance": (proposed, "officer", "finance", "决定要不要更换承接单位"),
+}
+
+
+def holders(works: Works, role: str) -> list[str]:
+    held = [one.person_id for one in people.holders(works.project.path, works.now, (role,))]
+    return list(db.session.scalars(db.select(Account.login).where(Account.person_id.in_(held))))
+
+
+def is_asked(works: Works, login: str, what: str) -> tuple[bool, bool]:
+    on_desk = any(row.what == what for row in desk_queries.waiting_for(works.as_(login)))
+    links = ProjectPages(works).opens(login).html.split("<a ")
+    return on_desk, any(STEPS[what][-1] in one.partition("</a>")[0] for one in links)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("what", STEPS)
+def test_who_took_the_step_before_is_not_asked(works: Works, pages: ProjectPages, what: str) -> None:
+    step, who, role, _ = STEPS[what]
+    step(works.to_execution())
+    others = holders(works, role)
+    takes_office(works.founded, who, role, "FT-LH" if role == "worker" else "FT")
+    assert is_asked(works, who, what) == (False, False)
+    assert is_asked(works, others[0], what)[0]
+    for login in others:
+        leaves(works.founded, login, role)
+    works.pass_days(31)
+    assert "再登记一位" in pages.letters("admin")
+
+
+def test_an_administrator_is_asked_for_no_payment(works: Works, pages: ProjectPages) -> None:
+    for login in holders(works.to_execution(), "finance"):
+        takes_office(works.founded, login, "admin", "FT")
+    checked(works)
+    assert is_asked(works, "finance", "release_payment") == (False, False)
+    assert "再登记一位" in pages.letters("admin")
