@@ -20,7 +20,6 @@ from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.desk import desk
 from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
-from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import actions, asked_queries, overdue_actions, queries, waiting
@@ -232,8 +231,8 @@ ANSWERS = {
     ("describe", "project"): describe,
     ("interested", "project"): interested,
     ("firms", "project"): firms,
+    ("file_speaker", "project"): asked_queries.file_speaker,
     ("site", "project"): site,
-    ("owns_file", "project"): evidence_queries.is_firms,
     ("motion_amounts", "project.vary"): vary_amounts,
     ("objection_upheld", "project"): objection_upheld,
     ("agenda_due", "project.vary"): vary_due,

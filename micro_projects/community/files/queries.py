@@ -10,11 +10,15 @@ from sqlalchemy.orm import load_only
 
 from micro_projects.community.files import rules, storage
 from micro_projects.community.files.models import File
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.people.queries import above
+from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found, require
 from micro_projects.statements import built_once
+from micro_projects.web.show import ZONE
 
 
 def file(token: str) -> File:
@@ -48,10 +52,28 @@ def _with_only_for(token: str) -> Executable:
 
 
 def _may_open(by: Actor, row: File) -> bool:
-    """One's own is also what a worker put there on one's behalf."""
-    if row.by_id == by.person_id or by.holds(rules.READERS, row.path):
+    """One's own is also what a worker put there on one's behalf; a firm's is its speaker's, whoever put it there."""
+    if by.holds(rules.READERS, row.path):
+        return True
+    for kind in calls.kinds("file_speaker"):
+        if (speaker := calls("file_speaker", kind, row)) is not None:
+            return speaker == by.person_id and "contractor" in by.roles
+    if row.by_id == by.person_id and not _of_former_office(by, row):
         return True
     return any(calls("owns_file", kind, by.person_id, row.id) for kind in calls.kinds("owns_file"))
+
+
+def _of_former_office(by: Actor, row: File) -> bool:
+    """Whether they put it there in an office which they hold no more."""
+    day = row.uploaded_at.astimezone(ZONE).date()
+    query = (
+        select(RoleHolding.id)
+        .join(Place, Place.id == RoleHolding.place_id)
+        .where(RoleHolding.person_id == by.person_id, Place.path.in_(above(row.path)))
+        .where(RoleHolding.role.in_(rules.FOR_OTHERS - by.roles_in(row.path)))
+        .where(RoleHolding.from_on <= day, RoleHolding.until_on >= day)
+    )
+    return db.session.scalar(query.limit(1)) is not None
 
 
 def by_ids(ids: Iterable[int | None]) -> dict[int, File]:

@@ -13,6 +13,8 @@ ALT_CHARACTERS = 200
 READERS = frozenset({"worker", "officer", "district", "finance", "affairs", "moderator", "committee"})
 """Roles that open what is not public in their place. No contractor (others' quotations), no administrator;
 an auditor opens it at the audit desk, where that is journalled."""
+FOR_OTHERS = frozenset({"worker", "officer", "auditor"})
+"""Roles in which one puts other people's papers there: those are not one's own once the term is over."""
 
 SENT_ALREADY = Refusal(
     "file_sent_already",

@@ -12,15 +12,7 @@ from sqlalchemy import func, select
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.execution.project.models import (
-    Contract,
-    Contractor,
-    Evidence,
-    EvidenceFile,
-    Milestone,
-    MilestoneCheck,
-    Project,
-)
+from micro_projects.execution.project.models import Evidence, EvidenceFile, Milestone, MilestoneCheck, Project
 from micro_projects.extensions import db
 from micro_projects.statements import another
 
@@ -60,18 +52,6 @@ def gathered(milestone_id: int) -> Sequence[Attached]:
         .order_by(File.id)
     )
     return [Attached(*row) for row in db.session.execute(query)]
-
-
-def is_firms(person_id: int | None, file_id: int) -> bool:
-    """Whether a file is evidence of the firm that somebody speaks for, whoever added it."""
-    query = (
-        select(Contractor.id)
-        .join(Contract, Contract.contractor_id == Contractor.id)
-        .join(Milestone, Milestone.contract_id == Contract.id)
-        .join(EvidenceFile, EvidenceFile.milestone_id == Milestone.id)
-        .where(EvidenceFile.file_id == file_id, Contractor.person_id == person_id)
-    )
-    return db.session.scalar(query) is not None
 
 
 def shown(milestone_id: int) -> Sequence[Shown]:

@@ -74,8 +74,7 @@ def payment(code: str, number: int) -> Any:
         **_buttons(whole, line.request, by),
         classify=classify,
         known=invoices.of(line.request) if by else None,
-        may_open=by is not None
-        and (by.id == line.request.requested_by or by.holds(READERS, whole.project.path)),
+        may_open=by is not None and _may_open(whole, line.request, by),
         codes=budget.of_payment(whole.project, line.request) if classify else None,
         reversal=reversal,
         had_a_hand=by and reversal and payment_queries.had_a_hand(by.person_id, line.request, reversal),
@@ -85,6 +84,18 @@ def payment(code: str, number: int) -> Any:
         parts=calls.emit("payment_parts", "payment", whole.project, line.request, by),
         causes=payment_rules.CAUSES,
     )
+
+
+def _may_open(whole: page_queries.Whole, request: PaymentRequest, by: Actor) -> bool:
+    """The invoice: the offices, and who speaks for its firm now."""
+    if by.holds(READERS, whole.project.path):
+        return True
+    if "contractor" not in by.roles or request.file_id is None:
+        return False
+    firm = whole.contractor
+    if firm and firm.credit_code == request.invoice_issuer:
+        return by.id == firm.person_id
+    return by.id == parties.payee(request)
 
 
 def _buttons(whole: page_queries.Whole, request: PaymentRequest, by: Actor | None) -> dict[str, Any]:

@@ -18,6 +18,7 @@ from sqlalchemy import (
     union,
 )
 
+from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.machine import KEPT, MACHINE
 from micro_projects.execution.project.models import (
@@ -26,7 +27,9 @@ from micro_projects.execution.project.models import (
     BidderTie,
     Contract,
     Contractor,
+    EvidenceFile,
     Mending,
+    Milestone,
     PaymentRequest,
     Procurement,
     Project,
@@ -119,6 +122,23 @@ def firms(project_id: int) -> set[str]:
         .where(Contract.project_id == project_id)
     )
     return set(db.session.scalars(union(awarded, signed)))
+
+
+def file_speaker(file: File) -> int | None:
+    """Who speaks now for the firm whose invoice or evidence a file is; None of any other."""
+    invoice = (
+        select(Contractor.person_id)
+        .join(PaymentRequest, PaymentRequest.invoice_issuer == Contractor.credit_code)
+        .where(PaymentRequest.project_id == file.subject_id, PaymentRequest.file_id == file.id)
+    )
+    evidence = (
+        select(Contractor.person_id)
+        .join(Contract, Contract.contractor_id == Contractor.id)
+        .join(Milestone, Milestone.contract_id == Contract.id)
+        .join(EvidenceFile, EvidenceFile.milestone_id == Milestone.id)
+        .where(EvidenceFile.file_id == file.id)
+    )
+    return db.session.scalar(union(invoice, evidence))
 
 
 def location(proposal_id: int, version: int) -> str:

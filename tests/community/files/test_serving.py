@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from io import BytesIO
 
 import pytest
@@ -15,6 +16,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.forms import Form
 from support.founded import PASSWORD
+from support.terms import leaves
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
 
@@ -131,3 +133,18 @@ def test_the_form_part_checks_photo_and_words_together(app, body, alt, wrong):
         form.validate()
         assert set(form.errors) == wrong
         assert (form.photo.prepared is not None) == bool(body and "photo" not in wrong)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(
+    ("login", "role"), [("worker1", "worker"), ("officer", "officer"), ("auditor", "auditor")]
+)
+def test_what_was_put_there_in_office_is_not_ones_own_afterwards(client, keep, founded, clock, login, role):
+    address = f"/files/{keep(PDF, by=login, public=False)}/document"
+    sign_in(client, login)
+    assert client.get(address).status_code == 200
+    leaves(founded, login, role)
+    clock.forward(timedelta(days=1))
+    own = f"/files/{keep(PDF, by=login, public=False)}/document"
+    sign_in(client, login)
+    assert [client.get(one).status_code for one in (address, own)] == [404, 200]

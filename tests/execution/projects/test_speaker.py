@@ -2,30 +2,31 @@
 
 from __future__ import annotations
 
-import re
 from io import BytesIO
 from typing import TYPE_CHECKING
 
 import pytest
 import sqlalchemy as sa
 
-from makers.pictures import picture
+from makers.pictures import PDF, picture
 from makers.projects import SUPERVISOR, credit
 from makers.visits import Visits
+from micro_projects.community.files import queries as files
+from micro_projects.community.files.exif import Told
+from micro_projects.community.files.preparing import prepare
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.execution.milestones import evidence_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
-from support.people import People
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
     from makers.projects import Works
     from micro_projects.demo.visitor import Page
-    from support.client import Client
 
 pytestmark = pytest.mark.founded
 PAGE = f"/contractors/{credit(1)}/speaker"
@@ -158,16 +159,24 @@ def test_the_successor_hears_of_a_milestone_sent_back(works: Works, pages: Proje
     assert "螺丝没有拧紧" in pages.letters("contractor4")
 
 
-def test_the_successor_sees_the_evidence_that_the_other_gathered(
-    works: Works, visits: Visits, client: Client
-) -> None:
+@pytest.mark.each_database
+def test_the_firms_papers_go_to_the_successor(works: Works, visits: Visits, pages: ProjectPages) -> None:
+    def opened(login: str) -> list[int]:
+        return [visits.browser(login).get(at).status_code for at in addresses]
+
     works.to_execution()
-    firm, base = People(client), f"/projects/{works.code}/milestones/1"
-    firm.as_("contractor1").post(f"{base}/files", file=(BytesIO(picture()), "a.jpg"), alt="扶手")
-    may_contract(works, "contractor4")
+    typed = {"what": "advance", "amount": "4000", "number": "N1", "invoice": (BytesIO(PDF), "发票.pdf")}
+    pages.press("contractor1", "/payments/new", **typed)
+    with act() as now:
+        one, photo = queries.milestone(works.project.id, 1), prepare(BytesIO(picture()))
+        evidence_actions.add(
+            works.as_("contractor1"), works.project, one, photo, "地基", Told(None, None), False, now
+        )
+    invoice, shown = files.of_subject(works.project.id, public_only=False)[-2:]
+    addresses = (f"/files/{invoice.token}/document", f"/files/{shown.token}/480")
+    assert (opened("contractor1"), opened("contractor4")) == ([200, 200], [404, 404])
     named(visits)
     visits.presses("finance", PAGE, "/confirm")
-    photo = re.findall(r"/files/[\w-]+/480", firm.as_("contractor4").get(f"{base}/deliver"))[0]
-    assert client.get(photo).status_code == 200
-    firm.as_("contractor2")
-    assert client.get(photo).status_code == 404
+    for login, status in (("contractor1", 404), ("contractor2", 404), ("contractor4", 200), ("finance", 200)):
+        assert opened(login) == [status, status], login
+        assert (addresses[0] in pages.opens(login, "/payments/1").html) is (status == 200), login
