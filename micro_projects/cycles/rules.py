@@ -22,7 +22,7 @@ MACHINE = Machine(
 )
 STATES = {
     "planned": N_("筹备"),
-    "moved": N_("议事会已通过"),
+    "moved": N_("动议已通过"),
     "open": N_("进行中"),
     "ended": N_("已结束"),
     "dropped": N_("未启动"),

@@ -7,6 +7,7 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.letters import actions as inbox
+from micro_projects.deliberation.council.motions.queries import decided_in_office
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contracts.queries import on_notice_elsewhere
@@ -24,7 +25,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refused, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.sentence import Sentence, say
 
 PROPOSED = N_(
     "项目%(code)s“%(title)s”提出第%(number)d号变更：金额变化%(amount)s，工期变化%(days)d天。理由：%(reason)s"
@@ -32,6 +33,10 @@ PROPOSED = N_(
 NOTICED = N_(
     "项目%(code)s“%(title)s”第%(number)d号变更公示：金额变化%(amount)s，工期变化%(days)d天，议事会已同意。"
     "理由：%(reason)s"
+)
+NOTICED_BY_OFFICE = N_(
+    "项目%(code)s“%(title)s”第%(number)d号变更公示：金额变化%(amount)s，工期变化%(days)d天，"
+    "议事会扣除回避后应到不足五人，由街道代为决定同意。理由：%(reason)s"
 )
 EFFECTIVE = N_("项目%(code)s“%(title)s”第%(number)d号变更生效：金额变化%(amount)s，工期变化%(days)d天。")
 ENDED = N_("项目%(code)s“%(title)s”第%(number)d号变更没有生效。")
@@ -183,7 +188,7 @@ def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
     waiting.meet(project, "vary_officer", now)
     if variation.council:
         move(variation, VARIATION, "post", by=by, at=now, project=project.id)
-        words = say(NOTICED, **_known(project, variation), reason=variation.reason)
+        words = _noticed(project, variation)
         notice_actions.post_notice(
             by, "E6", project.subject, [project.ref], words, now, facts=_facts(variation)
         )
@@ -191,6 +196,13 @@ def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
         variation.effective_at = now
         move(variation, VARIATION, "confirm", by=by, at=now, project=project.id)
         _take_effect(by, project, variation, now)
+
+
+def _noticed(project: Project, variation: Variation) -> Sentence:
+    by_office = decided_in_office("project.vary", [project.id], variation.proposed_at)
+    return say(
+        NOTICED_BY_OFFICE if by_office else NOTICED, **_known(project, variation), reason=variation.reason
+    )
 
 
 def _milestone_of(variation: Variation) -> Milestone | None:
@@ -236,8 +248,7 @@ def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, 
     if variation is None or variation.state != "noticed" or not is_of_the_last(notice, project):
         return
     if outcome == "fact":
-        words = say(NOTICED, **_known(project, variation), reason=variation.reason)
-        post(by, "E6", project, words, _facts(variation), now, notice)
+        post(by, "E6", project, _noticed(project, variation), _facts(variation), now, notice)
         return
     move(variation, VARIATION, "void", by=by, at=now, project=project.id, outcome=outcome)
     _ended(project, variation, now)

@@ -8,6 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
+from micro_projects.deliberation.council.motions.queries import decided_in_office
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.firms.suspension_actions import suspend
@@ -19,6 +20,7 @@ from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import (
     GOES_ON,
+    GOES_ON_BY_OFFICE,
     TO_ASK_BEFORE_END,
     TO_PAY_BACK,
     TO_SAY_ITS_SIDE,
@@ -132,8 +134,9 @@ def termination_decided(project: Project, carried: bool, by: Actor, now: datetim
         return
     made.closed_at = now
     db.session.flush()
+    told = GOES_ON_BY_OFFICE if decided_in_office("project.terminate", [project.id], now) else GOES_ON
     inbox.send(
-        parties.with_firm(project, made.proposed_by), say(GOES_ON, title=project.title), url(project), now
+        parties.with_firm(project, made.proposed_by), say(told, title=project.title), url(project), now
     )
     disclose(project, "termination_lost", say(LOST, code=project.code, title=project.title), now)
 

@@ -29,6 +29,7 @@ NOT_VARIED = N_("项目“%(title)s”第%(number)d号变更没有生效，原�
 NOT_POSSIBLE = N_("项目“%(title)s”第%(number)d号变更已无法生效：%(why)s")
 FIRM_KEPT = N_("项目“%(title)s”不更换承接单位，合同继续。财务的理由：%(reason)s")
 GOES_ON = N_("议事会没有同意终止项目“%(title)s”，项目继续。")
+GOES_ON_BY_OFFICE = N_("街道代为决定，没有同意终止项目“%(title)s”，项目继续。")
 WORK_ENDED = N_("项目“%(title)s”已终止，没有做完的工作请不要再做。")
 TO_COSIGN = N_("项目“%(title)s”申请验收，请在%(at)s前到现场查看并会签。")
 TO_RECTIFY = N_("项目“%(title)s”验收有不合格的项目，请在各自的期限前整改，并附上照片。")

@@ -156,10 +156,10 @@ SUSPENSION = Machine(
 
 VARIATION_STATES = {
     "proposed": N_("已提出"),
-    "moved": N_("议事会已同意，待街道确认"),
+    "moved": N_("动议已通过，待街道确认"),
     "noticed": N_("公示中"),
     "effective": N_("已生效"),
-    "lost": N_("议事会未同意"),
+    "lost": N_("动议未通过"),
     "refused": N_("街道未确认"),
     "void": N_("异议成立，作废"),
     "lapsed": N_("已无法生效"),

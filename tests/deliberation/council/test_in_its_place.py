@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import date, timedelta
 
 import pytest
@@ -9,14 +10,21 @@ from deliberation.council.test_passed_on import OTHER, too_few
 from neighbourhood.troubles.test_urgent import ordered
 
 from makers.council import Council
+from makers.cycles import dates
 from makers.objecting import Objecting
+from makers.project_pages import ProjectPages
+from makers.projects import Works
 from makers.proposals import Story
 from makers.resolving import carries, minuted, priced
 from makers.troubles import Neighbourhood
+from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RoleHolding
+from micro_projects.cycles import actions as cycle_actions
+from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council.desk import desk
 from micro_projects.deliberation.council.motions import vote_effects
+from micro_projects.disclosure.log import queries as log
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.page_queries import past
@@ -213,3 +221,53 @@ def test_nothing_that_an_officer_types_reads_as_a_decision_in_its_place(council:
         decision_actions.decide(story.as_("officer"), proposal, ruling, now)
     assert past(proposal.id)[-1].act == "proposal.refuse"
     assert "街道代为决定" not in Objecting(story).sees("", f"/proposals/{proposal.code}")
+
+
+@pytest.fixture
+def building(council: Council, monkeypatch: pytest.MonkeyPatch) -> ProjectPages:
+    """A project whose work is being done."""
+    works = Works(council.app, council.clock, council.founded)
+    works.begin()
+    works.oversee(monkeypatch)
+    return ProjectPages(works.to_execution())
+
+
+def in_its_place(council: Council, grant: bool) -> None:
+    assert too_few(council) == "to_office"
+    decides(council, "officer", grant)
+
+
+@pytest.mark.parametrize("grant", [True, False])
+def test_a_variation_is_not_told_as_the_councils(
+    council: Council, building: ProjectPages, grant: bool
+) -> None:
+    building.vary(1_900)
+    in_its_place(council, grant)
+    plan = building.read("", "/plan")
+    assert ("动议已通过，待街道确认" if grant else "动议未通过") in plan
+    if grant:
+        assert "议事会已经同意" not in building.read("officer", "/variation")
+        building.press("officer", "/variation")
+        said = log.entries_of(building.works.project.ref)[-1]
+        assert (said.kind, "街道代为决定" in said.sentence) == ("notice.E6", True)
+
+
+@pytest.mark.parametrize("grant", [True, False])
+def test_nor_is_a_termination(council: Council, building: ProjectPages, grant: bool) -> None:
+    building.works.put_to_terminate()
+    in_its_place(council, grant)
+    if grant:
+        assert "终止动议通过" in building.read("")
+    else:
+        assert "街道代为决定，没有同意终止" in building.letters("contractor1")
+
+
+@pytest.mark.parametrize("grant", [True, False])
+def test_nor_a_cycle(council: Council, grant: bool) -> None:
+    with act() as now:
+        cycle_actions.plan(council.moderator, council.founded.place(), 2026, Pack(), dates(now), now)
+    with council.app.test_request_context():
+        in_its_place(council, grant)
+    visits = Visits(council.app, council.clock)
+    for path in ("/c/FT-LH", "/c/FT-LH/2026", "/c/FT-LH/2026/open"):
+        assert not re.search("议事会(已经同意|已通过|没有同意)", visits.sees("officer", path)), path
