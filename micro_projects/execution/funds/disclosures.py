@@ -97,8 +97,8 @@ KINDS = (
     ),
     DisclosureKind(
         "money.settle",
-        N_("决算退回"),
-        N_("决算结余退回资金池时公开分录。"),
+        N_("结余退回"),
+        N_("决算的结余，或者冲回以后不用再付的款，退回出钱的各方时公开分录。"),
         "project.settle",
     ),
     DisclosureKind(

@@ -92,7 +92,7 @@ ACT_WORDS = {
     "reduce": N_("变更核减"),
     "replace": N_("更换承接单位"),
     "pay": N_("付款"),
-    "settle": N_("决算结余"),
+    "settle": N_("结余退回"),
     "terminate": N_("项目终止"),
     "reclaim": N_("收回预付款"),
     "release_retention": N_("退还质保金"),

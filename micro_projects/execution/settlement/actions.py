@@ -207,7 +207,7 @@ def _close(
         retention=balances.get("retention", ZERO),
         penalty=penalty,
         owed=kept,
-        remainder=left,
+        remainder=ledger.total(project.id, "settle"),
         text=text,
         by_id=by.id,
         at=now,

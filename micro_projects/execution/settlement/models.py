@@ -35,7 +35,7 @@ class Settlement(Base):
     owed: Mapped[Money] = mapped_column(default=ZERO, server_default="0")
     """What was verified and nobody asked for: it stays under the contracts."""
     remainder: Mapped[Money]
-    """What returned to where it came from at the settlement."""
+    """What returned to where it came from at the settlement, with the unearned part of advances reversed before."""
     text: Mapped[str]
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]

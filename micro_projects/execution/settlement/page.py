@@ -51,7 +51,7 @@ class Account:
     left: Money
     """What the contract and the project's own account still hold."""
     back: dict[str, Money]
-    """Where the remainder went, by kind of account; empty before the account is closed."""
+    """Where the remainder went, by kind of account; before the account is closed, that of a reversed advance."""
     unearned: Money | None
     """Of a contract that ended before its end: the part of the advance that no verified work earned."""
     owed: Money
@@ -90,9 +90,9 @@ class Account:
 
     @property
     def remainder(self) -> Money:
-        """What will go back when the account is closed, the penalty apart; what is owed to anybody does not."""
+        """What will be back when the account is closed, the penalty apart; what is owed to anybody does not."""
         owed = Money.sum(one.owed for one in self.before)
-        return max(self.left - self.unpaid - self.late.stands - owed, ZERO)
+        return max(self.left - self.unpaid - self.late.stands - owed, ZERO) + self.all_back
 
     @property
     def all_due(self) -> Money:
@@ -120,8 +120,8 @@ def account_of(whole: Whole, now: datetime) -> Account | None:
     varied = [v for v in varied if v.contract_id == contract.id]
     late, plan = settlement_queries.penalty(contract, now), settlement_queries.plan(contract.id)
     left = whole.balances["contracted"] + whole.balances["committed"]
-    back = settlement_queries.given_back(whole.project.id) if whole.settlement else {}
     worked = settlement_queries.worked_before(contract)
+    back = settlement_queries.given_back(whole.project.id) if whole.settlement or worked else {}
     early = contract.ended_at is not None or whole.project.state == "terminated"
     since = whole.settlement and Money.sum(back.values()) > whole.settlement.remainder
     gone = settlement_queries.came_back(whole.project.id) if since or (early and worked) else {}

@@ -280,12 +280,11 @@ def came_back(project_id: int) -> dict[int, Money]:
 
 
 def given_back(project_id: int) -> dict[str, Money]:
-    """Where the remainder of a settled project went, by kind of account: one statement."""
+    """Where the remainder of a project went so far, by kind of account: one statement."""
     query = (
         select(LedgerAccount.kind, func.sum(Posting.amount))
         .join(LedgerAccount, LedgerAccount.id == Posting.debit_id)
-        .join(Settlement, Settlement.project_id == Posting.subject_id)
-        .where(Posting.subject_id == project_id, Posting.act == "settle", Posting.at >= Settlement.at)
+        .where(Posting.subject_id == project_id, Posting.act == "settle")
         .group_by(LedgerAccount.kind)
     )
     return {row[0]: Money(_fen(row[1])) for row in db.session.execute(query)}
