@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from functools import cache
 
-from sqlalchemy import ColumnElement, exists
+from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.statements import another
 
 
@@ -29,4 +32,21 @@ def not_owed() -> ColumnElement[bool]:
         (PaymentRequest.state == "reversed")
         & mistake.correlate(PaymentRequest)
         & after.correlate(PaymentRequest)
+        & ~_asked_back()
     )
+
+
+def _asked_back() -> ColumnElement[bool]:
+    """Of an advance that was asked back, verified work says what is owed: not why it came back."""
+    replaced = exists().where(
+        AdvanceOwed.contract_id == PaymentRequest.contract_id,
+        AdvanceOwed.since >= PaymentRequest.requested_at,
+    )
+    terminated = (
+        select(Termination.id)
+        .join(Contract, Contract.project_id == Termination.project_id)
+        .where(Contract.id == PaymentRequest.contract_id, Contract.ended_at.is_(None))
+        .where(Termination.reclaim_due_at.is_not(None), Termination.closed_at >= PaymentRequest.requested_at)
+    )
+    either = replaced.correlate(PaymentRequest) | terminated.correlate(PaymentRequest).exists()
+    return (PaymentRequest.kind == "advance") & either

@@ -138,6 +138,9 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
         _owes_less(by, project, contract, request, now)
     elif made.cause == "bank" and spare < request.amount:
         _ask_again(project, request, now)
+    elif over and spare < request.amount and claims.is_over(project):
+        left = payment_conditions.unasked(project, contract, now)
+        let_ask(project, contract, left, now, letters.TO_ASK_LEFT)
     if spare:
         words = say(TO_SOURCES, code=project.code, title=project.title, amount=spare)
         funds.give_back(by, project.subject, spare, words, now)
