@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import Executable, and_, exists, or_, select
+from sqlalchemy import BigInteger, Executable, and_, exists, or_, select, type_coerce
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -14,6 +14,7 @@ from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPay
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.payments.advance_queries import unearned_fen
 from micro_projects.execution.project.models import (
     AdvanceOwed,
     Contract,
@@ -47,7 +48,8 @@ def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
     asked_back = or_(
         exists().where(
             AdvanceOwed.contract_id == PaymentRequest.contract_id,
-            AdvanceOwed.amount >= PaymentRequest.amount,
+            Contract.id == AdvanceOwed.contract_id,
+            unearned_fen() >= type_coerce(PaymentRequest.amount, BigInteger),
             AdvanceOwed.since >= PaymentRequest.requested_at,
         ),
         exists().where(
