@@ -7,9 +7,19 @@ from datetime import date, datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.execution.project.models import AdvanceOwed, Settlement
+from micro_projects.execution.project.models import AdvanceOwed, PaymentRequest, Settlement
 from micro_projects.extensions import Base, guard, never_deleted
 from micro_projects.kernel.money import ZERO, Money
+
+_REVERSED = (
+    select(func.coalesce(func.sum(PaymentRequest.amount), 0))
+    .where(PaymentRequest.contract_id == AdvanceOwed.contract_id, PaymentRequest.kind == "advance")
+    .where(PaymentRequest.state == "reversed")
+    .where(PaymentRequest.state_since.between(AdvanceOwed.since, Settlement.at))
+    .correlate_except(PaymentRequest)
+    .scalar_subquery()
+)
+"""What of an advance came back by a reversal after it was asked back, and before the account was closed."""
 
 
 class PastProject(Base):
@@ -53,7 +63,8 @@ class PastProject(Base):
     """What others can learn from it; empty until a worker wrote it."""
     listed_at: Mapped[datetime]
     owed_back: Mapped[Money | None] = column_property(
-        select(func.sum(AdvanceOwed.amount))
+        select(func.sum(AdvanceOwed.amount - _REVERSED, type_=AdvanceOwed.amount.type))
+        .select_from(AdvanceOwed)
         .join(Settlement, Settlement.project_id == AdvanceOwed.project_id)
         .where(AdvanceOwed.project_id == project_id)
         .where(AdvanceOwed.returned_at.is_(None) | (AdvanceOwed.returned_at > Settlement.at))
