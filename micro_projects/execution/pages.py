@@ -23,7 +23,6 @@ from micro_projects.execution.project import page_queries, queries, rules
 from micro_projects.execution.project.machine import MILESTONE_STATES, STATES, TONES
 from micro_projects.execution.project.models import PaymentRequest, Wait
 from micro_projects.execution.project.waiting import ASKS
-from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.calls import calls
@@ -112,7 +111,7 @@ def _costing(whole: page_queries.Whole, now: datetime) -> tuple[int, Money] | No
     days = (now.astimezone(ZONE).date() - contract.ends_on).days
     cost = settlement_rules.penalty(contract.amount, contract.penalty, contract.penalty_most, max(days, 0))
     waiver = settlement_queries.waiver(contract) if cost else None
-    cost = claims.within_unpaid(contract, min(cost, waiver.stands) if waiver else cost)
+    cost = settlement_queries.within_unpaid(contract, min(cost, waiver.stands) if waiver else cost)
     return (days, cost) if cost else None
 
 

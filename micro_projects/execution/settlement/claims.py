@@ -38,15 +38,7 @@ def earned(contract: Contract) -> Money:
 def penalty_taken(contract: Contract, now: datetime) -> settlement_queries.Penalty:
     """The penalty as a final account would take it."""
     late = settlement_queries.penalty(contract, now)
-    return late._replace(stands=within_unpaid(contract, late.stands))
-
-
-def within_unpaid(contract: Contract, penalty: Money) -> Money:
-    """No penalty is more than the firm still gets, of which a reduction may have left less."""
-    if not penalty:
-        return ZERO
-    plan = settlement_queries.plan(contract.id)
-    return min(penalty, plan.whole - plan.released)
+    return late._replace(stands=settlement_queries.within_unpaid(contract, late.stands))
 
 
 def claim(project: Project, contract: Contract, now: datetime) -> Money:
@@ -54,7 +46,7 @@ def claim(project: Project, contract: Contract, now: datetime) -> Money:
     lost = ZERO
     if contract.ended_at is None and project.state != "terminated":
         settled = queries.settlement(project.id)
-        lost = settled.penalty if settled else settlement_queries.penalty(contract, now).stands
+        lost = settled.penalty if settled else penalty_taken(contract, now).stands
     if lost and settlement_queries.is_ending(project.id):  # no penalty is taken from what is terminated
         lost = ZERO
     return max(owed(contract) - lost, ZERO)

@@ -127,7 +127,8 @@ def account_of(whole: Whole, now: datetime) -> Account | None:
     gone = settlement_queries.came_back(whole.project.id) if since or (early and worked) else {}
     before = [_replaced(one, gone.get(one.contract.id, ZERO)) for one in worked]
     if not early:
-        most = whole.settlement.penalty if whole.settlement else plan.whole - plan.released
+        done = whole.settlement
+        most = done.penalty if done else settlement_queries.within_unpaid(contract, late.stands)
         taken, not_owed = late._replace(stands=min(late.stands, most)), gone.get(contract.id, ZERO)
         return Account(varied, taken, plan, left, back, None, ZERO, before, not_owed, late.stands)
     return Account(varied, late, plan, left, back, unearned(contract), claims.owed(contract), before)

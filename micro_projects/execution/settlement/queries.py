@@ -33,7 +33,7 @@ from micro_projects.execution.settlement import rules
 from micro_projects.execution.settlement.rules import Delay, Showing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 from micro_projects.web.show import ZONE
 
 
@@ -130,7 +130,7 @@ def kept_for_penalty(project: Project, contract: Contract, now: datetime) -> Mon
     if not contract.penalty or over or is_ending(project.id):
         return ZERO
     if is_accepted(project.id):
-        return penalty(contract, now).stands
+        return within_unpaid(contract, penalty(contract, now).stands)
     return rules.last_part(contract.amount, contract.penalty, contract.penalty_most)
 
 
@@ -210,6 +210,40 @@ class Plan(NamedTuple):
 
 def plan(contract_id: int) -> Plan:
     """How much of a contract is planned, asked for and paid: one statement."""
+    advance, milestones, more, requested, released = _planned(contract_id)
+    return Plan(Money(advance + milestones + more), Money(requested), Money(released))
+
+
+def within_unpaid(contract: Contract, penalty: Money) -> Money:
+    """No penalty is more than the firm still gets, of which a reduction may have left less: one statement.
+
+    A payment that comes back after the account was drafted does not make it more.
+    """
+    if not penalty:
+        return ZERO
+    advance, milestones, more, _, *released = _planned(contract.id, _released_at_draft(contract))
+    return min(penalty, Money(advance + milestones + more - max(released)))
+
+
+def _released_at_draft(contract: Contract) -> Select[Any]:
+    """By the journal's order; nothing before there is a draft."""
+    begun = another(JournalEntry, "begun")
+    first = select(func.min(begun.id)).where(
+        begun.subject_id == contract.project_id, begun.act == "project.begin_settling"
+    )
+    before = exists().where(
+        JournalEntry.subject_id == PaymentRequest.id, JournalEntry.id < first.scalar_subquery()
+    )
+    return select(func.sum(PaymentRequest.amount)).where(
+        PaymentRequest.contract_id == contract.id,
+        PaymentRequest.kind.in_(("advance", "milestone")),
+        before.where(JournalEntry.act == "payment.release"),
+        ~before.where(JournalEntry.act == "payment.reverse"),
+    )
+
+
+def _planned(contract_id: int, *further: Select[Any]) -> list[int]:
+    """In fen: the advance, the milestones, the variations, what is asked for, what is released."""
     planned = select(func.sum(Milestone.amount)).where(Milestone.contract_id == contract_id)
     varied = select(func.sum(Variation.amount)).where(
         Variation.contract_id == contract_id, Variation.state == "effective"
@@ -222,11 +256,11 @@ def plan(contract_id: int) -> Plan:
         varied,
         asked.where(PaymentRequest.state.not_in(VOID_PAYMENTS)),
         asked.where(PaymentRequest.state == "released"),
+        *further,
     )
     query = select(Contract.advance, *(one.scalar_subquery() for one in sums))
     row: Any = db.session.execute(query.where(Contract.id == contract_id)).one()
-    advance, milestones, more, requested, released = (_fen(value) for value in row)
-    return Plan(Money(advance + milestones + more), Money(requested), Money(released))
+    return [_fen(value) for value in row]
 
 
 def _fen(value: object) -> int:
