@@ -17,6 +17,7 @@ from micro_projects.community.people import actions as accounts
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import conditions as payment_conditions
@@ -70,7 +71,7 @@ def propose_reversal(
     before = payment_queries.reversal(request.id)
     require(before is None or before.decided_at is not None, refusals.REVERSAL_OPEN)
     require(reason.strip(), refusals.REASON_NEEDED)
-    _require_possible(project, request)
+    _require_possible(project, request, cause, now)
     made = Reversal(
         request_id=request.id,
         cause=cause,
@@ -95,10 +96,14 @@ def propose_reversal(
     return made
 
 
-def _require_possible(project: Project, request: PaymentRequest) -> None:
-    """Refuse what another step took back already: retention paid out since, an advance recorded as paid back."""
+def _require_possible(project: Project, request: PaymentRequest, cause: str, now: datetime) -> None:
+    """Refuse what another step took: retention paid out or set apart since, an advance recorded as paid back."""
     kept = payment_queries.still_kept(request.contract_id)
     require(request.withheld <= kept, refusals.RETENTION_GONE, withheld=request.withheld)
+    for_good = cause == "mistake" and claims.is_over(project)  # else it is kept anew from the next payment
+    if request.withheld and for_good and not db.session.get_one(Contract, request.contract_id).ended_at:
+        free = kept - retention_queries.promised(project.id, now)
+        require(request.withheld <= free, refusals.RETENTION_PROMISED, withheld=request.withheld)
     back = _reclaimed(project, request) if request.kind == "advance" else None
     require(not back, refusals.ADVANCE_RECLAIMED, reclaim=back)
 
@@ -121,7 +126,7 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     permit(by, "project.confirm_reversal", project.place_id, project.path)
     accounts.require_own_hand(by, now)
     made = _open(by, request)
-    _require_possible(project, request)
+    _require_possible(project, request, made.cause, now)
     contract, kept = db.session.get_one(Contract, request.contract_id), request.kind in KEPT
     asked_back = request.kind == "advance" and advance_actions.owed_back(project, contract)
     before = claims.owed(contract)

@@ -270,6 +270,11 @@ RETENTION_GONE = Refusal(
     N_("这笔款留下的质保金%(withheld)s已经退还，不能单独冲回。"),
     N_("请先冲回退还质保金的那一笔。"),
 )
+RETENTION_PROMISED = Refusal(
+    "retention_promised",
+    N_("这笔款留下的质保金%(withheld)s里，有的已经留给了代修的单位，不能冲回。"),
+    N_("退回的钱请先在银行流水里写明它是什么；代修的单位过期不请款的，可以再办。"),
+)
 ADVANCE_RECLAIMED = Refusal(
     "advance_reclaimed",
     N_("没有挣得的预付款%(reclaim)s已经登记收回，这笔付款不再冲回。"),
