@@ -14,10 +14,13 @@ from execution.projects.test_never_stuck import held, sum_of
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.execution import checks
+from micro_projects.execution.bank.statements import back_queries
 from micro_projects.execution.funds import checks as ledger_checks
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.project import asked_queries
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.supervision.library.models import PastProject
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 
@@ -46,6 +49,24 @@ def findings() -> list[object]:
     return [one for check in (*ledger_checks.CHECKS, *checks.CHECKS) for one in check()]
 
 
+def verifies(works: Works, folder: Path) -> None:
+    works.pass_days(1)
+    year, said = folder / "year.zip", io.StringIO()
+    year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    assert run([str(year)], said, said) == 0, said.getvalue()
+
+
+def finished(works: Works) -> None:
+    """The next contract, of ¥9,000, is done, paid and settled."""
+    works.verified(1).pass_days(31)
+    works.accepted().paid("milestone", 9_000, 1, "B-1").settled().pass_days(1)
+
+
+def spent(works: Works) -> Money:
+    db.session.expire_all()
+    return db.session.get_one(PastProject, works.project.id).spent
+
+
 @pytest.mark.each_database
 @pytest.mark.parametrize("how", ["replaced", "terminated"])
 def test_what_was_asked_back_goes_to_its_sources_and_the_rest_waits_for_the_firm(
@@ -64,10 +85,7 @@ def test_what_was_asked_back_goes_to_its_sources_and_the_rest_waits_for_the_firm
     assert (held(works)["contracted"], "ask_rest" in pages.waits()) == (0, False)
     assert asked_queries.is_unfinished(works.cycle_id) == (how == "replaced")
     assert findings() == []
-    works.pass_days(1)
-    year = tmp_path / "year.zip"
-    year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(year)], io.StringIO(), io.StringIO()) == 0
+    verifies(works, tmp_path)
 
 
 @pytest.mark.each_database
@@ -99,23 +117,64 @@ def test_nothing_is_recorded_as_paid_back_while_the_same_money_may_be_a_return(
     assert held(works) == {"contracted": 1_200, "retention": 90, "paid": 2_910}
 
 
-@pytest.mark.parametrize(("when", "cause", "owed"), [("before", "bank", 1_200), ("after", "mistake", 0)])
+@pytest.mark.parametrize(("when", "cause"), [("before", "bank"), ("after", "mistake")])
 def test_the_final_account_adds_up_whether_it_came_back_before_or_after(
-    works: Works, pages: ProjectPages, when: str, cause: str, owed: int
+    works: Works, pages: ProjectPages, when: str, cause: str, tmp_path: Path
 ) -> None:
+    """¥2,800 are in no payment plan, and as much was not earned."""
     ended(works, pages, "replaced", 4_000)
     pages.next_firm("contractor1", 9_000)
     if when == "before":
         back(pages, 1, cause)
-    works.verified(1).pass_days(31)
-    works.accepted().paid("milestone", 9_000, 1, "B-1").settled()
+        assert "决算结余" not in pages.read("", "/postings")
+        foreseen = sum_of(pages.opens("", "/account").html, "决算时预计结余")
+    finished(works)
     if when == "after":
         back(pages, 1, cause)
+    else:
+        assert f"结余{foreseen}退回" in pages.read("", "/account")
     page = pages.opens("", "/account").html
-    assert held(works)["contracted"] == owed
-    assert sum_of(page, "各承接单位一共应得") == str(Money.yuan(12_000 + owed))
+    assert held(works)["contracted"] == 1_200
+    assert sum_of(page, "各承接单位一共应得") == str(spent(works)) == "¥13,200.00"
+    assert (sum_of(page, "结余退回：资金池"), sum_of(page, "结余以外退回的")) == ("¥2,800.00", "¥2,000.00")
     assert ("其中决算后冲回的" in page) == (when == "after")
     assert findings() == []
+    verifies(works, tmp_path)
+
+
+@pytest.mark.each_database
+def test_the_library_takes_off_what_was_still_owed_at_the_settlement(
+    works: Works, pages: ProjectPages
+) -> None:
+    ended(works, pages, "replaced", 1_000, 500, 2_500)
+    pages.next_firm("contractor1", 9_000)
+    back(pages, 1)
+    finished(works)
+    assert spent(works) == Money.yuan(13_200)
+    back(pages, 2)
+    pages.press("finance", "/reclaim")
+    assert spent(works) == Money.yuan(13_200)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("first", "second"), [("mistake", "bank"), ("bank", "mistake")])
+@pytest.mark.parametrize("parts", [(1_000, 3_000), (3_000, 1_000)])
+def test_a_firm_keeps_what_it_earned_whoever_sent_the_advance_back(
+    works: Works, pages: ProjectPages, first: str, second: str, parts: tuple[int, int]
+) -> None:
+    ended(works, pages, "terminated", *parts)
+    back(pages, 1, first)
+    back(pages, 2, second)
+    assert (held(works)["contracted"], "ask_rest" in pages.waits()) == (1_200, True)
+    works.paid("advance", 1_200)
+    assert held(works) == {"contracted": 0, "retention": 90, "paid": 4_110}
+    assert findings() == []
+
+
+def test_a_part_is_the_bank_s_once_less_than_that_is_owed(works: Works, pages: ProjectPages) -> None:
+    ended(works, pages, "replaced", 2_000, 2_000)
+    back(pages, 1)
+    assert [one.number for one in back_queries.sent_out(works.project.path, [Money.yuan(2_000)])] == [2]
 
 
 def test_once_the_year_is_over_what_was_asked_back_goes_to_the_treasury(

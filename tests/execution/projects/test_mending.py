@@ -191,3 +191,16 @@ def test_a_desk_asks_as_often_for_two_mendings_as_for_one(works: Works, pages: P
     given_to(pages, 3, 100)
     asks(pages, 3, 100)
     assert asked(2) == one == 4
+
+
+def test_no_retention_that_is_set_apart_goes_back_with_a_mistaken_payment(
+    works: Works, pages: ProjectPages
+) -> None:
+    """¥90 were kept from the second payment and ¥210 from the third; ¥100 are for the mending."""
+    under_mending(pages)
+    said = {"cause": "mistake", "reason": "付重了"}
+    assert "留给了代修的单位" in pages.press("finance", "/payments/3/reverse", 409, **said)
+    pages.press("finance", "/payments/2/reverse", **said)
+    pages.press("officer", "/payments/2/reverse/confirm")
+    assert ledger.balance(works.project.id, "retention") == Money.yuan(210)
+    pages.press("finance", "/payments/3/reverse", cause="bank", reason="户名不符")

@@ -155,3 +155,25 @@ def test_a_penalty_is_lowered_from_what_would_be_taken_and_the_account_says_why(
     assert "少于现在的¥500.00" in pages.press("officer", "/account/waive", 422, penalty="600", reason="雨季")
     page = pages.press("officer", "/account/waive", penalty="300", reason="雨季")
     assert ("由¥500.00减为¥300.00" in page, "本来要扣" in page) == (True, False)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("asks", [True, False])
+def test_what_comes_back_after_the_draft_does_not_raise_its_penalty(
+    works: Works, pages: ProjectPages, asks: bool
+) -> None:
+    """The delay costs ¥800; the firm agreed to the ¥500 that were unpaid, and then ¥3,000 come back."""
+    works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
+    struck_out(works, pages, 6_500).pass_days(14)
+    pages.press("contractor1", "/account/agree")
+    pages.press("finance", "/payments/2/reverse", cause="bank", reason="户名不符")
+    pages.press("officer", "/payments/2/reverse/confirm")
+    assert "应付承接单位¥7,000.00" in pages.read("", "/account")
+    if asks:
+        works.paid("milestone", 3_000, 1)
+    else:
+        works.pass_days(31)
+    with act() as now:
+        made = settle(works.as_("finance"), works.project, "账目核对一致", now)
+        assert (made.penalty, made.remainder) == (Money.yuan(500), Money.yuan(2_000))
+    assert contracted(works) == Money.yuan(0 if asks else 3_000)
