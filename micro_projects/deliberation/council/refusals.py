@@ -178,6 +178,7 @@ MEMBERS_SIGN = Refusal(
     N_("居民可以另外联名要求开会，见会议列表。"),
     403,
 )
+FOR_WHOM = Refusal("for_whom", N_("没有填写代哪位居民办理。"), N_("请核对证件后填写，见名册。"), 422)
 COUNTER_ONLY = Refusal(
     "counter_only",
     N_("只有社区工作者能在窗口代为登记。"),

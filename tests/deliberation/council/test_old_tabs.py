@@ -9,9 +9,11 @@ from deliberation.council.test_pages import tokens
 
 from makers.council import Council
 from makers.visits import Visits
+from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.sessions import queries
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 SESSIONS = "/c/FT-LH/sessions"
@@ -53,3 +55,16 @@ def test_only_the_draft_of_a_committee_that_was_shown_is_taken_back(council: Cou
     visits.sends("moderator", f"{COMMITTEE}/draft", limit="20000", **drafted)
     visits.presses("moderator", old, "/withdraw", 409)
     assert committee_queries.drafted(place) is not None
+
+
+def test_a_form_of_the_counter_that_is_left_empty_is_not_the_workers_own(council: Council) -> None:
+    visits, place = Visits(council.app, council.clock), council.founded.place().id
+    with act() as now:
+        people_actions.enrol(place, None, council.as_("worker1").id, "9-901", now)
+    session = f"/sessions/{council.convene('电梯').code}"
+    visits.sends("resident01", f"{SESSIONS}/requirement", by="residents", topic="电梯停运")
+    for page, end in ((SESSIONS, "/sign"), (session, "/observe")):
+        assert "没有填写代哪位居民" in visits.presses("worker1", page, end, 422, entry=" ").text
+    assert queries.requirement(place, "residents")[1] == 1
+    visits.presses("worker1", SESSIONS, "/sign")
+    assert queries.requirement(place, "residents")[1] == 2

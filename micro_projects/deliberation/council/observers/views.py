@@ -32,9 +32,7 @@ def observe(code: str) -> Any:
     form = Counter()
     return handle_form(
         None,
-        lambda at: observer_actions.sign_up(
-            me(), queries.session(code), at, entry_code=form.entry.data or ""
-        ),
+        lambda at: observer_actions.sign_up(me(), queries.session(code), at, entry_code=form.whom()),
         lambda refused: session_page(code, observing=form, extra=lines(refused)),
         lambda _: _back(code, form),
     )

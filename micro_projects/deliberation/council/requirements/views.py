@@ -44,12 +44,12 @@ def start_requirement(place: str) -> Any:
 def sign_requirement(place: str) -> Any:
     """Sign the requirement that is open: the one that the page showed."""
     community, form = places.community(place), Counter()
-    by, entry = form.by.data or requirement_rules.MEMBERS, form.entry.data or ""
+    by = form.by.data or requirement_rules.MEMBERS
 
     def sign(at: datetime) -> None:
         waiting = found(queries.requirement(community.id, by), refusals.NO_REQUIREMENT)
         require_unchanged(waiting[0].id)
-        requirement_actions.sign(me(), waiting[0], at, entry_code=entry)
+        requirement_actions.sign(me(), waiting[0], at, entry_code=form.whom())
 
     return handle_form(
         None,

@@ -19,7 +19,9 @@ from wtforms import (
 from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
+from micro_projects.deliberation.council.refusals import FOR_WHOM
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
+from micro_projects.kernel.refusal import require
 from micro_projects.web.forms import Form, at_most, narrow, public, required
 from micro_projects.web.show import ZONE
 
@@ -211,12 +213,18 @@ class Topic(Form):
 
 
 class Counter(Form):
-    """Whom a worker has before them; empty when one does it oneself."""
+    """Whom a worker has before them."""
 
     by = HiddenField()
     entry = StringField(
         _l("居民的名册编号"), [at_most(40)], description=_l("请核对证件后填写，见名册。"), filters=[narrow]
     )
+
+    def whom(self) -> str:
+        """Their code. One's own button has no such field: left empty at the counter, it means nobody."""
+        code = (self.entry.data or "").strip()
+        require(code or not self.entry.raw_data, FOR_WHOM)
+        return code
 
 
 class Supplement(Form):
