@@ -23,6 +23,11 @@ NAMES_CHANGED = Refusal(
     N_("核对以后名字又改过，一个附议也没有登记。"),
     N_("已经重新核对；请看过勾选的人，再登记。"),
 )
+ONE_LEFT = Refusal(
+    "ticked_left",
+    N_("勾选的人里有人已经不在名册上，一个附议也没有登记。"),
+    N_("已经重新核对；请看过勾选的人，再登记。"),
+)
 TOO_MANY_LINES = Refusal(
     "too_many_lines",
     N_("一次最多核对%(most)d个名字。"),

@@ -104,6 +104,7 @@ def sheet_post(place: str, code: str) -> Any:
         require(ticked, rules.NOBODY_TICKED)
         entries = [hit.entry for hit in search.of_codes(community.id, ticked)]
         with pressed() as at:
+            require(len(entries) == len(set(ticked)), rules.ONE_LEFT)
             require_unchanged(proposal.version)
             sheet_actions.second_sheet(me(), proposal, entries, at)
     except Refused as refused:

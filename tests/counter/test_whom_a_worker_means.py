@@ -11,6 +11,7 @@ from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import actions as roll_actions
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Second
 from micro_projects.web.acting import act
@@ -74,3 +75,14 @@ def test_a_resident_is_found_though_somebody_elsewhere_has_their_telephone(
     counter.visits.presses("worker1", counter.at, "/second-for", 422, resident="TEST00000001")
     counter.visits.presses("worker1", counter.at, "/second-for", resident=typed)
     assert counter.seconded() == [own]
+
+
+def test_a_sheet_is_not_entered_when_somebody_ticked_has_left(counter: Counter) -> None:
+    place, code = counter.founded.place(), counter.at.split("/")[2]
+    both = [db.session.get_one(RollEntry, counter.lives("测试甲", f"TEST0000000{n}", place.id)) for n in "12"]
+    ticked = [one.code for one in both]
+    with act() as now:
+        roll_actions.remove_from_roll(counter.founded.actor("worker1", now), place, both[0], "moved", now)
+    sheet = f"/c/FT-LH/counter/seconds/{code}"
+    assert "已经不在名册上" in counter.visits.sends("worker1", sheet, 409, names="", entry=ticked, enter="1")
+    assert counter.seconded() == []
