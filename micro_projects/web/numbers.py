@@ -24,6 +24,11 @@ def as_typed(typed: str) -> int | None:
     return whole(narrowed(typed).strip())
 
 
+def within_reach(number: int | None) -> int | None:
+    """A field's filter for what is computed with: a number larger than any column is none."""
+    return number if number is not None and abs(number) <= LARGEST else None
+
+
 class _Number(IntegerConverter):
     def __init__(self, map: Map, *args: Any, **kwargs: Any) -> None:
         super().__init__(map, *args, **{"max": LARGEST, **kwargs})

@@ -201,3 +201,13 @@ def test_a_point_lies_in_the_grid_that_the_map_in_force_draws_around_it(story: S
     points = point_queries.of([pressed.code, named.code])
     assert (points[pressed.code].grid, points[named.code].grid) == ("FT-LH-G2", "FT-LH-G1")
     assert "第2网格" in client.get(f"/proposals/{pressed.code}").text
+
+
+@pytest.mark.parametrize("fields", [("x", "y"), ("lon", "lat")])
+def test_a_position_of_hundreds_of_digits_is_none(
+    client: Client, story: Story, fields: tuple[str, str]
+) -> None:
+    proposal, far = story.submitted(), dict.fromkeys(fields, "9" * 400)
+    sign_in(client, "resident01")
+    assert client.post(f"/proposals/{proposal.code}/point", data=far).status_code == 422
+    assert client.post("/c/FT-LH/matters/where", data=far).status_code == 200

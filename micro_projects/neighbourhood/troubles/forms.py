@@ -23,6 +23,7 @@ from micro_projects.neighbourhood.rules import LONGEST
 from micro_projects.neighbourhood.troubles.rules import DANGER, Spot
 from micro_projects.proposals.points.forms import SIZES
 from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
+from micro_projects.web.numbers import within_reach
 from micro_projects.web.show import named
 
 
@@ -43,10 +44,10 @@ class Trouble(Report):
         default="",
         description=_l("拿不准就不用选。马上会有人受伤的，请先打电话：110、120，或者社区的电话。"),
     )
-    lon = IntegerField(validators=[Optional()], widget=HiddenInput())
-    lat = IntegerField(validators=[Optional()], widget=HiddenInput())
-    x = IntegerField(validators=[Optional()])
-    y = IntegerField(validators=[Optional()])
+    lon = IntegerField(validators=[Optional()], filters=[within_reach], widget=HiddenInput())
+    lat = IntegerField(validators=[Optional()], filters=[within_reach], widget=HiddenInput())
+    x = IntegerField(validators=[Optional()], filters=[within_reach])
+    y = IntegerField(validators=[Optional()], filters=[within_reach])
     width = IntegerField(validators=[Optional()])
 
     def __init__(self, *args: Any, grids: Sequence[Place], duties: Iterable[ListLine], **kwargs: Any) -> None:

@@ -11,6 +11,7 @@ from wtforms.validators import Optional
 from micro_projects.community.places.map_drawing import Projection
 from micro_projects.proposals.points.rules import Where
 from micro_projects.web.forms import Form
+from micro_projects.web.numbers import within_reach
 
 SIZES = (288, 640)
 """How wide the picture to press on is drawn, in pixels: a browser tells where it was pressed in pixels of the page."""
@@ -19,8 +20,8 @@ SIZES = (288, 640)
 class PointForm(Form):
     """What a press on the picture sends (`x`, `y`, and how wide the picture was), or a grid, or that there is none."""
 
-    x = IntegerField(validators=[Optional()])
-    y = IntegerField(validators=[Optional()])
+    x = IntegerField(validators=[Optional()], filters=[within_reach])
+    y = IntegerField(validators=[Optional()], filters=[within_reach])
     width = IntegerField(validators=[Optional()])
     grid = RadioField(_l("在哪个网格"), [Optional()])
     off = SubmitField(_l("从地图上拿掉"))

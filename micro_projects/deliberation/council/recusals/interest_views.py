@@ -20,6 +20,7 @@ from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me
 from micro_projects.web.answering import handle_form
+from micro_projects.web.numbers import within_reach
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -103,7 +104,7 @@ def interest_point(place: str, interest: int) -> Any:
     require(may(me(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
     row = interest_queries.own(community.id, me().id, interest)
     map_ = found(map_queries.in_force(community.id), interest_rules.NO_MAP)
-    x, y = request.form.get("x", type=int), request.form.get("y", type=int)
+    x, y = (within_reach(request.form.get(name, type=int)) for name in "xy")
     if x is not None and y is not None:
         to = map_.drawing.to
         width = request.form.get("width", type=int)
