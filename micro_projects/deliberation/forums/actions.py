@@ -24,6 +24,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.rules import GONE, IS_GONE
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 from micro_projects.web.show import ZONE
@@ -68,6 +69,7 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     _require_whole(plan, now, pack)
     about = queries.proposal_of(place.id, plan.about) if plan.about else None
     require(about is not None or not plan.about, refusals.NO_SUBJECT, code=plan.about)
+    require(about is None or about.state not in GONE, IS_GONE)
     own = open_cycle_of(about)
     cycle = own or cycles.current(place.id)
     year = plan.starts_at.astimezone(ZONE).year

@@ -23,6 +23,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import line, prose
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.rules import GONE, IS_GONE
 from micro_projects.web.access import permit
 
 COUNTERS = {1: Statement.agree, -1: Statement.disagree, 0: Statement.passed}
@@ -49,6 +50,7 @@ def open_conversation(
     seeds = [line(seed) for seed in seeds]
     require(rules.right_seeds(seeds), rules.WRONG_SEEDS)
     require(proposal is None or proposal.place_id == place.id, rules.ELSEWHERE)
+    require(proposal is None or proposal.state not in GONE, IS_GONE)
     code = queries.next_code(place.id, place.code)
     cycle = proposal.cycle_id if proposal else None
     subject = journal.new_subject("conversation", code, place.id, place.path, cycle)

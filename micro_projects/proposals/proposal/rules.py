@@ -29,6 +29,14 @@ SUBMITTED_ALREADY = Refusal(
     N_("这份草稿已经提交，编号%(code)s；刚才这一步没有办理，也没有保存。"),
     N_("请返回上一页抄下刚才写的，再到工作台打开这件提案。"),
 )
+GONE = ("withdrawn", "merged")
+"""No forum and no conversation begins about such a proposal."""
+IS_GONE = Refusal(
+    "proposal_gone",
+    N_("这件提案已经撤回，或者并入了别的提案。"),
+    N_("已经合并的，请填写合并后的提案编号；不针对提案的不用填。"),
+    422,
+)
 NOT_LISTED = Refusal(
     "not_listed", N_("这位居民不在本社区的名册上。"), N_("请核对名册，或先办理登记入册。"), 422
 )
