@@ -28,6 +28,7 @@ from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, adding, me, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.once import taken_back
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.unchanged import mark, require_unchanged, shows
@@ -317,6 +318,7 @@ def withdrawing(code: str) -> Any:
 @allow("proposal.withdraw")
 def withdraw(code: str) -> Any:
     """Withdraw."""
+    taken_back()
     proposal = queries.by_code(code)
     with publish() as at:
         actions.withdraw(me(), proposal, at)

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 import secrets
 from datetime import datetime, timedelta
 from typing import cast
@@ -27,6 +28,8 @@ from micro_projects.web.models import SentForm
 PAGE, WORDS = "page", "words"
 ONCE = "once"
 """The field with the page's number."""
+FIRST = "once-first"
+"""The field in which a page that asks again says which form it completes: the two are one press."""
 SAME = timedelta(minutes=10)
 """For how long the same words are the same press."""
 KEPT = timedelta(days=2)
@@ -39,7 +42,7 @@ DONE_BEFORE = Refusal(
     N_("请返回上一页，刷新后就能看到。"),
     409,
 )
-_LED = "led"
+_LED, _ANEW = "led", "anew"
 
 
 class SentBefore(Exception):  # noqa: N818 - an answer, not an error
@@ -61,6 +64,11 @@ def was_done(now: datetime) -> bool:
     """Outside an act: whether the form in hand was done before, which may be just why its page refuses it now."""
     numbered = g.get("csrf_valid") and request.form.get(ONCE)
     return bool(numbered) and (_is_known(PAGE, now) or _is_known(WORDS, now))
+
+
+def taken_back() -> None:
+    """This browser takes away what a form added: the same words after that are meant anew."""
+    session[_ANEW] = secrets.token_urlsafe(6)
 
 
 def _is_known(what: str, now: datetime) -> bool:
@@ -88,8 +96,10 @@ def _forget(sent: bytes, before: datetime) -> Delete:
 
 
 def _digest(what: str) -> bytes:
+    if what == PAGE and re.fullmatch("[0-9a-f]{64}", request.form.get(FIRST, "")):
+        return bytes.fromhex(request.form[FIRST])
     ours = {"csrf_token", ONCE}
-    whose = request.form[ONCE] if what == PAGE else session.get("csrf_token", "")
+    whose = request.form[ONCE] if what == PAGE else session.get("csrf_token", "") + session.get(_ANEW, "")
     typed = [(k, v) for k, v in request.values.items(multi=True) if k not in ours]  # also ?rank=, ?resident=
     files = [(k, f.filename, _size(f)) for k, f in request.files.items(multi=True)]
     return hashlib.sha256(json.dumps([whose, request.path, typed, files]).encode()).digest()

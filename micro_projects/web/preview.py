@@ -23,7 +23,7 @@ from micro_projects.kernel import canonical, contacts, text
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.web.acting import act, me_or_none
-from micro_projects.web.once import ONCE, PAGE
+from micro_projects.web.once import FIRST, ONCE, PAGE
 from micro_projects.web.security import same_site
 from micro_projects.web.sentence import Sentence
 
@@ -34,7 +34,7 @@ KEPT = "-kept"
 KEPT_SECONDS = 6 * 3600
 DRAWN = "lot."
 """What is drawn at random is drawn once: a lot's codes are made anew when the act is done."""
-_OURS = frozenset({SEEN, BACK, FROM, ONCE, "csrf_token"})
+_OURS = frozenset({SEEN, BACK, FROM, ONCE, FIRST, "csrf_token"})
 
 NOT_YET = Refusal(
     "not_published_yet",
@@ -211,7 +211,8 @@ def _fields(error: Unseen) -> list[tuple[str, str]]:
     """What the page sends again: all that was typed, the files by name, and the digest."""
     typed = [(k, v) for k, v in request.form.items(multi=True) if k not in _OURS and not k.endswith(KEPT)]
     came = request.form.get(FROM) or _path(request.referrer) or request.path
-    return [*typed, *g.get("preview_files", {}).items(), (FROM, came), (SEEN, error.digest)]
+    first = [(FIRST, g.sent)] if "sent" in g else []
+    return [*typed, *g.get("preview_files", {}).items(), *first, (FROM, came), (SEEN, error.digest)]
 
 
 def _path(referrer: str | None) -> str:

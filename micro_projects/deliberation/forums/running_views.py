@@ -23,7 +23,7 @@ from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.text import prose
 from micro_projects.web import paper
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import act, adding, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.numbers import whole
 from micro_projects.web.paper import Document
@@ -124,6 +124,7 @@ def note(code: str) -> Any:
         ),
         lambda refused: _run(code, lines(refused), note=form),
         lambda _: _back(code),
+        within=adding,
     )
 
 

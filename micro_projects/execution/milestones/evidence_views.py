@@ -19,6 +19,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, adding, me
 from micro_projects.web.answering import handle_form
+from micro_projects.web.once import taken_back
 from micro_projects.web.refusals import lines
 
 
@@ -75,6 +76,7 @@ def add_file(code: str, number: int) -> Any:
 @allow("project.deliver")
 def withdraw_file(code: str, number: int, token: str) -> Any:
     """Take one out again."""
+    taken_back()
     project = queries.project(code)
     one = queries.milestone(project.id, number)
     with act() as at:

@@ -21,6 +21,7 @@ from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import adding, me, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.once import taken_back
 from micro_projects.web.refusals import lines
 from micro_projects.web.unchanged import require_unchanged, shows
 
@@ -160,6 +161,7 @@ def decline_need(code: str) -> Any:
 @allow("need.withdraw")
 def withdraw_need(code: str) -> Any:
     """Not needed any more."""
+    taken_back()
     return _step(code, lambda row, at: need_actions.withdraw(me(), row, at))
 
 

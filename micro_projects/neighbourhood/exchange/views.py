@@ -18,6 +18,7 @@ from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import adding, me, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.once import taken_back
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
@@ -193,6 +194,7 @@ def offer(code: str) -> Any:
 @allow("partner.offer")
 def withdraw_offer(code: str, number: int) -> Any:
     """It is no longer to be had."""
+    taken_back()
     return handle_form(
         None,
         lambda at: actions.withdraw_offer(me(), queries.partner(code), number, at),

@@ -17,8 +17,9 @@ from micro_projects.proposals.photos.forms import ProposalPhotoForm
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.web.access import allow
-from micro_projects.web.acting import me
+from micro_projects.web.acting import adding, me
 from micro_projects.web.answering import handle_form
+from micro_projects.web.once import taken_back
 from micro_projects.web.refusals import lines
 
 
@@ -44,6 +45,7 @@ def add_photo(code: str) -> Any:
         do,
         lambda refused: _page(form, code, refused),
         url_for("proposals.photos", code=code),
+        within=adding,
     )
 
 
@@ -51,6 +53,7 @@ def add_photo(code: str) -> Any:
 @allow("proposal.remove_photo")
 def remove_photo(code: str, number: int) -> Any:
     """Take one away."""
+    taken_back()
     return handle_form(
         None,
         lambda at: photo_actions.remove_photo(me(), queries.by_code(code), number, at),

@@ -19,7 +19,7 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me, now
+from micro_projects.web.acting import me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import between
 from micro_projects.web.preview import publish
@@ -49,7 +49,6 @@ def prepare(code: str) -> Any:
         do,
         lambda refused: _screening_page(code, form, ScreenForm(formdata=None), lines(refused)),
         address(code),
-        within=act,
     )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import timedelta
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -11,15 +12,19 @@ import pytest
 from makers import conditions
 from makers.pressing import Person
 from makers.proposals import TEXT, Story
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries
+from micro_projects.deliberation.forums.rules import VOICES
+from micro_projects.deliberation.viewpoints import actions as viewpoint_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import risk_actions
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
@@ -150,3 +155,32 @@ def test_a_hearing_serves_a_later_text_only_where_its_risks_are_the_same(
     assert done(risk_actions.confirm_risk, story.as_("officer"), proposal).hearing == hearing
     assert assess("noise") == hearing
     assert "risk" not in condition_queries.unmet(proposal)
+
+
+def test_nothing_is_called_about_a_withdrawn_proposal(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    story = Story(inside, clock, founded).begin()
+    proposal = story.submitted()
+    done(proposal_actions.withdraw, story.as_("resident01"), proposal)
+    with pytest.raises(Refused) as caught:
+        called(story, proposal, "talk")
+    assert caught.value.refusal.code == "proposal_gone"
+    asked = ("问？", "", (story.now, story.now + timedelta(days=5)), ["一", "二", "三"])
+    begin = partial(viewpoint_actions.open_conversation, proposal=proposal)
+    refused("proposal_gone", begin, story.as_("worker1"), founded.place(), *asked)
+
+
+def test_a_point_sent_again_after_going_back_is_noted_once(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    story = Story(inside, clock, founded).begin()
+    code = called(story, story.submitted(), "talk")
+    clock.move_to(again(code).starts_at)
+    done(actions.open_forum, story.as_("worker1"), again(code))
+    visits = Visits(inside, clock)
+    for page in "ab":
+        visits.sends(
+            "worker1", f"/forums/{code}/points", once=page, text="夜里太吵", voice=next(iter(VOICES))
+        )
+    assert len(queries.points(again(code).id)) == 1

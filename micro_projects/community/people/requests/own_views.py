@@ -20,7 +20,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, counting, me, now
+from micro_projects.web.acting import act, adding, counting, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.handed import hand, handed, take_back
@@ -95,7 +95,9 @@ def _asked(form: Form, kind: str) -> Any:
         require(said != now_written, rules.SAME_AS_BEFORE)
         asking.ask(me(), db.session.get_one(Place, entry.place_id), kind, {kind: said}, at)
 
-    return handle_form(form, ask, partial(_page, form), url_for("people.account", changed="asked"))
+    return handle_form(
+        form, ask, partial(_page, form), url_for("people.account", changed="asked"), within=adding
+    )
 
 
 def _page(form: Form, refused: Refused | None) -> Any:

@@ -124,7 +124,6 @@ def mend_resident(place: str, code: str) -> Any:
         do,
         lambda refused: _entry_page(community, code, mending=form, mending_extra=lines(refused)),
         url_for("people.roll_entry", place=community.code, code=code, done="mended"),
-        within=act,
     )
 
 

@@ -17,7 +17,7 @@ from micro_projects.deliberation.council.sessions import queries, wording
 from micro_projects.deliberation.council.sessions.forms import DecideSuggestion, NameLot, Number, Suggest
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import me, me_or_none, now
+from micro_projects.web.acting import adding, me, me_or_none, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import said_wrong
 from micro_projects.web.preview import publish
@@ -136,6 +136,7 @@ def suggest(code: str) -> Any:
         lambda at: minutes_actions.suggest(me(), session, form.paragraph.data, form.text.data, at),
         lambda refused: _page(code, lines(refused), suggest=form),
         lambda _: _done(code),
+        within=adding,
     )
 
 

@@ -24,6 +24,7 @@ from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow
 from micro_projects.web.acting import act, adding, me, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.once import taken_back
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 
@@ -146,6 +147,7 @@ def cancelling_visit(token: str) -> Any:
 @allow("deliberation.cancel_visit")
 def cancel_visit(token: str) -> Any:
     """Call it off."""
+    taken_back()
     form = CancelForm()
     visit, proposal = queries.visit(token)
     return handle_form(

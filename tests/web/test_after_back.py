@@ -1,0 +1,64 @@
+"""A form that is sent again after "back" adds nothing; what was taken away can be added anew."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from io import BytesIO
+from typing import TYPE_CHECKING
+
+import pytest
+import sqlalchemy as sa
+
+from makers.pictures import picture
+from makers.proposals import Story
+from makers.visits import Visits
+from micro_projects.deliberation.forums.models import Forum
+from micro_projects.extensions import db
+from micro_projects.proposals.photos import queries as photos
+
+if TYPE_CHECKING:
+    from flask import Flask
+
+    from micro_projects.demo.founding import Founded
+    from micro_projects.kernel.clock import ManualClock
+
+pytestmark = pytest.mark.founded
+
+
+def test_a_photo_is_there_once_and_can_be_put_back(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    proposal, visits = Story(inside, clock, founded).begin().submitted(), Visits(inside, clock)
+    at = f"/proposals/{proposal.code}/photos"
+
+    def put() -> int:
+        visits.presses("resident01", at, "/photos", photo=(BytesIO(picture()), "a.jpg"))
+        return len(photos.of(proposal.id))
+
+    assert [put(), put()] == [1, 1]
+    visits.presses("resident01", at, "/remove")
+    assert not photos.of(proposal.id)
+    assert put() == 1
+
+
+def test_what_was_shown_and_published_is_not_offered_again(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    story, visits = Story(inside, clock, founded).begin(), Visits(inside, clock)
+    typed = {
+        "form": "talk",
+        "topic": "夜间施工吵不吵",
+        "starts_at": f"{story.now + timedelta(days=9):%Y-%m-%d}T10:00",
+        "venue": "二楼会议室",
+        "method": "轮流说。",
+        "host": "主持人",
+        "notes": "记录人",
+        "chosen": "open",
+        "places": "20",
+        "responsible": "officer",
+    }
+    first, again, other = (
+        visits.sends("worker1", "/c/FT-LH/forums/new", once=page, **typed) for page in "aab"
+    )
+    assert first == again != other
+    assert db.session.scalar(sa.select(sa.func.count()).select_from(Forum)) == 2
