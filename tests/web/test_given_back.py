@@ -139,3 +139,13 @@ def test_not_to_the_next_after_signing_out(inside, clock, founded, signs_out: bo
 def test_signing_out_counts_when_the_sign_in_had_run_out(app: Flask, client: Client) -> None:
     client.post("/sign-out")
     assert "<textarea" not in sent_from(app, client, csrf_token="of before", once="before", text=WRITTEN).text
+
+
+def test_signing_out_leaves_nothing_that_tells_one_browser_from_another(app: Flask, client: Client) -> None:
+    def left_with(browser: Client) -> list[str]:
+        cookies = browser.post("/sign-out").headers.getlist("Set-Cookie")
+        return [one.partition(";")[0] for one in cookies if one.startswith("left=")]
+
+    first = left_with(client)
+    assert first == left_with(app.test_client())
+    assert first != left_with(client)
