@@ -14,6 +14,10 @@ WITHIN = 40
 """Rows above or among which the headings are looked for."""
 _NUMBER = re.compile(r"[0-9]{3}")
 _MONEY = re.compile("元")  # zh only
+_OWN_UNIT = re.compile("[万元]")  # zh only
+_UNIT_OF_ALL = re.compile(r"单位\s*[:：]\s*(?:人民币)?([万千]?元)(?!\w)")  # zh only
+_UNIT_OF_GROUP = re.compile(r"[(（/]\s*(?:人民币)?([万千]?元)\s*[)）]?$")  # zh only
+_FIGURE = re.compile(r"[\d.,]+")
 _UNITS = (
     "万?元 人民币元 人民币 CNY RMB yuan % [人户个张天日次位岁年项套盏米] 工作日 平方米 ㎡ m2? "  # zh only
     "必填 选填 可不填 文本 数字 日期 年[-/]?月[-/]?日 yyyy-mm-dd"  # zh only
@@ -96,6 +100,19 @@ def _with_units(found: Headings) -> Headings:
         for place, name in found.written.items()
     }
     return replace(found, below=found.below + 1, written=written)
+
+
+def with_unit(found: Headings, place: int) -> str:
+    """A heading with the unit of its amounts: its own, else that of the cell over it, else that of the whole table."""
+    name, above = found.written[place], found.sheet.rows[: found.below - 1]
+    if _OWN_UNIT.search(name) or not above:
+        return name
+    over = next(filter(None, (_text(above[-1], at) for at in range(place, -1, -1))), "")
+    if any(_FIGURE.fullmatch(str(cell)) for cell in above[-1]):  # a label with its own amount
+        over = ""
+    notes = "\n".join(" ".join(map(str, row)) for row in reversed(above))
+    unit = _UNIT_OF_GROUP.search(over) or _UNIT_OF_ALL.search(notes)
+    return f"{name}({unit[1]})" if unit else name
 
 
 def _below(found: Headings) -> Iterable[Sequence[Value]]:

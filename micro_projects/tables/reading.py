@@ -68,6 +68,8 @@ _FOOT = re.compile(
     r"|[（(]?[公盖]章|签[字名章]|说明|注",  # zh only
     re.IGNORECASE,
 )
+_ONLY_TOTAL = re.compile(rf"\s*{_TOTAL.pattern}[\s:：]*", re.IGNORECASE)
+_LABEL = re.compile(rf"\s*(?:{_SURE_FOOT.pattern})\s*[:：]", re.IGNORECASE)
 _ERRORS = frozenset("#N/A #REF! #VALUE! #DIV/0! #NAME? #NUM! #NULL!".split())
 _NOTHING = ""
 
@@ -112,9 +114,9 @@ class _Reader:
     def __init__(self, at: Headings, table: Table, told: Mapping[str, str]) -> None:
         self.at, self.table = at, table
         self.columns = [
-            (column, at.places[column.key], Written(at.written[at.places[column.key]], at.sheet.typed))
+            (column, place, Written(headings.with_unit(at, place), at.sheet.typed))
             for column in table.columns
-            if column.key in at.places
+            if (place := at.places.get(column.key)) is not None
         ]
         known = {place for _, place, _ in self.columns}
         self.width = max(max(at.written) + 1, 0 if at.sheet.typed else len(at.sheet.rows[at.below - 1]))
@@ -155,7 +157,7 @@ class _Reader:
         filled = [place for place, cell in enumerate(row) if cell != "" and place not in self.counted]
         if not filled or not any(str(row[place]).strip() for place in filled):
             return
-        if self._is_heading(row):
+        if self._is_heading(row) or _is_surely_foot([row[place] for place in filled]):
             self.passed.append(number)
             return
         cells: dict[str, Any] = {}
@@ -167,7 +169,7 @@ class _Reader:
             try:
                 cells[column.key] = self._value(column, cell, written)
             except Wrong as no:
-                facts = {"column": written.heading, **no.facts}
+                facts = {"column": self.at.written[place], **no.facts}
                 wrong.append(Fault(number + 1, no.why, facts))
         counts = any(place in self.counted and is_foot(row[place]) for place in range(min(2, len(row))))
         slip = len(wrong) == 1 and sum(map(bool, cells.values())) >= 3
@@ -237,7 +239,7 @@ class _Reader:
         notes += [Note(SHARED, {"heading": self.at.written[place]}) for place in sorted(shared)]
         if self.passed:
             notes.append(Note(PASSED, {"rows": _few([number + 1 for number in self.passed])}))
-        written = {column.key: how.heading for column, _, how in self.columns}
+        written = {column.key: self.at.written[place] for column, place, _ in self.columns}
         return Read(self.rows, notes, sorted(self.faults, key=lambda fault: fault.line), written, headings)
 
 
@@ -256,6 +258,13 @@ def is_foot(cell: Value, *, like_a_row: bool = False) -> bool:
     Of one that is `like_a_row` otherwise, a word that only begins like those says nothing.
     """
     return (_SURE_FOOT if like_a_row else _FOOT).match(str(cell).strip()) is not None
+
+
+def _is_surely_foot(cells: Sequence[Value]) -> bool:
+    """A total, or a signature or remark with its colon, even where the line would read as a row."""
+    if any(_ONLY_TOTAL.fullmatch(str(cell)) for cell in cells[:2]):
+        return True
+    return _LABEL.match(str(cells[0])) is not None and (len(cells) <= 2 or any(map(is_foot, cells[1:])))
 
 
 def is_total(cell: Value) -> bool:
