@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import Response, send_file
+from flask import Response, request, send_file
 
 from micro_projects.community.files import queries, rules, storage
 from micro_projects.community.files.blueprint import bp
@@ -38,23 +38,25 @@ def document(token: str) -> Any:
 
 def sent(row: File, width: int | None = None) -> Response:
     """The bytes under a policy that lets nothing in them act."""
-    name = f"{'photo' if row.is_photo else 'document'}.{row.suffix}"
-    part = queries.part_name(row, width)
-    try:
-        body = storage.sendable(row.token, part)
-    except FileNotFoundError as gone:
-        raise Refused(rules.NO_FILE) from gone
-    response: Response = send_file(
-        body,
-        mimetype=row.media,
-        as_attachment=not row.is_photo,
-        download_name=name,
-        etag=f"{row.token}.{part}",  # the same from every machine
-        max_age=None,
-    )
+    response = _unless_kept(row, queries.part_name(row, width))
     response.headers["Content-Security-Policy"] = POLICY
     response.headers["X-Content-Type-Options"] = "nosniff"
     response.headers["Cross-Origin-Resource-Policy"] = "same-origin"
     lasting = BRIEFLY if row.is_photo else FOR_EVER
     response.headers["Cache-Control"] = lasting if row.public else "private, no-store"
     return response
+
+
+def _unless_kept(row: File, part: str) -> Response:
+    """What the browser has is not fetched from the storage, which may be a bucket: its bytes never change."""
+    etag = f"{row.token}.{part}"  # the same from every machine
+    if request.method in ("GET", "HEAD") and request.if_none_match.contains_weak(etag):
+        return Response(status=304, headers={"ETag": f'"{etag}"'})
+    try:
+        body = storage.sendable(row.token, part)
+    except FileNotFoundError as gone:
+        raise Refused(rules.NO_FILE) from gone
+    name = f"{'photo' if row.is_photo else 'document'}.{row.suffix}"
+    return send_file(
+        body, mimetype=row.media, as_attachment=not row.is_photo, download_name=name, etag=etag, max_age=None
+    )

@@ -8,7 +8,7 @@ from io import BytesIO
 import pytest
 
 from makers.pictures import PDF, picture
-from micro_projects.community.files import actions, queries
+from micro_projects.community.files import actions, queries, storage
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.community.files.preparing import prepare
 from micro_projects.extensions import db
@@ -47,6 +47,20 @@ def test_a_photo_is_public_and_cannot_act(client, keep):
     assert answer.headers["X-Content-Type-Options"] == "nosniff"
     assert "attachment" not in answer.headers["Content-Disposition"]
     assert answer.headers["Cache-Control"] == "private, max-age=600"  # it may be hidden or taken away
+
+
+def test_a_photo_that_the_browser_has_is_not_fetched_from_the_storage_again(client, keep):
+    token = keep()
+    has = {"If-None-Match": client.get(f"/files/{token}/480").headers["ETag"]}
+    storage.discard(token)
+    again = client.get(f"/files/{token}/480", headers=has)
+    assert (again.status_code, again.headers["Cache-Control"]) == (304, "private, max-age=600")
+    assert again.headers["ETag"] == has["If-None-Match"]
+    assert client.get(f"/files/{token}/960", headers=has).status_code == 404
+    private = keep(public=False)
+    assert (
+        client.get(f"/files/{private}/480", headers={"If-None-Match": f'"{private}.480"'}).status_code == 404
+    )
 
 
 def test_a_document_is_only_ever_saved(client, keep):
