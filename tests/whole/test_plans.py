@@ -13,6 +13,7 @@ from sqlalchemy import event
 from micro_projects.community.delivery import jobs as delivery
 from micro_projects.community.delivery import paper_queries as slips
 from micro_projects.community.delivery import queries as messages
+from micro_projects.community.files import queries as files
 from micro_projects.community.people import joining_actions, office_queries
 from micro_projects.community.people.activation import queries as activation
 from micro_projects.community.people.own_data import queries as own_data
@@ -28,6 +29,7 @@ from micro_projects.execution.bank.statements import queries as bank
 from micro_projects.execution.payments import queries as payments
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood import forgetting
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.neighbourhood.mediation import jobs as confidential
@@ -104,6 +106,16 @@ def test_it_is_found_by_an_index(inside, what):
 def test_what_holds_a_cycle_is_looked_for_among_its_own_notices(inside):
     """Each tick asks it of every cycle; notices without a period are never let go, and only get more."""
     assert [step for step in plan_of(lambda: notices.unfinished(1)) if "released_at" in step] == []
+
+
+def test_whose_a_photo_is_alone_is_not_looked_for_among_all_reported_words(inside):
+    def ask():
+        with pytest.raises(Refused):
+            files.openable("none", None)
+
+    plan = plan_of(ask)
+    assert [step for step in plan if step.startswith("SCAN")] == []
+    assert [step for step in plan if "words_review" in step and "said_id=?" not in step] == []
 
 
 def steps(plan):
