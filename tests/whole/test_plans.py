@@ -118,6 +118,11 @@ def test_whose_a_photo_is_alone_is_not_looked_for_among_all_reported_words(insid
     assert [step for step in plan if "words_review" in step and "said_id=?" not in step] == []
 
 
+def test_who_has_moved_is_not_looked_for_among_all_votes(inside):
+    plan = plan_of(lambda: households._moved_since_freezing(1))
+    assert [step for step in plan if "journal" in step and "subject_id=?" not in step] == []
+
+
 def steps(plan):
     yield plan
     for inner in plan.get("Plans", ()):

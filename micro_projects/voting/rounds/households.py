@@ -76,7 +76,9 @@ def _moved_since_freezing(round_id: int) -> set[int]:
     own = (JournalEntry.subject_id == round_id, JournalEntry.subject_kind == "round")
     frozen = db.session.scalar(select(JournalEntry.id).where(*own).order_by(JournalEntry.id).limit(1)) or 0
     query = select(JournalEntry.facts).where(
-        JournalEntry.id > frozen, JournalEntry.act == "people.mend_resident"
+        JournalEntry.subject_id.is_(None),  # by its index: votes, and all else about a subject, are not read
+        JournalEntry.id > frozen,
+        JournalEntry.act == "people.mend_resident",
     )
     mended = map(json.loads, db.session.scalars(query))
     return {one["entry"] for one in mended if {"household", MOVED} & set(one.get("what", ()))}
