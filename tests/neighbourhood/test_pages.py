@@ -171,6 +171,13 @@ def test_a_photo_is_hidden_with_its_words_and_comes_back_with_them(in_use: Repor
     assert visitor.get(photo).status_code == 200
 
 
+def test_the_auditors_list_of_files_does_not_tell_what_nobody_has_seen_yet(in_use: Reported, client) -> None:
+    assert send(client, in_use, photo=(BytesIO(picture()), "a.jpg")).status_code in (200, 303)
+    listed = text(signed_in(client, "auditor").get("/audit/files"))
+    assert "座椅松了" not in listed
+    assert f"反映的问题{newest().code}的照片" in listed
+
+
 def test_pages_ask_little(in_use: Reported, client) -> None:
     matter = in_use.report()
     for n in range(6):

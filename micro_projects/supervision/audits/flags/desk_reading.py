@@ -157,6 +157,13 @@ def hidden_files(
     return db.session.scalars(query.order_by(File.id.desc()).limit(limit)).all()
 
 
+def of_matters(rows: Sequence[File]) -> dict[int, str]:
+    """The codes of the matters that some of these belong to: such a photo is described by the report's own words."""
+    query = select(SubjectRow.id, SubjectRow.kind, SubjectRow.code)
+    subjects = db.session.execute(query.where(SubjectRow.id.in_({row.subject_id for row in rows})))
+    return {subject: code for subject, kind, code in subjects if kind == "matter"}
+
+
 class Unmasked(NamedTuple):
     """How often auditors looked behind a mask."""
 

@@ -152,6 +152,7 @@ def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
         "supervision/audits/flags/hidden_files.html",
         page=paging.page(rows, lambda row: row.id),
         after=paging.after(),
+        matters=desk_reading.of_matters(rows),
         why=(line(refused) if refused else ""),
     )
     return page, status
