@@ -6,12 +6,13 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
+from micro_projects.community.files import queries as files
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.supervision.audits import forms, queries, rules, sample_actions
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.web.access import allow
-from micro_projects.web.acting import adding, me
+from micro_projects.web.acting import adding, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.numbers import whole
 from micro_projects.web.refusals import lines
@@ -82,10 +83,14 @@ def papers(code: str) -> Any:
     """All working papers in order, for printing: not public."""
     one = queries.audit(code)
     found(one if queries.audits(me(), one) else None, rules.NOT_IN_SCOPE)
+    written = queries.papers(one.id)
     return render_template(
         "supervision/audits/papers.html",
         audit=one,
-        papers=queries.papers(one.id),
+        papers=written,
+        attached=files.by_ids(paper.file_id for paper in written),
+        reader=me().id,
+        in_term=queries.covering(me(), one.path, now()) is not None,
         items=queries.items(one.id),
         rules=rules,
     )

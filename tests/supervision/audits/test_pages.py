@@ -9,7 +9,7 @@ from io import BytesIO
 import pytest
 
 from makers.oversight import Watched
-from makers.pictures import picture
+from makers.pictures import PDF, picture
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.preparing import prepare
 from micro_projects.community.journal.models import JournalEntry
@@ -208,6 +208,25 @@ def test_those_audited_open_nothing_that_is_attached_to_a_working_paper(works: W
     token = re.findall(r"/audit/files/([\w-]+)", text(client.get("/audit/files")))[0]
     for login, status in (("auditor", 200), ("worker1", 404), ("officer", 404)):
         assert signed_in(client, login).get(f"/files/{token}/480").status_code == status
+
+
+def test_working_papers_lead_to_their_attachments(works: Watched, client) -> None:
+    address = opened(works, signed_in(client, "auditor"), "FT-LH")
+    for title, body in (("现场照片", picture()), ("询证函", PDF)):
+        written = {"title": title, "text": "见附件", "document": (BytesIO(body), "a")}
+        assert client.post(f"{address}/papers/new", data=written).status_code == 303
+    links = re.findall(r'href="(/files/[^"]+)"', text(client.get(f"{address}/papers")))
+    assert [client.get(link).mimetype for link in links] == ["image/jpeg", "application/pdf"]
+    with act() as now:
+        colleague = works.as_("resident10").id
+        people_actions.hold(
+            CLOCK_ACTOR, works.founded.place().id, colleague, "auditor", now.date(), None, now
+        )
+    page = text(signed_in(client, "resident10").get(f"{address}/papers"))
+    assert 'href="/files/' not in page
+    on_record = re.findall(r'action="(/audit/files/[^"]+)"', page)
+    assert client.post(on_record[1], data={"reason": "复核底稿"}).data == PDF
+    assert desk_reading.unmasked("QH/").total == 1
 
 
 def test_an_auditor_of_elsewhere_reads_no_working_paper(works: Watched, client) -> None:
