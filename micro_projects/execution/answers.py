@@ -241,6 +241,7 @@ ANSWERS = {
     ("motion_decided", "project.terminate"): terminate_decided,
     ("said", "impression"): acceptance_queries.said,
     ("file_only_for", "impression"): acceptance_queries.photo_only_for,
+    ("photo_of", "impression"): acceptance_queries.photo_of,
     ("desk", "projects"): desk,
 }
 LISTENS = (

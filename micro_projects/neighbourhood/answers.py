@@ -62,6 +62,7 @@ ANSWERS = exchange.ANSWERS | {
     ("describe", "matter"): describe,
     ("said", "matter"): queries.said,
     ("file_only_for", "matter"): queries.photo_only_for,
+    ("photo_of", "matter"): queries.photo_of,
     ("firm_defects", "contractor"): queries.firm_defects,
     ("desk", "neighbourhood"): desk,
 }

@@ -227,6 +227,12 @@ def said(ids: Sequence[int]) -> dict[int, Said]:
     }
 
 
+def photo_of(turn_id: int) -> File | None:
+    """The photo of one report (call ``photo_of``)."""
+    query = select(File).join(MatterTurn, MatterTurn.file_id == File.id)
+    return db.session.scalar(query.where(MatterTurn.id == turn_id))
+
+
 def photo_only_for() -> ColumnElement[int]:
     """The photo of a hidden report is its reporter's alone (call ``file_only_for``)."""
     beside = (MatterTurn.matter_id == File.subject_id, MatterTurn.file_id == File.id)

@@ -162,12 +162,18 @@ def test_a_photo_is_hidden_with_its_words_and_comes_back_with_them(in_use: Repor
     assert len(statements) == 1
     review = "/words/reviews/" + db.session.execute(db.text("SELECT token FROM words_review")).scalar_one()
     hide = {"outcome": "hide", "ground": "personal", "reason": "拍到了门牌"}
-    signed_in(client, "moderator").post(f"{review}/decide", data=hide)
+    assert photo in text(signed_in(client, "moderator").get(review))
+    client.post(f"{review}/decide", data=hide)
+    assert "/files/" not in text(visitor.get(review)) + text(client.get(review))
     assert visitor.get(photo).status_code == 404
     for login, status in (("worker1", 404), ("resident05", 200)):
         assert signed_in(client, login).get(photo).status_code == status
+    assert photo in text(client.get(review))
     client.post(f"{review}/appeal", data={"text": "是我自己家的"})
-    signed_in(client, "affairs").post(f"{review}/decide-appeal", data={"upheld": "yes", "reason": "属实"})
+    inside_the_page = 'src="data:image/jpeg;base64,/9j/'
+    assert inside_the_page not in text(signed_in(client, "affairs").get(review))
+    assert inside_the_page in text(client.post(f"{review}/words", data={"reason": "处理申诉"}))
+    client.post(f"{review}/decide-appeal", data={"upheld": "yes", "reason": "属实"})
     assert visitor.get(photo).status_code == 200
 
 

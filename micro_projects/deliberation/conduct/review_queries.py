@@ -8,6 +8,7 @@ from datetime import datetime
 
 from sqlalchemy import exists, func, or_, select
 
+from micro_projects.community.files.models import File
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.conduct import rules
 from micro_projects.deliberation.conduct.models import (
@@ -38,6 +39,11 @@ def said(kind: str, said_id: int) -> Said:
     """What a contribution says, from the package in which it was said."""
     told: dict[int, Said] = calls("said", kind, [said_id])
     return found(told.get(said_id), NO_WORDS)
+
+
+def photo(kind: str, said_id: int) -> File | None:
+    """The photo that came with a contribution, and is hidden with it."""
+    return calls("photo_of", kind, said_id) if calls.knows("photo_of", kind) else None
 
 
 def earlier(review: WordsReview, now_said: Said) -> list[str]:

@@ -73,6 +73,8 @@ ANSWERS = {
     ("said", "question"): question_queries.said,
     ("file_only_for", "comment"): partial(photo_queries.only_for, "comment"),
     ("file_only_for", "question"): partial(photo_queries.only_for, "question"),
+    ("photo_of", "comment"): partial(photo_queries.of, "comment"),
+    ("photo_of", "question"): partial(photo_queries.of, "question"),
     ("desk", "deliberation"): desk_queries.desk,
 }
 LISTENS = (

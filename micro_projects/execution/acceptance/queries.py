@@ -183,6 +183,12 @@ def answered(impression_id: int) -> bool:
     return db.session.get(ImpressionAnswer, impression_id) is not None
 
 
+def photo_of(impression_id: int) -> File | None:
+    """The photo of one impression (call ``photo_of``)."""
+    query = select(File).join(Impression, Impression.file_id == File.id)
+    return db.session.scalar(query.where(Impression.id == impression_id))
+
+
 def photo_only_for() -> ColumnElement[int]:
     """The photo of a hidden impression is its author's alone (call ``file_only_for``)."""
     beside = (Impression.project_id == File.subject_id, Impression.file_id == File.id)

@@ -81,6 +81,12 @@ def test_a_photo_is_shown_for_as_long_as_the_words_are(story: Story, client: Cli
     with act() as now:
         review_actions.report(story.as_("resident06"), words, "personal", "拍到了门牌。", now)
     review = db.session.scalars(sa.select(WordsReview)).one()
+    judged = f"/files/{db.session.scalars(sa.select(File.token)).one()}/960"
+    assert judged not in client.get(f"/words/reviews/{review.token}").text
+    sign_in(client, "moderator")
+    assert judged in client.get(f"/words/reviews/{review.token}").text
+    assert client.get(judged).status_code == 200
+    sign_in(client, "resident06")
     with act() as now:
         review_actions.decide(story.as_("moderator"), review, True, "personal", "拍到了门牌。", now)
     assert client.get(url).status_code == 404

@@ -256,6 +256,9 @@ def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     path = f"/projects/{works.code}/acceptance"
     assert "某某是骗子" in client.get(path).get_data(as_text=True)
     assert client.get(f"/files/{taken.token}/480").status_code == 200
+    judged = review_queries.photo("impression", acceptance_queries.impressions(project.id, 0, 1)[0][0].id)
+    assert judged is not None
+    assert judged.token == taken.token
     with act() as now:
         words = conduct.contributed(token)
         assert words is not None

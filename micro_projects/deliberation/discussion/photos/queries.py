@@ -20,6 +20,12 @@ def beside(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple[str,
     return {(kind, said): file for kind, said, file in db.session.execute(query.where(those))}
 
 
+def of(kind: str, said_id: int) -> File | None:
+    """The photo of one comment or question (call ``photo_of``)."""
+    query = select(File).join(SaidPhoto, SaidPhoto.file_id == File.id)
+    return db.session.scalar(query.where(SaidPhoto.kind == kind, SaidPhoto.said_id == said_id))
+
+
 def only_for(kind: str) -> ColumnElement[int]:
     """The photo of hidden words is their author's alone (call ``file_only_for``)."""
     return author_if_hidden(kind, SaidPhoto.said_id, SaidPhoto.kind == kind, SaidPhoto.file_id == File.id)
