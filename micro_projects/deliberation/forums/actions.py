@@ -237,7 +237,7 @@ def _over(by: Actor, forum: Forum, now: datetime) -> None:
     until = places.due_after(now, forum.feedback_days)
     forum.held_at, forum.feedback_due_at = now, until
     journal.move(forum, rules.FORUM, "hold", by=by, at=now)
-    came = sum(p.row.came_at is not None for p in queries.participants(forum.id))
+    came = queries.came(queries.participants(forum.id))
     points = queries.points(forum.id)
     owing = people.holders(forum.path, now, [forum.responsible])
     inbox.send((h.person_id for h in owing), say(letters.OWE, until=until), url(forum), now)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -187,6 +187,11 @@ def numbered(forum_id: int) -> list[Numbered]:
         .order_by(ForumParticipant.id)
     )
     return [Numbered(*row) for row in db.session.execute(query)]
+
+
+def came(rows: Iterable[Participant | Numbered]) -> int:
+    """How many were there: who gave up their place and took another came once."""
+    return len({one.row.person_id or -one.row.id for one in rows if one.row.came_at is not None})
 
 
 def participant(forum_id: int, participant_id: int) -> ForumParticipant | None:

@@ -118,7 +118,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
         points=queries.points(own.id),
         rows=rows,
         inside=len(inside),
-        came=sum(p.row.came_at is not None for p in rows),
+        came=queries.came(rows),
         mine=mine,
         listed=listed,
         begun=own.starts_at <= now(),

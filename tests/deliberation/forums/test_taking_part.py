@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.pressing import Person, unfolded
+from makers.pressing import Person, published, unfolded
 from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
@@ -214,3 +214,18 @@ def test_who_is_drawn_after_the_hour_is_asked_to_come_and_not_to_answer(
     for page in (who.open("/letters"), who.open(HERE)):
         assert ("前答复" in page.text, "请直接到场" in page.text) == (False, True)
     assert "请答复参加不参加" not in who.open("/desk").text
+
+
+def test_who_goes_and_comes_again_has_come_once(inside: Flask, clock: ManualClock, founded: Founded) -> None:
+    call(founded, "open")
+    clock.forward(timedelta(days=10))
+    chair, resident = Person(inside, "moderator"), Person(inside, "resident01")
+    chair.press(RUN, "开始")
+    resident.press(HERE, "报名")
+    chair.press(RUN, "到场")
+    resident.press(resident.press(HERE, "我不参加"), "报名")
+    chair.press(RUN, "到场")
+    assert "已到场1人" in resident.open(HERE).text
+    with act() as now:
+        actions.hold(founded.actor("moderator", now), queries.forum(CODE), now)
+    assert '"came":1' in published("forum.held")[0]
