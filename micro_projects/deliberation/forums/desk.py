@@ -29,7 +29,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     items = []
     if actor.paths(*RUNNERS, *RESPONSIBLE):
         for forum, unconfirmed in db.session.execute(*_running(actor)):
-            items += _of(forum, bool(unconfirmed), actor)
+            items += _of(forum, bool(unconfirmed), actor, now)
     if actor.rolls and actor.person_id is not None:
         for code, until in db.session.execute(*_asking(actor.id, now)):
             items.append(DeskItem(REPLY, "forums.forum", {"code": code}, until, {"forum": code}))
@@ -70,7 +70,7 @@ def _to_confirm() -> ColumnElement[bool]:
     return waiting.correlate(Forum) & (Forum.chosen == "affected")
 
 
-def _of(forum: Forum, unconfirmed: bool, actor: Actor) -> list[DeskItem]:
+def _of(forum: Forum, unconfirmed: bool, actor: Actor, now: datetime) -> list[DeskItem]:
     named, facts = {"code": forum.code}, {"forum": forum.code}
     if forum.state == "held":
         owes = actor.holds(frozenset({forum.responsible}), forum.path)
@@ -79,7 +79,7 @@ def _of(forum: Forum, unconfirmed: bool, actor: Actor) -> list[DeskItem]:
     if not actor.holds(RUNNERS, forum.path):
         return []
     if forum.chosen == "lot" and forum.state == "called":
-        return [DeskItem(DRAW, "forums.run", named, forum.starts_at, facts)]
+        return [DeskItem(DRAW, "forums.run", named, forum.starts_at, facts)] if now < forum.starts_at else []
     items = [DeskItem(RUN, "forums.run", named, forum.starts_at, facts, begins=True)]
     if unconfirmed:
         items.insert(0, DeskItem(CONFIRM, "forums.run", named, forum.starts_at, facts))

@@ -229,3 +229,14 @@ def test_who_goes_and_comes_again_has_come_once(inside: Flask, clock: ManualCloc
     with act() as now:
         actions.hold(founded.actor("moderator", now), queries.forum(CODE), now)
     assert '"came":1' in published("forum.held")[0]
+
+
+def test_nobody_is_asked_to_name_a_number_after_the_hour(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    call(founded, "lot")
+    assert "约定公开号码" in Person(inside, "worker1").open("/desk").text
+    clock.forward(timedelta(days=10))
+    worker = Person(inside, "worker1")
+    assert "约定公开号码" not in worker.open("/desk").text + worker.open(RUN).text
+    assert "不能再抽签" in worker.open(RUN).text
