@@ -120,3 +120,9 @@ def may_open(now: datetime, starts_at: datetime) -> bool:
 def reply_until(now: datetime, starts_at: datetime) -> datetime:
     """Three days, and never later than the forum; from its hour on, no time at all."""
     return max(now, min(now + REPLY, starts_at))
+
+
+def standing(state: str, forum_state: str) -> str:
+    """What a participant's state is called: once the forum is over nothing waits to be confirmed."""
+    over = forum_state in ("held", "answered", "cancelled")
+    return N_("没有确认") if over and state == "asked" else PARTICIPANT_STATES[state]

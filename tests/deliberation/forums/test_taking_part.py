@@ -240,3 +240,23 @@ def test_nobody_is_asked_to_name_a_number_after_the_hour(
     worker = Person(inside, "worker1")
     assert "约定公开号码" not in worker.open("/desk").text + worker.open(RUN).text
     assert "不能再抽签" in worker.open(RUN).text
+
+
+def test_nobody_waits_to_be_confirmed_once_it_is_over(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    call(founded, "lot")
+    Person(inside, "worker1").press(RUN, "公开签号，约定号码", source="当众掷骰子", due_at="2026-03-02T09:10")
+    clock.forward(timedelta(days=10))
+    for login in ("worker1", "moderator"):
+        with act() as now:
+            lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
+    tick(inside)
+    chair = Person(inside, "moderator")
+    chair.press(chair.press(RUN, "开始"), "到场")
+    assert chair.open(HERE).text.count("等待确认") == 5
+    with act() as now:
+        actions.hold(founded.actor("moderator", now), queries.forum(CODE), now)
+    for page in (HERE, RUN):
+        said = chair.open(page).text
+        assert (said.count("等待确认"), said.count("没有确认")) == (0, 5)
