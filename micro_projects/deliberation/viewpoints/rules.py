@@ -153,13 +153,14 @@ class Heard:
 def next_statement(waiting: Iterable[Heard], skipped: Collection[int] = ()) -> Heard | None:
     """What somebody is asked next: new statements by fewest answers; then the one that tells most; then by number.
 
-    Tells most: the variance of its answers × the share that did not pass. What was skipped comes last.
+    Tells most: the variance of its answers × the share that did not pass. What was skipped comes last, in turn.
     """
+    turn = {number: at for at, number in enumerate(skipped, 1)}
 
-    def key(one: Heard) -> tuple[bool, int, float, int]:
+    def key(one: Heard) -> tuple[int, int, float, int]:
         answers = one.agree + one.disagree + one.passed
         return (
-            one.number in skipped,
+            turn.get(one.number, 0),
             min(answers, SEEN),
             -_tells(one) if answers >= SEEN else 0.0,
             one.number,

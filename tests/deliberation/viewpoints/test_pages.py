@@ -7,6 +7,7 @@ import re
 import pytest
 from deliberation.viewpoints.conftest import SEEDS, Talk
 
+from makers.pressing import Person
 from makers.proposals import Story
 from micro_projects.deliberation.conduct import review_actions, review_queries
 from micro_projects.deliberation.conduct.models import Contribution
@@ -238,3 +239,13 @@ def test_an_answer_to_a_hidden_statement_is_not_among_those_counted_as_given(
         review_actions.decide(talk.as_("affairs"), review, True, "advertising", "是广告。", now)
     sign_in(client, "resident01")
     assert "已经答了 1 条，一共 7 条" in client.get(f"/conversations/{talk.code}").text
+
+
+def test_skipping_always_leads_to_another_statement(talk: Talk) -> None:
+    talk.answer("resident01", **{f"s{n}": "agree" for n in range(1, 7)})
+    resident, seen = Person(talk.app, "resident01"), []
+    page = resident.open(f"/conversations/{talk.code}/answer")
+    for _ in range(5):
+        seen.append(page.form("/answer", frozenset()).values["statement"])
+        page = resident.follow(page, "先跳过这一条")
+    assert seen == ["7", "8", "7", "8", "7"]
