@@ -103,11 +103,13 @@ def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime
     found = results.read(db.session.get_one(OpinionResult, conversation.id).content)
     sentence = TOO_FEW if rules.missing(conversation.participants) else CLOSED
     told = {"question": conversation.question, "participants": conversation.participants}
-    inbox.send([conversation.opened_by], say(ENDED, question=conversation.question), _url(conversation), now)
+    public = say(sentence, **told, **({"fewest": rules.FEWEST} if sentence == TOO_FEW else {}))
+    letter = public if sentence == TOO_FEW else say(ENDED, question=conversation.question)
+    inbox.send([conversation.opened_by], letter, _url(conversation), now)
     disclose_about(
         conversation,
         "conversation.closed",
-        say(sentence, **told, **({"fewest": rules.FEWEST} if sentence == TOO_FEW else {})),
+        public,
         at=now,
         facts={"answers_hash": answers_hash, **_facts(conversation, found)},
     )

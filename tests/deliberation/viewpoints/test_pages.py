@@ -249,3 +249,11 @@ def test_skipping_always_leads_to_another_statement(talk: Talk) -> None:
         seen.append(page.form("/answer", frozenset()).values["statement"])
         page = resident.follow(page, "先跳过这一条")
     assert seen == ["7", "8", "7", "8", "7"]
+
+
+def test_who_opened_it_is_promised_no_result_where_too_few_took_part(talk: Talk) -> None:
+    talk.answer("resident01", s1="agree")
+    talk.pass_time(days=10)
+    letters = Person(talk.app, "moderator").open("/letters").text
+    assert "不公开统计" in letters
+    assert "可以看结果了" not in letters
