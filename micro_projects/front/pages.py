@@ -34,7 +34,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found
 from micro_projects.proposals.listing.queries import counts_and_stopped
-from micro_projects.proposals.proposal import page_queries as proposal_pages
+from micro_projects.proposals.proposal import owed_queries
 from micro_projects.proposals.proposal.life import STEPS, state_names
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.library import queries as library
@@ -73,7 +73,7 @@ MAIN_RULES = frozenset(
 
 def home(who: Actor | None, now: datetime) -> dict[str, Any]:
     """Every community with where its cycle stands, one's own first; of many the first few, the others by name."""
-    every, owed = places.communities(), proposal_pages.owed("", now)
+    every, owed = places.communities(), owed_queries.owed("", now)
     mine = {r.place_id for r in who.rolls} | {h.place_id for h in who.holdings} if who else set()
     known, directory = {p.id: p for p in every}, places.directory(every)
     if directory:

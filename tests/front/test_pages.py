@@ -42,22 +42,6 @@ def test_there_is_no_such_community(client, founded):
         assert answer.status_code == 404
 
 
-def test_an_overdue_approval_is_said_on_the_home_page(client, founded, clock, monkeypatch):
-    from datetime import timedelta
-    from types import SimpleNamespace
-
-    from micro_projects.front import pages
-
-    late = SimpleNamespace(title="小区路灯", code="FT-LH-2026-001")
-    due = clock.now() - timedelta(days=7)
-    owed = pages.proposal_pages.Owed([(late, due)], [])  # type: ignore[list-item]
-    monkeypatch.setattr(pages.proposal_pages, "owed", lambda path, now: owed)
-    page = text_of(client.get("/"))
-    assert "逾期未审定" in page
-    assert 'href="/proposals/FT-LH-2026-001"' in page
-    assert "已经超过 4 个工作日" in page or "已经超过 5 个工作日" in page
-
-
 def test_a_cycle_goes_on_to_its_projects_when_a_void_puts_nothing_back(inside, clock, founded):
     story = Story(inside, clock, founded)
     story.open_cycle()

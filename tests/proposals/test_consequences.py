@@ -242,6 +242,16 @@ def test_a_late_approval_is_disclosed_and_goes_to_the_district(story: Story) -> 
     assert page_queries.overdue_approvals("QH/", story.now) == []
 
 
+def test_a_late_approval_is_said_on_the_home_page(story: Story, client) -> None:
+    proposal = story.selected()
+    assert "逾期未审定" not in client.get("/").text
+    story.pass_days(25)
+    page = client.get("/").text
+    assert "逾期未审定" in page
+    assert f'href="/proposals/{proposal.code}"' in page
+    assert "已经超过 7 个工作日" in page
+
+
 def told(msgid: str) -> list[int]:
     return list(db.session.scalars(select(Letter.person_id).where(Letter.msgid == msgid)))
 

@@ -23,7 +23,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
@@ -32,11 +32,11 @@ from micro_projects.extensions import db
 from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.proposals.due_queries import approval_key, d3_let_go
+from micro_projects.proposals.due_queries import d3_let_go
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED, select_counts
 from micro_projects.proposals.photos import queries as photos
-from micro_projects.proposals.proposal import rules
+from micro_projects.proposals.proposal import owed_queries, rules
 from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
 from micro_projects.proposals.proposal.life import DECIDING, NOT_VOTED_ON, OFFICE, STEPS
 from micro_projects.proposals.proposal.models import (
@@ -49,7 +49,7 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
 )
 from micro_projects.proposals.proposal.queries import seconded_by
-from micro_projects.statements import built_once, starts_with
+from micro_projects.statements import built_once
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:
@@ -366,37 +366,6 @@ def next_cycle(place_id: int, after_year: int) -> Cycle | None:
     return db.session.scalar(query.order_by(Cycle.year).limit(1))
 
 
-class Owed(NamedTuple):
-    """What the home page says every day until it is made good."""
-
-    approvals: list[tuple[Proposal, datetime]]
-    """Selected proposals whose approval was disclosed as overdue, and since when."""
-    not_ratified: list[Proposal]
-    """Urgent projects that the council did not ratify."""
-
-
-def owed(path: str, now: datetime) -> Owed:
-    """Below a path: one statement."""
-    rows = [(row[0], row[1]) for row in db.session.execute(*_owed(path, now))]
-    return Owed(
-        [(proposal, at) for proposal, at in rows if proposal.state == "selected"],
-        [proposal for proposal, _ in rows if proposal.state == "not_ratified"],
-    )
-
-
-@built_once
-def _owed(path: str, now: datetime) -> Select[Proposal, datetime]:
-    due = (DueWork.job == "proposal.approval_overdue") & (DueWork.key == approval_key())
-    late = (Proposal.state == "selected") & (DueWork.due_at <= now)
-    return (
-        select(Proposal, DueWork.due_at)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .outerjoin(DueWork, due)
-        .where(or_(late, Proposal.state == "not_ratified"), starts_with(SubjectRow.path, path))
-        .order_by(DueWork.due_at, Proposal.id)
-    )
-
-
 def overdue_approvals(path: str, now: datetime) -> list[tuple[Proposal, datetime]]:
     """Selected proposals below a path whose approval was disclosed as overdue."""
-    return owed(path, now).approvals
+    return owed_queries.owed(path, now).approvals

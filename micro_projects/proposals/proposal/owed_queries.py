@@ -1,0 +1,45 @@
+"""What offices owe on proposals, as the home page says it."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import NamedTuple
+
+from sqlalchemy import Select, or_, select
+
+from micro_projects.community.journal.models import DueWork, SubjectRow
+from micro_projects.extensions import db
+from micro_projects.proposals.due_queries import approval_key
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once, starts_with
+
+
+class Owed(NamedTuple):
+    """What the home page says every day until it is made good."""
+
+    approvals: list[tuple[Proposal, datetime]]
+    """Selected proposals whose approval was disclosed as overdue, and since when."""
+    not_ratified: list[Proposal]
+    """Urgent projects that the council did not ratify."""
+
+
+def owed(path: str, now: datetime) -> Owed:
+    """Below a path: one statement."""
+    rows = [(row[0], row[1]) for row in db.session.execute(*_owed(path, now))]
+    return Owed(
+        [(proposal, at) for proposal, at in rows if proposal.state == "selected"],
+        [proposal for proposal, _ in rows if proposal.state == "not_ratified"],
+    )
+
+
+@built_once
+def _owed(path: str, now: datetime) -> Select[Proposal, datetime]:
+    due = (DueWork.job == "proposal.approval_overdue") & (DueWork.key == approval_key())
+    late = (Proposal.state == "selected") & (DueWork.due_at <= now)
+    return (
+        select(Proposal, DueWork.due_at)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .outerjoin(DueWork, due)
+        .where(or_(late, Proposal.state == "not_ratified"), starts_with(SubjectRow.path, path))
+        .order_by(DueWork.due_at, Proposal.id)
+    )
