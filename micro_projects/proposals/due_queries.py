@@ -23,6 +23,7 @@ from micro_projects.community.journal.models import DueWork, JournalEntry, Subje
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.log.queries import told_in_full
 from micro_projects.extensions import db
 from micro_projects.proposals.listing.models import ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal import rules
@@ -239,13 +240,22 @@ def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
     )
 
 
+def _told(kind: str) -> ColumnElement[bool]:
+    return told_in_full(kind, Proposal.id).where(Notice.posted_at >= Proposal.state_since).exists()
+
+
+def is_told(proposal_id: int, kind: str) -> bool:
+    """Whether the vote that a proposal has its state from was put on notice: not an earlier one, nor its correction."""
+    return bool(db.session.scalar(select(_told(kind)).select_from(Proposal).filter_by(id=proposal_id)))
+
+
 def d3_let_go() -> ScalarSelect[datetime | None]:
     """When the D3 in force let a `Proposal` go; NULL before. From then the officer has their time to decide (P14)."""
     return (
         select(NoticeSubject.released_at)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D3")
-        .where(Notice.posted_at >= Proposal.state_since)  # not that of a void round
+        .where(_told("D3"))  # not that of a void round
         .order_by(Notice.id.desc())
         .limit(1)
         .correlate(Proposal)

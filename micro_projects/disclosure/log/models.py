@@ -239,6 +239,10 @@ class LotPopulation(Base):
     """As `population.Population.packed` writes them."""
 
 
+SUPPLEMENT_BEGINS = "补充公示"  # zh only
+"""The sentence of a notice that only adds to an earlier one; the guards hold these words too."""
+
+
 def not_let_go(kind: str, *, since: str = "") -> str:
     """For a guard on a subject's table: that its newest notice of `kind` has not let it go.
 
@@ -254,7 +258,7 @@ def not_let_go(kind: str, *, since: str = "") -> str:
     return (
         f"({waits} OR NOT EXISTS (SELECT 1 FROM {its} "  # noqa: S608 # nosec B608 - ours
         'JOIN log_entry e ON e.log_id = n.log_id AND e."index" = n.log_index '
-        f"WHERE n.posted_at >= {since} AND substr(e.sentence, 1, 4) <> '补充公示'))"  # zh only
+        f"WHERE n.posted_at >= {since} AND substr(e.sentence, 1, 4) <> '{SUPPLEMENT_BEGINS}'))"
     )
 
 

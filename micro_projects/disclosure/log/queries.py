@@ -13,6 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.disclosure.log import population
 from micro_projects.disclosure.log.models import (
+    SUPPLEMENT_BEGINS,
     ContentPart,
     Log,
     LogEntry,
@@ -175,6 +176,18 @@ def gate_to_come() -> ColumnElement[bool]:
     waits = NoticeSubject.released_at.is_(None) & Notice.ends_at.is_not(None)
     waits &= NoticeSubject.gated.is_not(False)
     return waits & ~barred.correlate(Notice, NoticeSubject) & ~_replaced()
+
+
+def told_in_full(kind: str, subject_id: object) -> Select[datetime]:
+    """When each notice of a kind about a subject was posted, supplements left out: as `models.not_let_go` asks."""
+    return (
+        select(Notice.posted_at)
+        .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
+        .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
+        .where(NoticeSubject.subject_id == subject_id, Notice.kind == kind)
+        .where(~LogEntry.sentence.startswith(SUPPLEMENT_BEGINS))
+        .correlate_except(Notice, NoticeSubject, LogEntry)
+    )
 
 
 def holding(kind: str, subject_id: object) -> ColumnElement[bool]:

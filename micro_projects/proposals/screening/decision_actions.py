@@ -19,6 +19,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals import due_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.proposal import letters, page_queries, queries, rules
@@ -54,8 +55,7 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     """P14: approve, or refuse on a named legal ground; the district only once that is overdue."""
     permit(by, "proposal.decide", proposal.place_id, proposal.path)
     require(proposal.state == "selected", WRONG_STATE)
-    newest = notices.newest(proposal.id, "D3")
-    require(newest and newest[0].posted_at >= proposal.state_since, NO_NOTICE)  # not that of a void round
+    require(due_queries.is_told(proposal.id, "D3"), NO_NOTICE)
     notice = require_gate(proposal.ref, "D3", now)
     cycle = queries.cycle_of(proposal)
     released = page_queries.released_at(proposal.id, notice.id)

@@ -1,0 +1,102 @@
+"""The program, the database and doctor agree on which notice a step waits for; the log says who may go on."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.objecting import Objecting, newest
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.disclosing import current_log
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.signing import actions as log_actions
+from micro_projects.disclosure.signing import queries as heads
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals import checks, due_queries
+from micro_projects.proposals.proposal import disclosure_actions, queries
+from micro_projects.web.acting import act
+from support import voids
+from support.voting import Story
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def year(inside, clock, founded) -> Story:
+    story = Story(inside, clock, founded)
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+    return story
+
+
+def result(year: Story) -> tuple[Notice, str, str]:
+    """A D3, its winner, and one that is not funded."""
+    year.freeze()
+    wins, loses, _ = year.codes
+    return voids.adopted(year, [[wins]] * 20), wins, loses
+
+
+def in_force(code: str, kind: str = "D3") -> Notice:
+    return newest(queries.by_code(code), kind)
+
+
+def selected_anew(year: Story) -> tuple[Notice, str]:
+    """The first round's D3, and what the second round has counted as selected."""
+    notice, wins, loses = result(year)
+    year.to(notice.gate_unconfirmed_at)
+    visits = Objecting(year)
+    visits.decides(visits.takes_up(visits.letter(notice, loses)), "procedure")
+    counted_again(year, wins)
+    return notice, wins
+
+
+def counted_again(year: Story, wins: str) -> None:
+    year.pass_days(1)
+    year.to(year.round.opens_at)
+    year.cast_many([[wins]] * 20)
+    year.close()
+    assert (year.round.number, queries.by_code(wins).state) == (2, "selected")
+
+
+def withheld(year: Story, notice: Notice) -> None:
+    with act() as now:
+        entry, log = notices.entry_of(notice), current_log()
+        row = redactions.request(
+            year.actor("officer"), entry, log, ["text"], "personal", "个人信息保护法", now
+        )
+        redactions.confirm(year.actor("district"), row, log, now)
+
+
+@pytest.mark.each_database
+def test_corrections_in_a_later_log_of_notices_that_are_withheld_lead_to_approval(year: Story) -> None:
+    code = "FT-LH-2026-001"
+    d2 = in_force(code, "D2")
+    withheld(year, d2)
+    voids.uphold(year, voids.object_to(year, d2), "fact")
+    notice, wins, _ = result(year)
+    made = voids.object_to(year, notice, wins)
+    withheld(year, notice)
+    year.to(year.clock.now())
+    last = heads.last_signed(heads.head())
+    with act() as now:
+        log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", last, "example.org", now)
+    voids.uphold(year, made, "fact")
+    year.to(in_force(wins).gate_unconfirmed_at)
+    voids.approve(year, wins)
+    assert (wins, queries.by_code(wins).state, [*checks.gates()]) == (code, "approved", [])
+
+
+@pytest.mark.each_database
+def test_a_stored_correction_of_a_void_rounds_notice_is_no_notice_of_the_next(year: Story) -> None:
+    _, wins = selected_anew(year)
+    with act() as now:  # as the first release posted it
+        late = disclosure_actions.supplement(CLOCK_ACTOR, "D3", queries.by_code(wins), now, why="fact")
+    year.to(late.gate_unconfirmed_at)
+    with pytest.raises(Refused, match="no_notice"):
+        voids.approve(year, wins)
+    assert due_queries.approvals() == {}
+    year.adopt()
+    year.to(in_force(wins).gate_unconfirmed_at)
+    voids.approve(year, wins)
+    assert [*checks.gates()] == []
