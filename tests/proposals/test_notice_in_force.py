@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from makers.objecting import Objecting, newest
+from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.log.models import Notice
@@ -15,6 +16,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import checks, due_queries
 from micro_projects.proposals.proposal import disclosure_actions, queries
+from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.web.acting import act
 from support import voids
 from support.voting import Story
@@ -100,3 +102,21 @@ def test_a_stored_correction_of_a_void_rounds_notice_is_no_notice_of_the_next(ye
     year.to(in_force(wins).gate_unconfirmed_at)
     voids.approve(year, wins)
     assert [*checks.gates()] == []
+
+
+@pytest.mark.parametrize("outcome", ["fact", "substance"])
+def test_a_letter_against_a_void_rounds_supplement_leaves_the_next_round_alone(
+    year: Story, outcome: str
+) -> None:
+    notice, wins, loses = result(year)
+    with act() as now:
+        supplement = disclosure_actions.supplement(CLOCK_ACTOR, "D3", queries.by_code(wins), now, why="fact")
+    voids.uphold(year, voids.object_to(year, supplement, wins), "substance")
+    voids.uphold(year, voids.object_to(year, notice, loses))
+    with act() as now:
+        journal.move(queries.by_code(wins), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+    year.to(year.disclose("D2", [queries.by_code(wins)]).gate_unconfirmed_at)
+    counted_again(year, wins)
+    visits = Objecting(year)
+    visits.decides(visits.takes_up(visits.letter(supplement, wins)), outcome)
+    assert (queries.by_code(wins).state, in_force(wins)) == ("selected", supplement)

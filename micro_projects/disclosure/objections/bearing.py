@@ -47,8 +47,10 @@ def overtaken(notice: Notice, at: datetime) -> bool:
         return bool(db.session.scalar(select(exists().where(of_notice, NoticeSubject.released_at <= at))))
     if notice.kind != "D3":
         return False
-    void = select(JournalEntry.id).join(NoticeSubject, NoticeSubject.subject_id == JournalEntry.subject_id)
-    void = void.where(of_notice, JournalEntry.act.in_(("round.void", "proposal.void")))
+    rounds = select(SubjectRow.id).where(SubjectRow.cycle_id == notice.cycle_id, SubjectRow.kind == "round")
+    void = select(JournalEntry.id).where(
+        JournalEntry.subject_id.in_(rounds), JournalEntry.act == "round.void"
+    )
     void = void.where(JournalEntry.at >= notice.posted_at, JournalEntry.at < at)
     return db.session.scalar(void.limit(1)) is not None
 
