@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import zip_longest
 from typing import Any
 
-from sqlalchemy import and_, exists, or_, select
+from sqlalchemy import ColumnElement, and_, exists, or_, select
 from sqlalchemy.orm import Session
 
 from micro_projects.community.journal.models import JournalEntry
@@ -23,6 +23,7 @@ from micro_projects.disclosure.log.models import (
     Notice,
     NoticeSubject,
 )
+from micro_projects.disclosure.log.queries import told_in_full
 from micro_projects.disclosure.log.rules import gate_at
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.disclosure.redactions.checks import CHECKS as REDACTION_CHECKS
@@ -32,6 +33,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical, lot
 from micro_projects.kernel.finding import Finding
 from micro_projects.kernel.tlog import merkle
+from micro_projects.statements import another
 from micro_projects.web.sentence import fill
 
 GATES, LOG, DISCLOSED = "2 gates", "10 log", "12 disclosed"
@@ -69,19 +71,46 @@ def gates() -> Iterator[Finding]:
         yield Finding(GATES, f"notice {code} let subject {subject} go over the open objection {objection}")
 
 
-def behind(acts: Mapping[str, str]) -> Iterator[Finding]:
-    """No step of `acts` (act: kind of the notice it waits for) was taken before that notice let its subject go."""
+def behind(
+    acts: Mapping[str, str], *, votes: Mapping[str, str] | None = None, reviews: Sequence[str] = ()
+) -> Iterator[Finding]:
+    """No step of `acts` (act: kind of the notice it waits for) was taken before the notice then in force let it go.
+
+    `votes`, by kind: the act that needs a new notice each time. From a state of `reviews` no step waits for one.
+    """
     for kind in sorted(set(acts.values())):
-        gone = exists().where(
-            Notice.id == NoticeSubject.notice_id,
-            Notice.kind == kind,
-            NoticeSubject.subject_id == JournalEntry.subject_id,
-            NoticeSubject.released_at <= JournalEntry.at,
-        )
+        gone = _let_go(kind)
+        if votes and kind in votes:
+            gone &= ~_voted_since(kind, votes[kind])
         query = select(JournalEntry.act, JournalEntry.subject_kind, JournalEntry.subject_id)
+        query = query.where(*(~JournalEntry.facts.contains(f'"from":"{state}"') for state in reviews))
         waiting = [act for act, notice in acts.items() if notice == kind]
         for act, of, key in db.session.execute(query.where(JournalEntry.act.in_(waiting), ~gone)):
-            yield Finding(GATES, f"{of} {key}: {act} was taken, though {kind} had never let it go")
+            yield Finding(
+                GATES, f"{of} {key}: {act} was taken, though the {kind} in force had never let it go"
+            )
+
+
+def _let_go(kind: str) -> ColumnElement[bool]:
+    """That the newest notice before a `JournalEntry` had let its subject go by then."""
+    released = (
+        select(NoticeSubject.released_at)
+        .join(Notice, Notice.id == NoticeSubject.notice_id)
+        .where(NoticeSubject.subject_id == JournalEntry.subject_id, Notice.kind == kind)
+        .where(Notice.posted_at < JournalEntry.at)
+        .order_by(Notice.id.desc())
+        .limit(1)
+        .scalar_subquery()
+    )
+    return released.is_not(None) & (released <= JournalEntry.at)
+
+
+def _voted_since(kind: str, act: str) -> ColumnElement[bool]:
+    """That a vote before a `JournalEntry` had no notice of its own by then."""
+    vote = another(JournalEntry, "vote")
+    told = told_in_full(kind, vote.subject_id).where(Notice.posted_at.between(vote.at, JournalEntry.at))
+    before = (vote.subject_id == JournalEntry.subject_id) & (vote.id < JournalEntry.id)
+    return exists().where(before, vote.act == act, ~told.exists()).correlate(JournalEntry)
 
 
 # -- 10, 12 ----------------------------------------------------------------------------------------------

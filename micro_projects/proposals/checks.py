@@ -34,6 +34,8 @@ BEHIND = {
     "proposal.refuse": "D3",
 }
 """The steps that wait for a notice to be over."""
+VOTES = {"D2": "proposal.advance", "D3": "proposal.select"}
+"""The step that each notice tells."""
 RESOLVED = {
     "D2": ("on_ballot", "selected", "not_funded", "refused", "reconsidering", "approved", "refused_finally"),
     "D3": ("refused", "reconsidering", "approved", "refused_finally"),
@@ -51,7 +53,7 @@ def seconds() -> Iterator[Finding]:
 
 def gates() -> Iterator[Finding]:
     """No step behind D1, D2 or D3 before it was over."""
-    yield from disclosure_checks.behind(BEHIND)
+    yield from disclosure_checks.behind(BEHIND, votes=VOTES, reviews=("reconsidering",))
 
 
 def versions() -> Iterator[Finding]:

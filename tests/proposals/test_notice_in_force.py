@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+import sqlalchemy as sa
 
 from makers.objecting import Objecting, newest
 from micro_projects.community.journal import actions as journal
@@ -12,11 +13,13 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.disclosure.signing import queries as heads
+from micro_projects.extensions import TRIGGERS, db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import checks, due_queries
 from micro_projects.proposals.proposal import disclosure_actions, queries
 from micro_projects.proposals.proposal.machine import MACHINE
+from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.acting import act
 from support import voids
 from support.voting import Story
@@ -120,3 +123,47 @@ def test_a_letter_against_a_void_rounds_supplement_leaves_the_next_round_alone(
     visits = Objecting(year)
     visits.decides(visits.takes_up(visits.letter(supplement, wins)), outcome)
     assert (queries.by_code(wins).state, in_force(wins)) == ("selected", supplement)
+
+
+def forced(year: Story, code: str) -> list[str]:
+    """What doctor finds once it is approved with the guards taken away."""
+    with act() as now:
+        for name in TRIGGERS:
+            db.session.execute(sa.text(f"DROP TRIGGER IF EXISTS {name}"))
+        journal.move(queries.by_code(code), MACHINE, "approve", by=CLOCK_ACTOR, at=now)
+    return [one.what.partition(": ")[2] for one in checks.gates()]
+
+
+FOUND = ["proposal.approve was taken, though the D3 in force had never let it go"]
+
+
+def test_doctor_takes_no_void_rounds_notice_for_the_next(year: Story) -> None:
+    assert forced(year, selected_anew(year)[1]) == FOUND
+
+
+def test_doctor_takes_no_notice_for_its_correction_that_still_runs(year: Story) -> None:
+    notice, wins, _ = result(year)
+    year.to(notice.gate_unconfirmed_at)
+    visits = Objecting(year)
+    visits.decides(visits.takes_up(visits.letter(notice, wins)), "fact")
+    year.pass_days(1)
+    assert forced(year, wins) == FOUND
+
+
+@pytest.mark.each_database
+def test_doctor_finds_nothing_in_a_review_after_a_correction_that_was_set_aside(year: Story) -> None:
+    notice, wins, _ = result(year)
+    year.to(notice.gate_unconfirmed_at)
+    with act() as now:
+        no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
+        decision_actions.decide(year.actor("officer"), queries.by_code(wins), no, now)
+        decision_actions.asked(queries.by_code(wins).id, True, year.actor("moderator"), now)
+    visits = Objecting(year)
+    letters = [visits.takes_up(visits.letter(notice, "procedure")) for _ in range(2)]
+    for at, outcome in zip(letters, ("fact", "procedure"), strict=True):
+        visits.decides(at, outcome)
+    year.pass_days(1)
+    with act() as now:
+        yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
+        decision_actions.decide_finally(year.actor("district"), queries.by_code(wins), yes, now)
+    assert [*checks.gates()] == []
