@@ -19,6 +19,7 @@ from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
+from micro_projects.proposals.proposal.disclosure_actions import objection_upheld_each
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import week
 from micro_projects.voting.entry import desk as paper_desk
@@ -136,7 +137,7 @@ def proposal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> 
 
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    """Against D3: a fault of procedure voids the round; a wrong fact is corrected in a supplement."""
+    """Against D3: a fault of procedure voids the round, one of substance defers its winners; a fact is corrected."""
     round_ = queries.by_id(subject_id)
     if round_.state != "adopted":
         return
@@ -144,6 +145,9 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
         result_actions.void(by, round_, rules.UPHELD, now)
         ids = [round_.id, *(one.id for one in queries.proposals_of(round_.id))]
         shut_gates(newest_of_each(ids, "D3").values(), ids)
+    elif outcome == "substance":
+        winners = [one.id for one in queries.proposals_of(round_.id) if one.state == "selected"]
+        objection_upheld_each(winners, notice, outcome, by, now)
     elif outcome == "fact":
         files = round_files.attached_to(notice)
         result_actions.post_result(by, round_, now, files, supersedes=notice, reason_code="fact")

@@ -10,11 +10,13 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.disclosure.signing import queries as heads
 from micro_projects.extensions import TRIGGERS, db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import checks, due_queries
 from micro_projects.proposals.proposal import disclosure_actions, queries
@@ -167,3 +169,22 @@ def test_doctor_finds_nothing_in_a_review_after_a_correction_that_was_set_aside(
         yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
         decision_actions.decide_finally(year.actor("district"), queries.by_code(wins), yes, now)
     assert [*checks.gates()] == []
+
+
+def test_an_objection_to_the_round_holds_its_proposals_and_defers_its_winners(year: Story) -> None:
+    (notice, wins, _), visits = result(year), Objecting(year)
+    assert "整个结果" in visits.sees("resident02", f"/notices/{notice.code}/object")
+    at = visits.objects("resident02", notice, year.round.code)
+    voids.take_up_last(year, objections.find(at.rpartition("/")[2]).objection)
+    year.to(notice.gate_unconfirmed_at)
+    with pytest.raises(Refused, match="held"):
+        voids.approve(year, wins)
+    visits.decides(at, "substance")
+    assert queries.by_code(wins).state == "deferred"
+
+
+def test_one_that_is_stored_as_naming_the_round_defers_them_too(year: Story) -> None:
+    notice, wins, loses = result(year)
+    with act() as now:
+        calls("objection_upheld", "round", year.round.id, notice, "substance", year.actor("officer"), now)
+    assert [queries.by_code(code).state for code in (wins, loses)] == ["deferred", "not_funded"]

@@ -170,6 +170,8 @@ def _receive(
 ) -> Objection:
     about = said.subject.id if said.subject else None
     require(about is None or queries.in_notice(notice.id, about), rules.NOT_IN_NOTICE)
+    if said.subject and said.subject.kind == rules.WHOLE:
+        about = None
     require(standing, rules.SAY_HOW)
     same = queries.open_of_person(notice.id, person_id, about)
     require(same is None, rules.ALREADY_OPEN, code=same.code if same else "")

@@ -73,6 +73,8 @@ CONSEQUENCES = {
 }
 """What an objection to each kind of notice may be upheld as (procedure: Notices, the table of outcomes)."""
 
+WHOLE = "round"
+"""The kind of subject that stands for all of its notice: an objection to it is one to the procedure."""
 OF_SUPPLIERS = ("E1", "E7")
 """Notices to which every firm may object, wherever it is from."""
 AT_ONCE = ("E6", "E7", "E8")

@@ -111,13 +111,15 @@ def _offered(form: Object, one: Notice) -> Object:
     form.about.choices = [
         SelectChoice("", _("请选择")),
         SelectChoice(PROCEDURE, _("办理程序（各项都暂缓）")),
-        *(SelectChoice(s.code, _titled(s.code, titles.get(s.subject.id))) for s in subjects),
+        *(SelectChoice(s.code, _titled(s, titles.get(s.subject.id))) for s in subjects),
     ]
     return form
 
 
-def _titled(code: str, described: Described | None) -> str:
-    return f"{code} {described.title}" if described else code
+def _titled(one: queries.InNotice, described: Described | None) -> str:
+    if one.subject.kind == objection_rules.WHOLE:
+        return str(_("%(round)s的整个结果（按办理程序登记，各项都暂缓）", round=one.code))
+    return f"{one.code} {described.title}" if described else one.code
 
 
 def _said(form: Object, one: Notice) -> Said:
