@@ -7,6 +7,7 @@ import sqlalchemy as sa
 
 from makers.objecting import Objecting, newest
 from micro_projects.community.journal import actions as journal
+from micro_projects.disclosure.facts.own_parts import whole_facts
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.log.models import Notice
@@ -188,3 +189,15 @@ def test_one_that_is_stored_as_naming_the_round_defers_them_too(year: Story) -> 
     with act() as now:
         calls("objection_upheld", "round", year.round.id, notice, "substance", year.actor("officer"), now)
     assert [queries.by_code(code).state for code in (wins, loses)] == ["deferred", "not_funded"]
+
+
+@pytest.mark.each_database
+def test_a_whole_result_is_corrected_by_one_notice_that_holds_the_answer(year: Story) -> None:
+    notice, wins, _ = result(year)
+    voids.uphold(year, voids.object_to(year, notice), "fact")
+    correction = in_force(wins)
+    facts = whole_facts({one.name: one.body for one in notices.parts(notices.entry_of(correction))})
+    assert (correction.number, facts["correction"], facts["round"]) == (2, "属实。", year.round.code)
+    assert "属实。" in Objecting(year).sees("", f"/notices/{correction.code}")
+    year.to(correction.gate_unconfirmed_at)
+    voids.approve(year, wins)

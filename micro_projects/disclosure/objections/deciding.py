@@ -241,6 +241,8 @@ def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: 
     by_kind: dict[str, list[int]] = {}
     for subject in bearing.subjects(upheld):
         by_kind.setdefault(subject.kind, []).append(subject.id)
+    if outcome == "fact" and rules.WHOLE in by_kind:  # its correction speaks of all the others
+        by_kind = {rules.WHOLE: by_kind[rules.WHOLE]}
     for kind, ids in by_kind.items():
         corrected = corrections.corrected_each(notice, ids) if outcome == "fact" else {}
         borne: dict[Notice, list[int]] = {}

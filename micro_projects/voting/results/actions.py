@@ -10,9 +10,11 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import together
 from micro_projects.deliberation.council.motions.queries import decided_in_office
+from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.disclosure.objections.queries import upheld_answer
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -252,6 +254,7 @@ def post_result(
     subjects = [round_.ref] + [
         Subject("proposal", line.project.proposal_id) for line in lines if line.project.proposal_id
     ]
+    answer = upheld_answer(supersedes.id, round_.id) if supersedes else None
     return notice_actions.post_notice(
         by,
         "D3",
@@ -259,7 +262,7 @@ def post_result(
         subjects,
         _sentence(round_),
         now,
-        facts=_facts(round_, lines),
+        facts=_facts(round_, lines) | ({"correction": said(answer)} if answer else {}),
         attachments=round_files.attachments(round_) if attachments is None else attachments,
         supersedes=supersedes,
         reason_code=reason_code,
