@@ -8,6 +8,7 @@ from datetime import datetime
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
@@ -33,6 +34,7 @@ ASK_TITLE = N_("提请复议：提案%(code)s《%(title)s》")
 ASK_TEXT = N_("同意就提案%(code)s《%(title)s》不予审定一事，提请区里复议一次。")
 
 LAPSE_AT_ONCE = 3
+WAIT_FOR = {"D1": ("screened_in", "deliberating"), "D2": ("advanced",), "D3": ("selected", "reconsidering")}
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
@@ -133,6 +135,16 @@ def urgent_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
     urgent_actions.decided(queries.by_id(subject_id), choice == "carry", by, now)
 
 
+def waits_for(subject_id: int, notice: Notice) -> bool:
+    """Whether a step of it waits for that notice: not once it has ended or gone back, nor for a void vote's."""
+    if notice.kind not in WAIT_FOR:
+        return True
+    state = queries.by_id(subject_id).state
+    if state not in WAIT_FOR[notice.kind]:
+        return False
+    return state not in ("advanced", "selected") or due_queries.is_told(subject_id, notice.kind)
+
+
 def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
     """D1 let a proposal go: deliberation begins when its phase has come (P6)."""
     if notice_kind == "D1":
@@ -176,6 +188,7 @@ ANSWERS = {
     ("interested", "proposal"): interested,
     ("interested_each", "proposal"): page_queries.authors_of,
     ("goes_on_in", "proposal"): goes_on_in,
+    ("waits_for", "proposal"): waits_for,
     ("site", "proposal"): site,
     ("owns_file", "proposal"): photo_queries.is_authors,
     ("file_only_for", "proposal"): photo_queries.only_for,

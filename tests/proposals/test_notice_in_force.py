@@ -11,6 +11,7 @@ from micro_projects.disclosure.facts.own_parts import whole_facts
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.notices import showing
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.disclosure.signing import actions as log_actions
@@ -20,7 +21,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import checks, due_queries
-from micro_projects.proposals.proposal import disclosure_actions, queries
+from micro_projects.proposals.proposal import actions, disclosure_actions, queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.acting import act
@@ -47,6 +48,14 @@ def result(year: Story) -> tuple[Notice, str, str]:
 
 def in_force(code: str, kind: str = "D3") -> Notice:
     return newest(queries.by_code(code), kind)
+
+
+def goes_on(code: str, notice: Notice) -> bool:
+    """What the log says when the notice is over."""
+    entries = notices.entries_of(queries.by_code(code).ref)
+    ended = [showing.sentence(one) for one in entries if one.kind == "notice.released"]
+    [said] = [one for one in ended if f"{notice.code}期满" in one]
+    return "可以进入下一步" in said
 
 
 def selected_anew(year: Story) -> tuple[Notice, str]:
@@ -103,7 +112,7 @@ def test_a_stored_correction_of_a_void_rounds_notice_is_no_notice_of_the_next(ye
     year.to(late.gate_unconfirmed_at)
     with pytest.raises(Refused, match="no_notice"):
         voids.approve(year, wins)
-    assert due_queries.approvals() == {}
+    assert (due_queries.approvals(), goes_on(wins, late)) == ({}, False)
     year.adopt()
     year.to(in_force(wins).gate_unconfirmed_at)
     voids.approve(year, wins)
@@ -201,3 +210,33 @@ def test_a_whole_result_is_corrected_by_one_notice_that_holds_the_answer(year: S
     assert "属实。" in Objecting(year).sees("", f"/notices/{correction.code}")
     year.to(correction.gate_unconfirmed_at)
     voids.approve(year, wins)
+
+
+def test_what_is_withdrawn_or_not_funded_is_not_said_to_go_on(year: Story) -> None:
+    gone = queries.by_code("FT-LH-2026-003")
+    with act() as now:
+        actions.withdraw(year.actor("resident01"), gone, now)
+    year.freeze()
+    wins, loses = year.codes
+    d2, d3 = in_force(wins, "D2"), voids.adopted(year, [[wins]] * 20)
+    year.to(d3.gate_unconfirmed_at)
+    assert [goes_on(code, d2) for code in (wins, gone.code)] == [True, False]
+    assert [goes_on(code, d3) for code in (wins, loses)] == [True, False]
+    letters = Objecting(year).sees("resident01", "/letters")
+    assert "“长者饭堂”的决议公开期满" in letters
+    assert "“夜间照明”的决议公开期满" not in letters
+
+
+@pytest.mark.parametrize("advanced", [False, True])
+def test_nor_is_it_by_the_correction_of_a_vote_that_is_void(year: Story, advanced: bool) -> None:
+    code = "FT-LH-2026-001"
+    d2 = in_force(code, "D2")
+    first, second = (voids.object_to(year, d2, code, who) for who in ("resident02", "resident03"))
+    voids.uphold(year, first)
+    year.pass_days(1)
+    if advanced:
+        with act() as now:
+            journal.move(queries.by_code(code), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+    voids.uphold(year, second, "fact")
+    year.to((correction := in_force(code, "D2")).gate_unconfirmed_at)
+    assert not goes_on(code, correction)

@@ -195,8 +195,12 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
         .values(released_at=now)
     )
     journal.write(by, "notice.release", subject, now, notice=notice.code)
-    letters.released(notice, subject, letter_queries.titles([subject])[subject.id], now)
-    _disclose_release(notice, subject, now)
+    goes_on = not calls.knows("waits_for", subject.kind) or calls(
+        "waits_for", subject.kind, subject.id, notice
+    )
+    if goes_on:
+        letters.released(notice, subject, letter_queries.titles([subject])[subject.id], now)
+    _disclose_release(notice, subject, RELEASED if goes_on else ONLY_OVER, now)
     calls.emit("gate_opened", subject.kind, subject.id, notice.kind, by, now)
 
 
@@ -213,7 +217,7 @@ def shut_gates(notices: Iterable[Notice], subject_ids: Sequence[int]) -> None:
     )
 
 
-def _disclose_release(notice: Notice, subject: Subject, now: datetime) -> None:
+def _disclose_release(notice: Notice, subject: Subject, msgid: str, now: datetime) -> None:
     gate = rules.gate_at(
         notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None
     )
@@ -221,7 +225,7 @@ def _disclose_release(notice: Notice, subject: Subject, now: datetime) -> None:
     code = queries.codes([subject.id])[subject.id]
     disclose(
         "notice.released",
-        Sentence(RELEASED, {"notice": notice.code, "subject": code}),
+        Sentence(msgid, {"notice": notice.code, "subject": code}),
         place_id=notice.place_id,
         path=notice.path,
         at=now,
@@ -290,4 +294,5 @@ UNCONFIRMED_URGENT = N_(
     "公示%(notice)s期满后三个工作日内没有核对意见箱，按规则放行；之后找到的来信按信访来信答复。"
 )
 RELEASED = N_("公示%(notice)s期满，没有未决的异议：%(subject)s可以进入下一步。")
+ONLY_OVER = N_("公示%(notice)s期满，没有未决的异议；%(subject)s不因此进入下一步。")
 LETTER_BOX = N_("公示%(notice)s期满，意见箱已核对。")
