@@ -88,10 +88,15 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
     apart = hands_before(project, what, ref_id) | asked_queries.standing_aside(project.id)
     if what in PAYING:
         apart |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
-        apart |= {one.person_id for one in held if one.role == "admin"}
-    if office and office <= apart:
+    if office and all(what in PAYING and _administers(one, now) for one in office - apart):
         words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
         inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)
+
+
+def _administers(person_id: int, now: datetime) -> bool:
+    """In whatever place: who gives out accounts has no hand in a payment."""
+    who = people.actor(person_id, now)
+    return who is not None and "admin" in who.roles
 
 
 def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:

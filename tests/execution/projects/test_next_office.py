@@ -67,9 +67,10 @@ def test_who_took_the_step_before_is_not_asked(works: Works, pages: ProjectPages
     assert "再登记一位" in pages.letters("admin")
 
 
-def test_an_administrator_is_asked_for_no_payment(works: Works, pages: ProjectPages) -> None:
+@pytest.mark.parametrize("place", ["FT", "FT-XM"])
+def test_an_administrator_is_asked_for_no_payment(works: Works, pages: ProjectPages, place: str) -> None:
     for login in holders(works.to_execution(), "finance"):
-        takes_office(works.founded, login, "admin", "FT")
+        takes_office(works.founded, login, "admin", place)
     checked(works)
     assert is_asked(works, "finance", "release_payment") == (False, False)
     assert "再登记一位" in pages.letters("admin")
