@@ -23,8 +23,8 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     items = []
     if "finance" in actor.roles:
         items += [
-            DeskItem(CHECK, *one.page, None, {"firm": one.payee}, (ANOTHER,) if own else (), waits=own)
-            for one, own in desk_queries.checks(actor)
+            DeskItem(CHECK, *one.page, None, {"firm": one.payee}, (ANOTHER,) if waits else (), waits=waits)
+            for one, waits in desk_queries.checks(actor)
         ]
         for p in desk_queries.to_order(actor):
             what, endpoint = (ORDER, "bank.new_order") if p.is_payable else (OPEN, "bank.paying_account")

@@ -59,8 +59,9 @@ def to_check(by: Actor) -> Sequence[ToCheck]:
 
 
 def checks(by: Actor) -> Sequence[tuple[ToCheck, bool]]:
-    """The same, each with whether they entered it themselves: then another one calls back."""
-    return [(ToCheck(*row), who == by.id) for *row, who in db.session.execute(*_to_check(by))]
+    """The same, each with whether another one calls back: they entered it themselves, or are an administrator."""
+    rows = db.session.execute(*_to_check(by))
+    return [(ToCheck(*row), who == by.id or "admin" in by.roles) for *row, who in rows]
 
 
 @built_once

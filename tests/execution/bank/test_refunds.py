@@ -235,3 +235,10 @@ def test_who_entered_the_account_waits_for_another_to_call_back(owing: Bank) -> 
     takes_office(owing.founded, "worker1", "finance", "FT")
     lines = [desk_lines(owing.as_(login), owing.now, f"核实{PHARMACY}") for login in ("worker1", "finance")]
     assert [(one["waits"], one["blocked"]) for (one,) in lines] == [(True, ["由另一位财务核实"]), (False, [])]
+
+
+def test_so_does_an_administrator(owing: Bank) -> None:
+    enter(owing)
+    takes_office(owing.founded, "finance", "admin", "FT")
+    (line,) = desk_lines(owing.as_("finance"), owing.now, f"核实{PHARMACY}")
+    assert (line["waits"], line["blocked"]) == (True, ["由另一位财务核实"])
