@@ -155,9 +155,9 @@ def _count(round_: Round, state: str) -> Step:
 
 
 def _adopt(round_: Round, state: str) -> Step:
-    told = _("居民议事会确认结果，不能改换项目。") if state != "done" else ""
-    at = round_.state_since if round_.state == "adopted" else None
-    return Step(_("议事会确认"), state, told, at=at)
+    if state == "done":  # by the council, or by the sub-district in its place
+        return Step(_("结果已确认"), state, at=round_.state_since)
+    return Step(_("议事会确认"), state, _("居民议事会确认结果，不能改换项目。"))
 
 
 def _result(round_: Round, state: str) -> Step:

@@ -39,6 +39,9 @@ from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 
 ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。")
+ADOPTED_BY_OFFICE = N_(
+    "议事会应到不足五人，由街道代为确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。"
+)
 RESOLVED = N_("议事会对%(round)s的项目逐项表决完毕：%(winners)d个项目入选，共%(spent)s。")
 RESOLVED_WITH_OFFICE = N_(
     "%(round)s的项目逐项决定完毕，扣除回避后应到不足五人的由街道代为决定：%(winners)d个项目入选，共%(spent)s。"
@@ -83,7 +86,8 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
     require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
     require(reconcile_queries.may_be_adopted(round_), reconcile_rules.NOT_SETTLED)
     journal.move(round_, MACHINE, "adopt", by=by, at=now)
-    _adopted(by, round_, ADOPTED, now)
+    by_office = decided_in_office("result.adopt", [round_.id], now)
+    _adopted(by, round_, ADOPTED_BY_OFFICE if by_office else ADOPTED, now)
 
 
 def _adopted(by: Actor, round_: Round, words: str, now: datetime) -> None:

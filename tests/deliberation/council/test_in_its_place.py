@@ -34,6 +34,7 @@ from micro_projects.web.acting import act
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import takes_office
+from support.voting import Story as Voting
 
 pytestmark = pytest.mark.founded
 URGENT = "/proposals/FT-LH-2026-001"
@@ -271,3 +272,27 @@ def test_nor_a_cycle(council: Council, grant: bool) -> None:
     visits = Visits(council.app, council.clock)
     for path in ("/c/FT-LH", "/c/FT-LH/2026", "/c/FT-LH/2026/open"):
         assert not re.search("议事会(已经同意|已通过|没有同意)", visits.sees("officer", path)), path
+
+
+def test_nor_the_adoption_of_a_result(council: Council) -> None:
+    story = Voting(council.app, council.clock, council.founded)
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
+    story.to(story.freeze().opens_at)
+    story.cast_many([[story.codes[0]]] * 16)
+    round_ = story.close()
+    with act() as now:
+        stay = {council.member(n).id for n in range(1, 5)}
+        for one in people.holders(round_.path, now, ("council_member",)):
+            if one.person_id not in stay:
+                db.session.get_one(RoleHolding, one[0]).until_on = now.date()
+    with council.app.test_request_context():
+        council.convene()
+    council.open(4)
+    council.open_item()
+    assert council.call() == "to_office"
+    decides(council, "officer", True)
+    said = next(one for one in log.entries_of(round_.ref) if one.kind == "round.adopted")
+    assert "由街道代为确认" in said.sentence
+    page = Visits(council.app, council.clock).sees("", f"/rounds/{round_.code}")
+    assert "议事会确认" not in page
