@@ -28,6 +28,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
 from support.desks import desk_lines
+from support.terms import takes_office
 
 pytestmark = pytest.mark.founded
 
@@ -324,3 +325,25 @@ def test_a_member_leaves_sooner_than_was_said(council: Council, why: str, by_ele
         done(seat_election_actions.count, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
         done(seat_election_actions.certify, council.as_("affairs"), place, row)
         assert 5 in {m.number for m in queries.members(place.id, today(council))}
+
+
+@pytest.mark.each_database
+def test_a_by_election_is_on_the_desks_of_offices_held_above_the_community(council: Council) -> None:
+    def asked() -> list[list[str]]:
+        logins = ("resident28", "resident29", "worker9")
+        lines = (desk_lines(council.as_(login), council.clock.now(), "第5席") for login in logins)
+        return [[one["what"].removeprefix(f"{place.name}议事会第5席") for one in some] for some in lines]
+
+    place = council.founded.place()
+    takes_office(council.founded, "resident28", "worker", "FT")
+    takes_office(council.founded, "resident29", "affairs", "FT")
+    done(member_actions.resign, council.member(5), place, today(council) + timedelta(days=1))
+    council.pass_days(1)
+    assert asked() == [["空缺：公告补选"], [], []]
+    row = announce(council, 5, "resident05", "resident06")
+    council.clock.forward(timedelta(days=3))
+    assert asked() == [["的补选：录入结果"], [], []]
+    done(seat_election_actions.count, council.as_("resident28"), place, row, 100, 40, {1: 25, 2: 15}, "")
+    assert asked() == [[], ["的补选：确认结果"], []]
+    done(seat_election_actions.certify, council.as_("resident29"), place, row)
+    assert asked() == [[], [], []]

@@ -14,19 +14,17 @@ from micro_projects.web.show import ZONE
 
 DECLARE = N_("申报您的利害关系：现在公开的名单里写着“尚未申报”")
 CHALLENGED = N_("有人提出您在会议%(session)s第%(item)d项应当回避：请看是否自己回避")
-BY_ELECTION = N_("议事会第%(number)d席空缺：公告补选")
-COUNT = N_("议事会第%(number)d席的补选：录入结果")
-CERTIFY = N_("议事会第%(number)d席的补选：确认结果")
+BY_ELECTION = N_("%(place)s议事会第%(number)d席空缺：公告补选")
+COUNT = N_("%(place)s议事会第%(number)d席的补选：录入结果")
+CERTIFY = N_("%(place)s议事会第%(number)d席的补选：确认结果")
 OFF_ROLL = N_("议事会成员%(name)s已不在名册上：登记离任")
+ORGANISERS = frozenset({"committee", "worker"})
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """What waits for `actor`."""
-    places_by_role: dict[str, list[int]] = {}
-    for one in actor.holdings:
-        places_by_role.setdefault(one.role, []).append(one.place_id)
-    items = _by_elections(places_by_role, actor, now)
-    if member_of := places_by_role.get("council_member"):
+    items = _by_elections(actor, now)
+    if member_of := [h.place_id for h in actor.holdings if h.role == "council_member"]:
         for code in interest_queries.undeclared(actor.id, member_of):
             items.append(DeskItem(DECLARE, "council.interests", {"place": code}, None, {}))
         for session, number, starts_at in member_queries.challenged(actor.id):
@@ -41,26 +39,19 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     return items
 
 
-def _by_elections(places_by_role: dict[str, list[int]], actor: Actor, now: datetime) -> list[DeskItem]:
-    """Vacancies to be announced, results to be entered and certified."""
+def _by_elections(actor: Actor, now: datetime) -> list[DeskItem]:
+    """Vacancies to be announced, results to be entered and certified, in the actor's places and below."""
     items: list[DeskItem] = []
     today = now.astimezone(ZONE).date()
-    organises = places_by_role.get("committee", []) + places_by_role.get("worker", [])
-    certifies = places_by_role.get("affairs", [])
-    if organises or certifies:
-        for code, row, number in seat_queries.waiting(organises + certifies):
-            at = {"place": code, "number": number}
-            if row.state == "announced" and row.place_id in organises and row.held_on <= today:
-                items.append(DeskItem(COUNT, "council.council_seat", at, None, {"number": number}))
-            if (
-                row.state == "counted"
-                and row.place_id in certifies
-                and actor.id not in (row.counted_by, row.winner_id)
-            ):
-                items.append(DeskItem(CERTIFY, "council.council_seat", at, None, {"number": number}))
-    if organises:
-        for code, seat, vacancy in seat_queries.vacancies_below(organises):
-            until = datetime.combine(vacancy.due_on + timedelta(days=1), time(), ZONE)
-            at = {"place": code, "number": seat.number}
-            items.append(DeskItem(BY_ELECTION, "council.announce", at, until, {"number": seat.number}))
+    for place, row, number in seat_queries.waiting_in(actor.paths(*ORGANISERS, "affairs")):
+        at, facts = {"place": place.code, "number": number}, {"place": place.name, "number": number}
+        there = actor.roles_in(place.path)
+        if row.state == "announced" and there & ORGANISERS and row.held_on <= today:
+            items.append(DeskItem(COUNT, "council.council_seat", at, None, facts))
+        if row.state == "counted" and "affairs" in there and actor.id not in (row.counted_by, row.winner_id):
+            items.append(DeskItem(CERTIFY, "council.council_seat", at, None, facts))
+    for place, seat, vacancy in seat_queries.vacancies_in(actor.paths(*ORGANISERS)):
+        until = datetime.combine(vacancy.due_on + timedelta(days=1), time(), ZONE)
+        at, facts = {"place": place.code, "number": seat.number}, {"place": place.name, "number": seat.number}
+        items.append(DeskItem(BY_ELECTION, "council.announce", at, until, facts))
     return items

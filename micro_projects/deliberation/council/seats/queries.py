@@ -268,34 +268,47 @@ def candidates(by_election_id: int) -> list[Standing]:
 
 
 def waiting(place_ids: Sequence[int]) -> list[tuple[str, ByElection, int]]:
-    """By-elections of these places that somebody must go on with: the place's code, the row, the seat's number."""
-    return [(r[0], r[1], r[2]) for r in db.session.execute(*_waiting(place_ids))] if place_ids else []
-
-
-@built_once
-def _waiting(place_ids: Sequence[int]) -> Executable:
-    query = (
-        select(Place.code, ByElection, CouncilSeat.number)
-        .join(Place, Place.id == ByElection.place_id)
-        .join(CouncilSeat, CouncilSeat.id == ByElection.seat_id)
-        .where(ByElection.place_id.in_(place_ids), ByElection.state.in_(("announced", "counted")))
-    )
-    return query
+    """As `waiting_in`, by the places' ids and with their codes."""
+    return [(place.code, row, number) for place, row, number in waiting_in(_paths(place_ids))]
 
 
 def vacancies_below(place_ids: Sequence[int]) -> list[tuple[str, CouncilSeat, Vacancy]]:
-    """Open vacancies of these places with no by-election running."""
-    return [(r[0], r[1], r[2]) for r in db.session.execute(*_vacancies_below(place_ids))] if place_ids else []
+    """As `vacancies_in`, by the places' ids and with their codes."""
+    return [(place.code, seat_, vacancy) for place, seat_, vacancy in vacancies_in(_paths(place_ids))]
+
+
+def _paths(place_ids: Sequence[int]) -> Sequence[str]:
+    return db.session.scalars(select(Place.path).where(Place.id.in_(place_ids))).all()
+
+
+def waiting_in(paths: Sequence[str]) -> list[tuple[Place, ByElection, int]]:
+    """By-elections in or below these places that somebody must go on with, and the seat's number."""
+    return [(r[0], r[1], r[2]) for r in db.session.execute(*_waiting(paths))] if paths else []
 
 
 @built_once
-def _vacancies_below(place_ids: Sequence[int]) -> Executable:
+def _waiting(below: Sequence[str]) -> Executable:
+    return (
+        select(Place, ByElection, CouncilSeat.number)
+        .join(Place, Place.id == ByElection.place_id)
+        .join(CouncilSeat, CouncilSeat.id == ByElection.seat_id)
+        .where(in_or_below(Place.path, below), ByElection.state.in_(("announced", "counted")))
+    )
+
+
+def vacancies_in(paths: Sequence[str]) -> list[tuple[Place, CouncilSeat, Vacancy]]:
+    """Open vacancies in or below these places with no by-election running."""
+    return [(r[0], r[1], r[2]) for r in db.session.execute(*_vacancies(paths))] if paths else []
+
+
+@built_once
+def _vacancies(below: Sequence[str]) -> Executable:
     started = select(ByElection.id).where(
         ByElection.seat_id == Vacancy.seat_id, ByElection.state.in_(("announced", "counted"))
     )
     return (
-        select(Place.code, CouncilSeat, Vacancy)
+        select(Place, CouncilSeat, Vacancy)
         .join(CouncilSeat, CouncilSeat.id == Vacancy.seat_id)
         .join(Place, Place.id == CouncilSeat.place_id)
-        .where(CouncilSeat.place_id.in_(place_ids), Vacancy.filled_at.is_(None), ~started.exists())
+        .where(in_or_below(Place.path, below), Vacancy.filled_at.is_(None), ~started.exists())
     )
