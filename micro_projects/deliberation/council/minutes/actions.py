@@ -282,10 +282,8 @@ def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
         _stand(by, session, minutes, "stand", now)
         return
     corrections = queries.suggestions(session.id)
-    settled, text_hash = (
-        all(c.row.state != "open" for c in corrections),
-        hash_of(text_of(minutes, corrections)),
-    )
+    settled = all(c.row.state != "open" for c in corrections)
+    text_hash = hash_of(text_of(minutes, corrections))
     if settled and _stand_if_signed(by, session, minutes, text_hash, "stand", now):
         return
     minutes.round, minutes.due_at, minutes.lot_id = 2, _deadline(session, now), None
