@@ -11,7 +11,9 @@ from unicodedata import normalize
 
 from micro_projects.tables.workbook import Value
 
-_ASIDE = re.compile(r"[(\[【〔{].*?[)\]】〕}]|/(?:人民币)?万?元(?=$|[(\[【])|[\s*＊★·:：、_/\-]")  # zh only
+_ASIDE = re.compile(
+    r"[(\[【〔{].*?[)\]】〕}]|/(?:人民币)?[万千]?元(?=$|[(\[【])|[\s*＊★·:：、_/\-]"
+)  # zh only
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,11 +15,21 @@ WITHIN = 40
 _NUMBER = re.compile(r"[0-9]{3}")
 _MONEY = re.compile("元")  # zh only
 _OWN_UNIT = re.compile("[万元]")  # zh only
-_UNIT_OF_ALL = re.compile(r"单位\s*[:：]\s*(?:人民币)?([万千]?元)(?!\w)")  # zh only
+_UNIT_OF_ALL = re.compile(
+    r"单位\s*[:：为(（]\s*(?:\w{1,4}[、，]\s*)*?(?:人民币)?([万千]?元)(?:人民币)?"  # zh only
+    r"(?!\w|[)）][ :：]*[\d.,]+(?!\S))"  # no name that goes on, no label of one figure
+)
 _UNIT_OF_GROUP = re.compile(r"[(（/]\s*(?:人民币)?([万千]?元)\s*[)）]?$")  # zh only
 _FIGURE = re.compile(r"[\d.,]+")
+_LIMIT = re.compile(r"[\d一二三四五六七八九十][\s十百千]*[万千]")  # zh only
+_NOT_YUAN = re.compile("万|千元|[(（/:：]分[)）]?$")  # zh only
+_ANOTHER = re.compile(
+    "(?:户主|配偶|监护人|(?:紧急)?联[系络]人|家属|父亲|母亲|代理人|房东)(?:信息|情况|资料)?"  # zh only
+)
+_NAME = re.compile("(?:居民)?姓名|名字")  # zh only
+_PERSONAL = re.compile("姓名|名字|证件|身份|电话|手机|联系方式|性别|年龄")  # zh only
 _UNITS = (
-    "万?元 人民币元 人民币 CNY RMB yuan % [人户个张天日次位岁年项套盏米] 工作日 平方米 ㎡ m2? "  # zh only
+    "[万千]?元 人民币元 人民币 CNY RMB yuan % [人户个张天日次位岁年项套盏米] 工作日 平方米 ㎡ m2? "  # zh only
     "必填 选填 可不填 文本 数字 日期 年[-/]?月[-/]?日 yyyy-mm-dd"  # zh only
 )
 _UNIT = re.compile(
@@ -104,7 +114,8 @@ def _with_units(found: Headings) -> Headings:
 
 def with_unit(found: Headings, place: int) -> str:
     """A heading with the unit of its amounts: its own, else that of the cell over it, else that of the whole table."""
-    name, above = found.written[place], found.sheet.rows[: found.below - 1]
+    name, rows = found.written[place], found.sheet.rows[: found.below]
+    above = rows[:-2] if is_units(rows[-1]) else rows[:-1]
     if _OWN_UNIT.search(name) or not above:
         return name
     over = next(filter(None, (_text(above[-1], at) for at in range(place, -1, -1))), "")
@@ -113,6 +124,12 @@ def with_unit(found: Headings, place: int) -> str:
     notes = "\n".join(" ".join(map(str, row)) for row in reversed(above))
     unit = _UNIT_OF_GROUP.search(over) or _UNIT_OF_ALL.search(notes)
     return f"{name}({unit[1]})" if unit else name
+
+
+def is_in_yuan(sheet: Sheet, row: int, place: int) -> bool:
+    """Whether nothing in a heading, below it or above it names another unit; a limit (5万元) is none."""  # zh only
+    found = _with_units(Headings(sheet, row, row + 1, {}, {place: _text(sheet.rows[row], place)}))
+    return not _NOT_YUAN.search(_LIMIT.sub("", with_unit(found, place)))
 
 
 def _below(found: Headings) -> Iterable[Sequence[Value]]:
@@ -154,7 +171,8 @@ def _on(sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]) 
     for at in range(min(WITHIN, len(sheet.rows))):
         found = _one(sheet, at, names)
         two = _two(sheet, at, names)
-        if two and len(two.places) > max(len(found.places), len(_one(sheet, at + 1, names).places)):
+        alone = 0 if _of_others(sheet, at) else len(found.places)
+        if two and len(two.places) > max(alone, len(_one(sheet, at + 1, names).places)):
             found = two  # and no title above headings that stand in one line
         if found.places and (best is None or len(found.places) > len(best.places)):
             best = found
@@ -167,7 +185,8 @@ def _one(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Heading
     written = {
         place: cell for place, cell in enumerate(sheet.rows[at]) if isinstance(cell, str) and cell.strip()
     }
-    return _placed(sheet, at, at + 1, {place: (cell,) for place, cell in written.items()}, names)
+    cells = {place: (cell,) for place, cell in written.items()}
+    return _placed(sheet, at, at + 1, cells | _of_others(sheet, at - 1), names)
 
 
 def _two(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
@@ -186,7 +205,30 @@ def _two(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Heading
             joined[place] = (over + under, under, *([top] if top else []))
         elif top:
             joined[place] = (top,)
-    return _placed(sheet, at, at + 2, joined, names)
+    return _placed(sheet, at, at + 2, joined | _of_others(sheet, at), names)
+
+
+def _of_others(sheet: Sheet, at: int) -> dict[int, tuple[str]]:
+    """In a list of people, the names and numbers that line `at` says are somebody else's: known by both lines only."""
+    if not 0 <= at < len(sheet.rows) - 1:
+        return {}
+    above, below = sheet.rows[at], sheet.rows[at + 1]
+    if any(_is_data(cell) or re.search("[:：]", str(cell)) for cell in above):  # who sent the list
+        return {}
+    whose: dict[int, str] = {}
+    for place in range(len(above)):
+        if _ANOTHER.fullmatch(over := plain(above[place])) and _text(below, place):
+            merged = (right + 1 for start, (_, right) in sheet.merged if start == (at, place))
+            beside = (other for other in range(place + 1, len(above)) if _text(above, other))
+            whose |= dict.fromkeys(range(place, next(merged, next(beside, len(below)))), over)
+    said = [plain(_text(below, place) or _text(above, place)) for place in range(max(len(above), len(below)))]
+    named = {whose.get(place, "") for place, name in enumerate(said) if _NAME.fullmatch(name)}
+    own = min((one for one in named if not one or one.startswith("户主")), default=None)  # zh only
+    return {
+        place: (over + _text(below, place),)
+        for place, over in whose.items()
+        if own not in (None, over) and _PERSONAL.search(plain(_text(below, place)))
+    }
 
 
 def _is_data(cell: Value) -> bool:

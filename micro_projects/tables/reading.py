@@ -68,7 +68,7 @@ _FOOT = re.compile(
     r"|[（(]?[公盖]章|签[字名章]|说明|注",  # zh only
     re.IGNORECASE,
 )
-_ONLY_TOTAL = re.compile(rf"\s*{_TOTAL.pattern}[\s:：]*", re.IGNORECASE)
+_ONLY_TOTAL = re.compile(rf"\s*(?!共\s*\d){_TOTAL.pattern}[\s:：]*", re.IGNORECASE)  # zh only
 _LABEL = re.compile(rf"\s*(?:{_SURE_FOOT.pattern})\s*[:：]", re.IGNORECASE)
 _ERRORS = frozenset("#N/A #REF! #VALUE! #DIV/0! #NAME? #NUM! #NULL!".split())
 _NOTHING = ""
@@ -136,6 +136,7 @@ class _Reader:
         self.passed: list[int] = []
         self.filled: dict[int, int] = {}
         self.before: dict[str, bool] = {}
+        self.opened: dict[int, Value] = {}
 
     def _padding(self) -> int:
         """How long rows are that end in empty cells, as some programs write every one of them."""
@@ -159,6 +160,8 @@ class _Reader:
             return
         if self._is_heading(row) or _is_surely_foot([row[place] for place in filled]):
             self.passed.append(number)
+            if len(filled) > 1 and _ONLY_TOTAL.fullmatch(str(row[filled[1]])):
+                self.opened[filled[0]] = row[filled[0]]
             return
         cells: dict[str, Any] = {}
         wrong: list[Fault] = []
@@ -166,6 +169,8 @@ class _Reader:
             cell = row[place] if place < len(row) else _NOTHING
             if cell == "" and self.shared:
                 cell = self.shared.get((number, place), _NOTHING)
+            if place < filled[0] and column.may_be_empty and column.kind.merges:
+                cell = self.opened.get(place, cell)  # a sub-district named only beside its subtotal
             try:
                 cells[column.key] = self._value(column, cell, written)
             except Wrong as no:
@@ -181,6 +186,7 @@ class _Reader:
             self.faults += beside or wrong
             return
         self.before = {key: value != "" for key, value in cells.items()}
+        self.opened = {}
         self.rows.append(Row(number + 1, cells))
 
     def _is_beside_the_point(
@@ -264,7 +270,9 @@ def _is_surely_foot(cells: Sequence[Value]) -> bool:
     """A total, or a signature or remark with its colon, even where the line would read as a row."""
     if any(_ONLY_TOTAL.fullmatch(str(cell)) for cell in cells[:2]):
         return True
-    return _LABEL.match(str(cells[0])) is not None and (len(cells) <= 2 or any(map(is_foot, cells[1:])))
+    if not _LABEL.match(str(cells[0])):
+        return False
+    return len(cells) <= 2 or any(_LABEL.match(str(cell)) for cell in cells[1:])
 
 
 def is_total(cell: Value) -> bool:

@@ -8,7 +8,7 @@ from micro_projects.community.people.roll.table import ROLL
 from micro_projects.deliberation.discussion.opinions.price_rows import read_prices
 from micro_projects.founding.sheets import PLACES
 from micro_projects.kernel.money import Money
-from micro_projects.tables import read
+from micro_projects.tables import Sheet, Workbook, read
 from micro_projects.tables.reading import PASSED
 from micro_projects.tables.workbook import pasted
 
@@ -29,6 +29,15 @@ HEADINGS = "名称,单位,数量,单价,合价"
         (f"单位：元\n{HEADINGS}", 2),
         (f"总投资5万元的扶手\n{HEADINGS}", 2),
         (f"项目：扶手,,,总投资（万元）,5\n{HEADINGS}", 2),
+        (f"项目：扶手,,,总投资（单位：万元）,5\n{HEADINGS}", 2),
+        (f"填报单位：万元村委会\n{HEADINGS}", 2),
+        (f"单位：万元,,,,2026.3\n{HEADINGS}", 20_000),
+        (f"单位：平方米、万元\n{HEADINGS}", 20_000),
+        (f"单位（万元）\n{HEADINGS}", 20_000),
+        (f"金额单位为万元人民币\n{HEADINGS}", 20_000),
+        (f",,,金额（万元）,\n{HEADINGS}\n,,个,,", 20_000),
+        (f"{HEADINGS}\n,,,千元,千元", 2000),
+        ("名称,单位,数量,单价/千元,合价/千元", 2000),
     ],
 )
 def test_an_amount_is_in_the_nearest_unit_said_above_it(above: str, yuan: int) -> None:
@@ -54,6 +63,12 @@ def test_a_foot_is_no_place(foot: str) -> None:
     assert [(note.why, note.facts) for note in found.notes] == [(PASSED, {"rows": "3"})]
 
 
+def test_communities_below_a_subtotal_are_of_the_subdistrict_beside_it() -> None:
+    lines = "福田街道,小计,900\n,莲花社区,900\n南园街道,小计,70\n,柳荫社区,30\n,青禾社区,40\n"
+    found = read(pasted(f"街道,社区,户数\n{lines}"), PLACES)
+    assert [row.cells["subdistrict"] for row in found.rows] == ["福田街道", "南园街道", ""]
+
+
 def test_a_total_is_no_resident() -> None:
     found = read(pasted("姓名,证件号码,户号\n计小禾,,1-101\n合计,,1户\n"), ROLL)
     assert [row.cells["name"] for row in found.rows] == ["计小禾"]
@@ -64,3 +79,50 @@ def test_a_total_is_not_added_to_the_price() -> None:
         pasted("名称,单位,数量,单价\n累计流量表,只,2,380\n说明：铜牌,块,1,40\n合计,项,1,800\n")
     )
     assert [row.cells["item"] for row in found.rows] == ["累计流量表", "说明：铜牌"]
+
+
+def test_a_row_that_only_resembles_a_foot_is_read() -> None:
+    prices = read_prices(pasted("名称,单位,数量,单价,备注\n说明：铜牌,块,1,40,注意防锈\n"))
+    assert [row.cells["item"] for row in prices.rows] == ["说明：铜牌"]
+    roll = read(pasted("网格,姓名,证件号码,户号\n共01,张莲,,1-101\n"), ROLL)
+    assert [row.cells["name"] for row in roll.rows] == ["张莲"]
+
+
+OWN, OTHER = "张莲,999999195603050121,13800000001", "李禾,A1234567,13800000002"
+
+
+@pytest.mark.parametrize("whose", ["紧急联系人", "户主", "配偶信息", "监护人"])
+@pytest.mark.parametrize(
+    "lines",
+    [
+        f"姓名,身份证号,手机,住址,,{{}},,\n,,,楼栋,户号,姓名,证件号码,电话\n{OWN},,1-101,{OTHER}",
+        f"姓名,身份证号,手机,户号,{{}},,\n,,,,姓名,证件号码,电话\n{OWN},1-101,{OTHER}",
+        f"{{}},,,,本人,,\n姓名,证件号码,电话,户号,姓名,身份证号,手机\n{OTHER},1-101,{OWN}",
+    ],
+)
+def test_what_stands_under_another_person_is_not_the_residents(lines: str, whose: str) -> None:
+    found = read(pasted(lines.format(whose)), ROLL)
+    assert [",".join(row.cells.values()) for row in found.rows] == [f"{OWN},1-101"]
+    assert (found.faults, found.unread) == ([], [f"{whose}姓名", f"{whose}证件号码", f"{whose}电话"])
+
+
+def test_a_contacts_telephone_is_taken_only_when_told() -> None:
+    book = pasted("姓名,证件号码,户号,联系人,\n,,,关系,电话\n张莲,,1-101,女儿,13800000002\n")
+    assert "phone" not in read(book, ROLL).rows[0].cells
+    assert read(book, ROLL, {"联系人电话": "phone"}).rows[0].cells["phone"] == "13800000002"
+
+
+@pytest.mark.parametrize(
+    "above",
+    ["户主,,,户号\n姓名,身份证号,手机,", "填报单位：莲花社区,联系人,,\n姓名,身份证号,手机,户号"],
+)
+def test_heads_of_households_alone_and_who_sent_the_list_take_no_column_away(above: str) -> None:
+    found = read(pasted(f"{above}\n{OWN},1-101\n"), ROLL)
+    assert [",".join(row.cells.values()) for row in found.rows] == [f"{OWN},1-101"]
+
+
+def test_another_persons_columns_end_with_the_merged_cell_over_them() -> None:
+    rows = [["", "配偶", "", "", "", ""], "姓名 姓名 电话 身份证号 手机 户号".split()]
+    rows.append(["张莲", "李禾", "13800000002", "", "13800000001", "1-101"])
+    found = read(Workbook((Sheet("", rows, [((0, 1), (0, 2))], typed=True),)), ROLL)
+    assert [row.cells["phone"] for row in found.rows] == ["13800000001"]
