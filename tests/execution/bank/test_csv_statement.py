@@ -378,3 +378,17 @@ def test_a_payee_headed_with_the_payer_in_brackets_is_named() -> None:
 @pytest.mark.parametrize(("out", "text"), [("####", "期末余额"), ("", "上期电费")])
 def test_a_last_line_that_lost_its_amount_is_no_carried_balance(out: str, text: str) -> None:
     assert list(faults(f"{PLAIN}2026-03-07,{out},,96000.00,,,{text},,A3\n")) == [4]
+
+
+def test_a_statement_is_read_only_in_yuan_wherever_its_unit_stands() -> None:
+    heading, line = "日期,支出,收入,余额\n", "2026-03-05,0.40,,9.60\n"
+    for lines in (
+        f"账户明细,,,单位：万元\n{heading}",
+        f"单位：千元\n{heading}",
+        f",发生额（万元）,,\n{heading}",
+        f"{heading},千元,千元,千元\n",
+        "日期,支出（千元）,收入（千元）,余额\n",
+    ):
+        assert refused(lines + line) == "statement_in_ten_thousands"
+    for above in ("单位：元", "单位：万元村委会", "授信额度（万元）,50"):
+        assert only(f"{above}\n{heading}{line}").closing == Money(960)

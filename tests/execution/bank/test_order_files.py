@@ -135,3 +135,18 @@ def test_a_form_with_merged_cells_is_filled_in_below_its_headings() -> None:
         ("1", "755900000000011111", "4000.50"),
         ("2", "755900000000022222", "0.01"),
     ]
+
+
+def test_a_banks_form_is_filled_in_only_where_it_counts_in_yuan() -> None:
+    def form(title: str, amount: str) -> bytes:
+        book, empty = openpyxl.Workbook(), io.BytesIO()
+        book.active.append([title])
+        book.active.append(["收款账号", amount])
+        book.save(empty)
+        return empty.getvalue()
+
+    for title, amount in (("单位：万元", "金额"), ("批量转账", "金额（万元）"), ("批量转账", "金额（分）")):
+        with pytest.raises(Refused, match="payment_form_not_in_yuan"):
+            layout.read(form(title, amount))
+    for amount in ("金额（元，精确到分）", "金额（单笔不超过100万元）"):
+        assert layout.read(form("付款单位：莲花社区", amount)).places[1] == "amount"

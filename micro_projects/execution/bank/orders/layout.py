@@ -12,6 +12,7 @@ from micro_projects.kernel import workshop
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.tables import read_workbook
 from micro_projects.tables.columns import plain
+from micro_projects.tables.headings import is_in_yuan
 from micro_projects.tables.saving import saved
 from micro_projects.tables.workbook import Value
 
@@ -43,6 +44,12 @@ NO_FORM = Refusal(
     "no_payment_form",
     N_("这个文件里找不到“收款账号”和“金额”两列，不像银行的批量付款模板。"),
     N_("请在网银的批量付款页面下载空白模板，另存为 XLSX，再上传。"),
+    422,
+)
+NOT_YUAN = Refusal(
+    "payment_form_not_in_yuan",
+    N_("这个模板里“%(heading)s”的单位不是元，没有填写。"),
+    N_("请换一份以元为单位的模板。"),
     422,
 )
 
@@ -98,6 +105,8 @@ def read(data: bytes) -> Form:
         for row, cells in enumerate(sheet.rows[:WITHIN]):
             places = _places(cells)
             if set(places.values()) >= _NEEDED:
+                amount = next(place for place, field in places.items() if field == "amount")
+                require(is_in_yuan(sheet, row, amount), NOT_YUAN, heading=cells[amount])
                 return Form(data, sheet.name, row + 2, places)
     return found(None, NO_FORM)
 

@@ -9,13 +9,12 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from itertools import zip_longest
 
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Column, Table, Workbook, kinds
 from micro_projects.tables.columns import plain
-from micro_projects.tables.headings import NUMBERED, SEVERAL_SHEETS, is_units
+from micro_projects.tables.headings import NUMBERED, SEVERAL_SHEETS, is_in_yuan, is_units
 from micro_projects.tables.reading import TOO_MANY_ROWS
 from micro_projects.tables.workbook import Sheet, Value
 
@@ -74,7 +73,7 @@ NO_HEADINGS = Refusal(
 )
 TEN_THOUSANDS = Refusal(
     "statement_in_ten_thousands",
-    N_("“%(heading)s”的单位是万元，看不到角和分，没有导入。"),
+    N_("“%(heading)s”的单位不是元，没有导入。"),
     N_("请在网银里下载以元为单位的账户明细。"),
     422,
 )
@@ -139,11 +138,9 @@ def _on(sheet: Sheet, said: Mapping[str, str]) -> Found | None:
         places, texts = _places([str(cell) for cell in heading], said)
         if "on" not in places or not ({"out", "in"} <= places.keys() or "amount" in places):
             continue
-        below = sheet.rows[at + 1] if at + 1 < len(sheet.rows) else ()
-        units = [str(cell) for cell in below] if is_units(below) else []
-        said_units = zip_longest(map(str, heading), units, fillvalue="")
-        wan = next((name for name, unit in said_units if "万元" in name + unit), "")
-        require(not wan, TEN_THOUSANDS, heading=wan)
+        for place in (places[key] for key in ("out", "in", "amount", "balance") if key in places):
+            require(is_in_yuan(sheet, at, place), TEN_THOUSANDS, heading=heading[place])
+        units = at + 1 < len(sheet.rows) and is_units(sheet.rows[at + 1])
         above = "\t".join(as_text(cell) for row in sheet.rows[:at] for cell in row)
         count = sum(1 for row in sheet.rows[at + 1 :] if any(row))
         require(count <= MOST, TOO_MANY_ROWS, rows=count, most=MOST)
