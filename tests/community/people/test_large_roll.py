@@ -22,6 +22,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
+from micro_projects.supervision.audits.flags import desk_reading
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -148,3 +149,23 @@ def test_what_a_dead_process_left_is_carried_on(client: Client, app: Flask, foun
         assert queries.roll_size(founded.place().id) == 300 + MANY
         entries = select(func.count()).where(RollEntry.household == "0栋")
         assert db.session.scalar(entries) == 4
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("new", [1, MANY])
+def test_a_communitys_auditor_reads_whom_a_file_took_off_and_mended(
+    inside: Flask, founded: Any, new: int
+) -> None:
+    place = founded.place()
+    _gone, moved, *stay = lines_of(place.id)
+    person = queries.person_with("national_id", "DEMO90000001")
+    left = db.session.get_one(Place, queries.entry_of(person).place_id)
+    comes = RollLine(9000, queries.secret(person, "name"), "DEMO90000001", "", "77", None)
+    take_over(place, [replace(moved, household="9栋"), *stay, comes, *people(new)])
+
+    def read(where: Place) -> list[str]:
+        acts = (line.act for line in desk_reading.journal([where.path], 0, 50, act="people."))
+        return sorted(act for act in acts if act in ("people.mend_resident", "people.remove_from_roll"))
+
+    assert read(place) == ["people.mend_resident", "people.remove_from_roll"]
+    assert read(left) == ["people.remove_from_roll"]

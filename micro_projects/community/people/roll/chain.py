@@ -170,7 +170,7 @@ class Chain:
             with self._act() as (_one, now):
                 by_hand = seen.mended(since)
                 left = [one for one in mended if one.changed.was.entry_id not in by_hand]
-                renewal_actions.mend(self.by, left, now)
+                renewal_actions.mend(self.by, found.place.id, left, now)
                 db.session.flush()
                 since = seen.last()
         self.end()

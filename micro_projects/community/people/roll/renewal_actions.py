@@ -59,7 +59,7 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
         _come_in_force(place.id, ready.ahead, ready.newcomers, now)
     else:
         clues.forget([*gone, *leaving])
-        mend(by, ready.mended, now)
+        mend(by, place.id, ready.mended, now)
         put_on(by, place.id, ready.newcomers, now)
     counts = {"lines": len(ready.newcomers), "left": len(gone), "changed": len(found.changed)}
     journal.write(by, "people.import_roll", None, now, place=place.id, **counts)
@@ -71,8 +71,9 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
 def _take_off(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> None:
     for ids in _some(entries):
         left = update(RollEntry).where(RollEntry.id.in_(ids), RollEntry.removed_at.is_(None))
-        db.session.execute(left.values(removed_at=now, removed_reason=reason))
-    _journal(by, "people.remove_from_roll", (f'{{"entry":{entry}}}' for entry in entries), now)
+        left = left.values(removed_at=now, removed_reason=reason)
+        rows = sorted(db.session.execute(left.returning(RollEntry.id, RollEntry.place_id)))
+        _journal(by, "people.remove_from_roll", ((place, f'{{"entry":{id_}}}') for id_, place in rows), now)
 
 
 def _come_in_force(place_id: int, ahead: Ahead, newcomers: Sequence[Newcomer], now: datetime) -> None:
@@ -149,7 +150,7 @@ def _persons(by: Actor, new: Sequence[Newcomer], now: datetime) -> Iterator[int]
         [(id_, MASTER_VERSION, one.wrapped) for id_, one in numbered],
     )
     _secrets((id_, one) for id_, one in numbered)
-    _journal(by, "people.add_person", (f'{{"person":{id_}}}' for id_ in ids), now)
+    _journal(by, "people.add_person", ((None, f'{{"person":{id_}}}') for id_ in ids), now)
     return iter(ids)
 
 
@@ -179,7 +180,7 @@ def _tell(person_ids: Sequence[int], now: datetime) -> None:
         calls.emit("letter", "person", person_ids, say(CORRECTED), "/account/data", now)
 
 
-def mend(by: Actor, mended: Sequence[Mended], now: datetime) -> None:
+def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> None:
     """Write what changed of people who stay."""
     _reseal([(one.changed.was.person_id, one) for one in mended], now)
     _update(
@@ -194,7 +195,7 @@ def mend(by: Actor, mended: Sequence[Mended], now: datetime) -> None:
     )
     told = [one.changed for one in mended if one.changed.what]
     facts = (canonical.dump({"entry": one.was.entry_id, "what": list[Any](sorted(one.what))}) for one in told)
-    _journal(by, "people.mend_resident", (one.decode() for one in facts), now)
+    _journal(by, "people.mend_resident", ((place_id, one.decode()) for one in facts), now)
     _tell([one.was.person_id for one in told if one.what != {MOVED}], now)
 
 
@@ -204,11 +205,11 @@ def _columns(one: Mended, names: Sequence[str]) -> dict[str, Any]:
     return {f"new_{name}": getattr(line, name) or getattr(was, name) for name in names}
 
 
-def _journal(by: Actor, act: str, facts: Iterable[str], now: datetime) -> None:
-    """A row each, as `journal.write` would; `facts` are canonical JSON."""
+def _journal(by: Actor, act: str, facts: Iterable[tuple[int | None, str]], now: datetime) -> None:
+    """A row each, as `journal.write` would; `facts`: its place, and canonical JSON."""
     at = bulk.stored(now)
-    rows = [(at, by.person_id, act, one) for one in facts]
-    bulk.put(JournalEntry, "at person_id act facts", rows)
+    rows = [(at, by.person_id, act, *one) for one in facts]
+    bulk.put(JournalEntry, "at person_id act place_id facts", rows)
 
 
 def _update(statement: Any, rows: Sequence[dict[str, Any]]) -> None:
