@@ -13,8 +13,10 @@ from makers.pictures import picture
 from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.deliberation.forums.models import Forum
+from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
 from micro_projects.proposals.photos import queries as photos
+from micro_projects.web.preview import BACK, SEEN
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -41,11 +43,8 @@ def test_a_photo_is_there_once_and_can_be_put_back(
     assert put() == 1
 
 
-def test_what_was_shown_and_published_is_not_offered_again(
-    inside: Flask, clock: ManualClock, founded: Founded
-) -> None:
-    story, visits = Story(inside, clock, founded).begin(), Visits(inside, clock)
-    typed = {
+def talk(story: Story) -> dict[str, str]:
+    return {
         "form": "talk",
         "topic": "夜间施工吵不吵",
         "starts_at": f"{story.now + timedelta(days=9):%Y-%m-%d}T10:00",
@@ -57,8 +56,34 @@ def test_what_was_shown_and_published_is_not_offered_again(
         "places": "20",
         "responsible": "officer",
     }
+
+
+def test_what_was_shown_and_published_is_not_offered_again(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    story, visits = Story(inside, clock, founded).begin(), Visits(inside, clock)
+    typed = talk(story)
     first, again, other = (
         visits.sends("worker1", "/c/FT-LH/forums/new", once=page, **typed) for page in "aab"
     )
     assert first == again != other
     assert db.session.scalar(sa.select(sa.func.count()).select_from(Forum)) == 2
+
+
+def test_other_words_from_the_same_page_are_another_act_however_often_they_were_shown(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    typed = talk(Story(inside, clock, founded).begin()) | {"once": "a"}
+    browser, at = Visits(inside, clock).browser("worker1"), "/c/FT-LH/forums/new"
+    browser.confirms = False
+
+    def shown(sent: dict[str, str]) -> dict[str, str]:
+        forms = Page(at, 200, browser.post(at, data=sent).text).forms
+        return next(form.values for form in forms if SEEN in form.offered)
+
+    assert "还没有公开" in browser.post(at, data=shown(typed) | {BACK: "1"}).text
+    for topic in ("白天施工", typed["topic"]):
+        first = typed | {"topic": topic}
+        led = browser.post(at, data=shown(shown(first) | {SEEN: "changed"})).location
+        assert browser.post(at, data=first).location == led
+    assert db.session.scalars(sa.select(Forum.topic).order_by(Forum.id)).all() == ["白天施工", typed["topic"]]
