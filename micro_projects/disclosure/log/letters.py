@@ -27,6 +27,7 @@ FINAL_BY_PANEL = N_("您的异议%(code)s已由抽签小组作出最后答复：
 UPHELD = N_("您的异议%(code)s成立。后续怎么办见答复。")
 HANDLE = N_("异议%(code)s请您办理，最迟%(due)s。")
 DRAWN = N_("您被抽中参加异议%(code)s的三人小组，请最迟%(due)s表决。")
+DRAWN_FEWER = N_("您被抽中参加异议%(code)s的抽签小组，请最迟%(due)s表决。")
 EXTENDED = {
     "outage": N_("公示%(notice)s期间系统曾打不开，截止时间顺延到%(ends)s。"),
     "unposted": N_(

@@ -172,9 +172,9 @@ def _require_holds(by: Actor, chosen: Sequence[Objection], notice: Notice, act: 
     require(all(holds(by, one, notice) for one in chosen), rules.NOT_HANDLER)
     require(all(rules.MACHINE.can(one.state, act) for one in chosen), WRONG_STATE)
     about = handling.about_each(chosen, notice)
-    if alone := [one for one in chosen if one.office != "panel"]:
-        interested = any(by.id == one.person_id or by.id in about[one.subject_id].with_part for one in alone)
-        require(not interested and not bearing.took_part(alone, [by.id]), rules.TOOK_PART)
+    interested = any(by.id == one.person_id or by.id in about[one.subject_id].with_part for one in chosen)
+    alone = [one for one in chosen if one.office != "panel"]  # having acted on it keeps nobody off a panel
+    require(not interested and not (alone and bearing.took_part(alone, [by.id])), rules.TOOK_PART)
     return about
 
 

@@ -153,7 +153,8 @@ def seat_panel(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) ->
     objection.due_at = _due(objection, queries.notice_of(objection), now)
     ref = Subject("objection", objection.id)
     journal.write(by, "objection.seat_panel", ref, now, lot=lot.code, members=list(seated))
-    letters.about(seated, letters.DRAWN, objection.code, now, due=objection.due_at)
+    drawn = letters.DRAWN if len(seated) == rules.PANEL else letters.DRAWN_FEWER
+    letters.about(seated, drawn, objection.code, now, due=objection.due_at)
 
 
 def subject_row(objection: Objection, notice: Notice) -> SubjectRow:

@@ -177,7 +177,7 @@ NO_ANSWER = Refusal("no_answer", N_("还没有写答复。"), N_("请写明事�
 PANEL_VOTES = Refusal(
     "panel_votes",
     N_("这件异议由抽签小组表决，不由一个人决定。"),
-    N_("请小组成员各自表决；两人意见一致即成立。"),
+    N_("请小组成员各自表决；过半数意见一致即成立。"),
 )
 NONE_CHOSEN = Refusal(
     "none_chosen", N_("还没有勾选要一并办理的异议。"), N_("请勾选同一份公示的一件或几件异议。"), 422

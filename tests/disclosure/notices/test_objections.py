@@ -647,6 +647,34 @@ def test_who_has_left_the_council_has_left_its_panel(with_panel):
     assert again(s.made).state == "upheld"
 
 
+def test_who_has_gained_an_interest_since_the_draw_does_not_vote(with_panel, heard):
+    s, (kin, *others) = with_panel, with_panel.panel
+    s.do(objection_deciding.acknowledge, kin, again(s.made))
+    heard.interested[s.things[0].id] = {s.actor(kin).id}
+    refused("took_part", s.do, objection_deciding.vote, kin, again(s.made), "rejected", "不成立")
+    refused("took_part", s.do, objection_deciding.reveal, kin, again(s.made))
+    for login in others:
+        s.do(objection_deciding.vote, login, again(s.made), "fact", "成立")
+    assert again(s.made).state == "upheld"
+
+
+@pytest.mark.parametrize("size", [1, 2])
+def test_a_panel_of_fewer_is_not_called_one_of_three(d1, heard, size):
+    heard.interested[d1.things[0].id] = {d1.actor(f"council{n:02d}").id for n in range(size + 1, 22)}
+    for login in ("officer", "officer2"):
+        take_part(d1, login, d1.things[0])
+    made = file(d1)
+    panel = panelists(d1, made)
+    assert len(panel) == size
+    d1.do(objection_deciding.acknowledge, panel[0], again(made))
+    client = d1.app.test_client()
+    client.post("/sign-in", data={"login": panel[0], "password": PASSWORD, "next": ""})
+    shown = client.get(f"/objections/{made.code}").text + client.get("/letters").text
+    assert "过半数" in shown
+    assert "您被抽中" in shown
+    assert "三人" not in shown
+
+
 def test_an_officer_who_has_left_is_not_asked_to_take_it_up(d1):
     login = handler(d1, file(d1))
     assert desk_lines(d1.actor(login), d1.clock.now(), "异议")
