@@ -9,9 +9,12 @@ from makers.oversight import VOLUNTEERS, Watched
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry
+from micro_projects.execution.project import parties
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import desk, queries
+from micro_projects.supervision.oversight.findings import actions as finding_actions
+from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import supervision_actions
 from micro_projects.web.acting import act
 
@@ -112,3 +115,38 @@ def test_they_are_not_called_silent_and_go_before_who_was(works: Watched) -> Non
     assert {seat.left_for for seat in queries.seats(works.project.id) if seat.state == "ended"} == {
         "conflict"
     }
+
+
+def holding(works: Watched) -> Finding:
+    """The first supervisor holds the payments of a project whose work has begun."""
+    works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
+    finding = works.found()
+    with act() as now:
+        finding_actions.hold_payments(works.as_(works.seated()[0]), finding, now)
+    return finding
+
+
+def test_who_is_tied_to_the_firm_lifts_no_hold_and_gives_way_to_who_looks_at_the_answer(
+    works: Watched,
+) -> None:
+    finding, visits = holding(works), Visits(works.app, works.clock)
+    at, (first, second) = f"/findings/{finding.code}", works.seated()
+    tied(works, first)
+    assert "/drop" not in visits.opens(first, at).html
+    with pytest.raises(Refused, match="interested"), act() as now:
+        finding_actions.drop(works.as_(first), finding, "看错了", now)
+    visits.presses("worker1", at, "/answer", text="已经拧紧")
+    assert (first in works.seated(), len(parties.holds(works.project))) == (False, 1)
+    visits.presses(second, at, "/review", outcome="close")
+    assert parties.holds(works.project) == []
+
+
+def test_who_came_to_be_tied_after_the_answer_does_not_close_it_nor_keep_it_open(works: Watched) -> None:
+    finding = works.answered(holding(works))
+    first, second = works.seated()
+    tied(works, first)
+    with pytest.raises(Refused, match="interested"), act() as now:
+        finding_actions.close(works.as_(first), finding, "好了", now)
+    works.pass_days(20)
+    with act() as now:
+        finding_actions.close(works.as_(second), finding, "好了", now)

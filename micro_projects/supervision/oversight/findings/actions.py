@@ -13,13 +13,15 @@ from micro_projects.community.people.queries import holders
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.execution.project import page_queries
+from micro_projects.execution.project.asked_queries import standing_aside
+from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.supervision.oversight import letters, rules
+from micro_projects.supervision.oversight import letters, queries, rules
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.machine import FINDING
@@ -30,6 +32,7 @@ from micro_projects.supervision.oversight.models import (
     Inspection,
     PaymentHold,
 )
+from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits.actions import require_serving
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
@@ -150,6 +153,7 @@ def answer(
     )
     move(finding, FINDING, "answer", by=by, at=now, number=number)
     finding.answers, finding.due_at, finding.overdue_at = number, due, None
+    _give_way(finding, now)
     other = _taken_over(finding, now)
     words = say(TAKEN_OVER if other else ANSWERED, finding=finding.code, due=due, **other)
     _disclose(finding, "finding.answered", words, now, text)
@@ -157,6 +161,19 @@ def answer(
     send(review_queries.reviewers(finding, now), told, _url(finding), now)
     if rules.hold_ends(number):
         _lift(by, finding, now)
+
+
+def _aside(finding: Finding) -> set[int]:
+    """Who serves on its project and has come to have an interest in it."""
+    serving = queries.serving(finding.about_id)
+    return serving and serving & standing_aside(finding.about_id)
+
+
+def _give_way(finding: Finding, now: datetime) -> None:
+    """An answer is not left to them: the next in the lot take their seats."""
+    aside = sorted(_aside(finding))
+    if aside and db.session.get_one(Project, finding.about_id).state not in PROJECT.finals:
+        seat_actions.replace(CLOCK_ACTOR, finding.about_id, aside, "conflict", now)
 
 
 def _taken_over(finding: Finding, now: datetime) -> dict[str, Sentence]:
@@ -198,6 +215,7 @@ def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
 
 def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
     permit(by, "finding.review", finding.place_id, finding.path)
+    require(by.id not in _aside(finding), rules.INTERESTED)
     require(may_review(by, finding, now) and (act != "drop" or by.id == finding.raised_by), rules.NOT_RAISER)
     settled = act != "send_back"
     move(finding, FINDING, act, by=by, at=now, number=finding.answers)
@@ -217,7 +235,7 @@ def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
     """Whether somebody may look at the answer: for showing the form."""
     if by is None or not by.roles & rules.RAISED_AS.keys():
         return False
-    return by.id in review_queries.reviewers(finding, now)
+    return by.id in review_queries.reviewers(finding, now) and by.id not in _aside(finding)
 
 
 def may_answer(by: Actor | None, finding: Finding) -> bool:
@@ -268,6 +286,7 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
     _disclose(finding, "finding.overdue", words, now)
     if finding.state == "answered":
         _lift(by, finding, now)
+        _give_way(finding, now)
 
 
 def _answerers(finding: Finding, now: datetime) -> set[int]:
