@@ -174,6 +174,9 @@ NOT_RAISER = Refusal(
     N_("发现事项的页面写明了现在由谁办理；逾期没有复查的会公开。"),
     403,
 )
+ANSWERED_ALREADY = Refusal(
+    "answered_already", N_("这条发现事项已经有书面答复，不能再撤回。"), N_("没有问题了的，请在复查时了结。")
+)
 SAYS_NOTHING = Refusal("says_nothing", N_("还没有写内容。"), N_("请用几句话写清楚。"), 422)
 NOT_ON_PROJECT = Refusal(
     "not_on_project", N_("只有对项目的发现事项可以暂缓付款。"), N_("请在项目的监督页提出。")

@@ -320,3 +320,9 @@ def test_the_database_keeps_findings(drawn: Watched, statement: str) -> None:
     done(actions.hold_payments, first, held)
     with pytest.raises(Exception, match="refused"), act():
         db.session.execute(db.text(statement))
+
+
+def test_a_finding_that_was_answered_and_sent_back_is_not_taken_back(drawn: Watched) -> None:
+    finding, first = drawn.answered(drawn.found()), drawn.as_(drawn.seated()[0])
+    done(actions.send_back, first, finding, "还是松的")
+    assert refusal(actions.drop, first, finding, "看错了楼") == "answered_already"

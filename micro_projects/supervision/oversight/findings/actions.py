@@ -217,6 +217,7 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
     permit(by, "finding.review", finding.place_id, finding.path)
     require(by.id not in _aside(finding), rules.INTERESTED)
     require(may_review(by, finding, now) and (act != "drop" or by.id == finding.raised_by), rules.NOT_RAISER)
+    require(act != "drop" or not finding.answers, rules.ANSWERED_ALREADY)
     settled = act != "send_back"
     move(finding, FINDING, act, by=by, at=now, number=finding.answers)
     number = finding.answers if act != "drop" else 0
