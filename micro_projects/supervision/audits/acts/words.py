@@ -78,7 +78,7 @@ WORDS = talking_acts.WORDS | {
     "funds.reserve": N_("预留投票预算"),
     "funds.return": N_("余款退回"),
     "funds.reverse": N_("冲回付款入账"),
-    "funds.settle": N_("决算结余入账"),
+    "funds.settle": N_("结余入账"),
     "funds.supplement": N_("变更追加入账"),
     "funds.terminate": N_("终止项目的余款入账"),
     "funds.top_up": N_("追加拨款入账"),
