@@ -36,6 +36,7 @@ from micro_projects.execution.invoices import actions as invoice_actions
 from micro_projects.execution.invoices.rules import Details
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import reversal_actions as payment_reversal_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
@@ -291,7 +292,7 @@ ACTS: dict[str, tuple[Try, ...]] = {
     "project.propose_replacement": (on(replacement_actions.propose_replacement, WHY, "nobody"),),
     "project.replace": (on(replacement_actions.replace), on(replacement_actions.keep_firm, WHY)),
     "project.terminate": (on(termination_actions.terminate),),
-    "project.record_reclaim": (on(termination_actions.record_reclaim),),
+    "project.record_reclaim": (on(termination_actions.record_reclaim), on(advance_actions.record_advance)),
     "funds.agree": (pledged,),
     "funds.contribute": (arrived,),
     "funds.ask_freeze": (freeze, on_freeze(freeze_actions.ask_thaw, "解冻 1 号")),

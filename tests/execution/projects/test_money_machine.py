@@ -59,6 +59,8 @@ REPLACED = ("propose_replacement", "say_its_side", "replace")
 NEW_FIRM = ("reinvite", "quote", "open_quotations", "award", "contract", "start")
 TO_BANK = ("open_account", "enter_account", "check_account", "order", "send_order")
 END = ("request_acceptance", "cosign", "accept", "reply_account", "settle")
+ADVANCES = ((3,), (0, 2), (2, 0), (2, 2, 2))
+"""The parts in which one is asked for, by their places in `money_acts.YUAN`."""
 SMALL = st.integers(0, 3)
 EVERY = {**ACTS, **bank_acts.ACTS}
 OVER = ("settled", "evaluating", "closed", "closed_with_reservations", "terminated")
@@ -80,7 +82,11 @@ RELEASED = """SELECT r.number, r.amount, r.withheld, r.kind, r.requested_by, r.v
  WHERE r.project_id = :project AND r.state = 'released'"""
 PROGRESS = """SELECT c.id, COALESCE((SELECT SUM(m.weight) FROM milestone m WHERE m.contract_id = c.id AND m.verified_by IS NOT NULL), 0)
  FROM contract c WHERE c.project_id = :project"""
-RECLAIMED = "SELECT COALESCE(SUM(reclaim), 0) FROM termination WHERE project_id = :project AND reclaimed_at IS NOT NULL"
+RECLAIMED = """SELECT reclaim FROM termination WHERE project_id = :project AND reclaimed_at IS NOT NULL UNION ALL
+ SELECT COALESCE((SELECT SUM(r.amount) FROM payment_request r WHERE r.contract_id = c.id AND r.kind = 'advance'
+ AND r.state = 'released'), 0) - c.advance * COALESCE((SELECT SUM(m.weight) FROM milestone m WHERE m.contract_id = c.id
+ AND m.state = 'verified'), 0) / 100 FROM contract c JOIN advance_owed a ON a.contract_id = c.id
+ WHERE c.project_id = :project AND a.returned_at IS NOT NULL"""
 
 
 OWED = """SELECT c.ended_at IS NULL, c.advance, COALESCE((SELECT SUM(m.weight) FROM milestone m WHERE m.contract_id = c.id
@@ -179,18 +185,37 @@ class Purse(RuleBasedStateMachine):
         self.tries(BACK[0], who, n, how)
         self.tries(BACK[1], who, n, 0 if how < 3 else 1)
 
+    @rule(parts=st.sampled_from(ADVANCES))
+    def the_advance_is_paid(self, parts: tuple[int, ...]) -> None:
+        for n in parts:
+            self.money_is_asked_for(n, 0, 0, 3)
+
+    @rule(n=SMALL, mistake=st.booleans())
+    def an_advance_comes_back(self, n: int, mistake: bool) -> None:
+        """One of its parts, of whichever firm, however long ago it was paid."""
+        newest = enumerate(queries.payments(self.project)[::-1])
+        paid = [at for at, one in newest if (one.kind, one.state) == ("advance", "released")]
+        at = paid[n % len(paid)] if paid else 0
+        if paid and self.does(BACK[0], "finance", at, mistake):
+            self.does(BACK[1], "officer", at)
+
+    @rule()
+    def an_advance_is_paid_back(self) -> None:
+        self.tries("project.record_reclaim", 0, how=1)
+        self.tries("project.record_reclaim", 0)
+
     @rule(n=SMALL, who=SMALL, how=SMALL, council=st.sampled_from(("", "", "carry", "lose")))
     def the_price_changes(self, n: int, who: int, how: int, council: str) -> None:
         self.tries(VARY[0], who, n, how)
         self.votes("project.vary", council)
         self.tries(VARY[1], who, 0, 0 if how < 3 else 1)
 
-    @rule(who=SMALL, choice=st.sampled_from(("carry", "lose")))
-    def it_is_given_up(self, who: int, choice: str) -> None:
+    @rule(who=SMALL, choice=st.sampled_from(("carry", "lose")), paid_back=st.booleans())
+    def it_is_given_up(self, who: int, choice: str, paid_back: bool) -> None:
         self.tries("project.propose_termination", who)
         self.tries("project.say_its_side", 0)
         self.votes("project.terminate", choice)
-        if self.tries("project.terminate", who):
+        if self.tries("project.terminate", who) and paid_back:
             self.tries("project.record_reclaim", 0)
 
     def votes(self, purpose: str, choice: str) -> None:
@@ -280,9 +305,8 @@ class Purse(RuleBasedStateMachine):
         released = self.rows(RELEASED)
         ((state, approved, cap, supplements, gifts),) = self.rows(BOUND)
         kept_back = sum(-r.amount if r.kind in ("retention", "mending") else r.withheld for r in released)
-        gone = (
-            sum(r.amount for r in released if r.kind in ("advance", "milestone")) - self.rows(RECLAIMED)[0][0]
-        )
+        gone = sum(r.amount for r in released if r.kind in ("advance", "milestone"))
+        gone -= sum(max(fen, 0) for (fen,) in self.rows(RECLAIMED))
         assert held.get("retention", 0) == kept_back
         assert held.get("paid", 0) == gone - kept_back
         assert gone + held.get("contracted", 0) <= approved + gifts + supplements

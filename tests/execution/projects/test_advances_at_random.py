@@ -1,0 +1,78 @@
+"""The machine of money, led to where an advance is asked back; then its parts come back in any order.
+
+Longer: ``ADVANCE_LIVES=40``.
+"""
+
+from __future__ import annotations
+
+import os
+import random
+from collections.abc import Callable
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+from execution.projects.test_advance_back import verifies
+from execution.projects.test_money_machine import ADVANCES, Purse
+from execution.projects.test_money_machine import moment as moment
+
+from makers.projects import Works
+from micro_projects import packages
+from micro_projects.execution.contracts.actions import contract
+from micro_projects.execution.procurement.actions import reinvite
+from micro_projects.web.acting import act
+from support.rewind import Moment
+
+pytestmark = [pytest.mark.founded, pytest.mark.slow]
+
+SKIPPED = ("has no printed sheet", "cycle.carry without a motion of the council")
+"""What `doctor` says of steps that the makers leave out."""
+
+
+def next_firm(works: Works) -> None:
+    """The same one again, for ¥9,000, of which ¥2,000 are an advance."""
+    with act() as now:
+        reinvite(works.as_("officer"), works.project, "余下的工作", now + timedelta(days=1), now)
+    works.quoted(contractor1=9_000).awarded()
+    with act() as now:
+        terms, parts = works.terms(9_000, 2_000), works.parts(((100, 7_000),))
+        contract(works.as_("officer"), works.project, terms, parts, now)
+    works.executing()
+
+
+@pytest.mark.parametrize("seed", range(int(os.environ.get("ADVANCE_LIVES", "4"))))
+def test_whenever_an_advance_comes_back_the_year_verifies(moment: Moment, tmp_path: Path, seed: int) -> None:
+    chance, life = random.Random(seed), Purse()
+
+    def back() -> None:
+        life.an_advance_comes_back(chance.randrange(4), chance.random() < 0.4)
+
+    def meanwhile(*first: Callable[[], None]) -> None:
+        asks = (back, lambda: life.money_is_asked_for(2, 0, 0, 3), life.an_advance_is_paid_back)
+        for step in (*first, *chance.choices(asks, (4, 2, 1), k=chance.randrange(3))):
+            step()
+            life.the_ledger_says_what_the_papers_say()
+
+    life.is_signed(chance.randrange(3), 16_000, 4_000)
+    life.the_advance_is_paid(chance.choice(ADVANCES))
+    if chance.random() < 0.8:
+        life.work_is_done(0, 0, 3)
+        life.money_is_asked_for(0, 0, 1, 3)
+    if seed % 4:
+        meanwhile(lambda: life.another_firm_takes_over(False, 0))
+        meanwhile(lambda: next_firm(life.works))
+        life.the_advance_is_paid(chance.choice(ADVANCES))
+    if seed % 2:
+        meanwhile(lambda: life.it_ends(4, False))
+        life.time_passes(40)  # a firm has its time to ask again for what came back
+        meanwhile(lambda: life.tries("project.settle", 0), back)
+    else:
+        life.it_is_given_up(0, "carry", False)
+        life.time_passes(40)
+        meanwhile(lambda: life.tries("project.terminate", 0), back)
+    assert life.works.project.state in (("settled", "evaluating") if seed % 2 else ("terminated",))
+    assert life.rows("SELECT 1 FROM posting WHERE act IN ('reverse', 'reclaim')")
+    verifies(life.works, tmp_path)
+    doctor = [check for module in packages.modules("checks") for check in module.CHECKS]
+    found = {finding.what for check in doctor for finding in check()}
+    assert [what for what in found if not any(words in what for words in SKIPPED)] == []
