@@ -15,7 +15,7 @@ from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import advance_actions
-from micro_projects.execution.project import parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import (
@@ -33,7 +33,7 @@ from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.actions import let_ask_all, require_paid
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
@@ -130,6 +130,7 @@ def termination_decided(project: Project, carried: bool, by: Actor, now: datetim
     if carried:
         due = claims.asked_until(project, now)
         waiting.begin(project, "terminate_officer", "officer", now, due=due)
+        overdue_actions.move_limits(CLOCK_ACTOR, project, now)
         _tell_to_ask(project, due, now)
         return
     made.closed_at = now

@@ -241,6 +241,7 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     move(request, PAYMENT, "return", by=by, at=now, project=project.id)
     waiting.meet(project, "verify_payment", now, request.id)
     waiting.meet(project, "release_payment", now, request.id)
+    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
     words = say(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
     inbox.send([parties.payee(request)], words, url(project), now)
     contract = db.session.get_one(Contract, request.contract_id)

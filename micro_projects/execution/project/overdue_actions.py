@@ -54,6 +54,7 @@ HELD = {
     "settle": "settle_days",
     "release_payment": "verify_days",
     "confirm_reversal": "verify_days",
+    "terminate_officer": "vary_days",
 }
 """Steps that others can hold, and the rule pack's days for them once they are free."""
 BEHIND = {"contract": "E1", "settle": "E3"}
@@ -129,12 +130,14 @@ def _holds_ended(project: Project, wait: Wait) -> list[datetime] | None:
 
 
 def _is_stopped(project: Project, wait: Wait) -> bool:
-    """Frozen money stops each of them, a supervisor's hold a payment, a proposed end the contract."""
+    """Frozen money stops each of them, a hold a payment and what waits for it, a proposed end the contract."""
     assert project.cycle_id is not None
     if freeze_queries.over(project.id, project.cycle_id):
         return True
     if wait.what == "release_payment":
         return bool(parties.holds(project))
+    if wait.what in ("settle", "terminate_officer"):
+        return bool(parties.holds(project) and queries.open_payments(project.id))
     ending = queries.termination(project.id) if wait.what == "contract" else None
     return ending is not None and ending.closed_at is None
 

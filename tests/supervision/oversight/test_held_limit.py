@@ -7,6 +7,9 @@ from typing import TYPE_CHECKING
 import pytest
 from execution.projects.test_not_late import checked, waited
 
+from makers import projects
+from micro_projects.execution.payments.actions import return_payment
+from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions
 from micro_projects.web.acting import act
@@ -60,3 +63,32 @@ def test_nobody_is_promised_a_second_hold_after_the_review(works: Watched) -> No
     works.pass_days(20)
     with pytest.raises(Refused, match="already_held"), act() as now:
         actions.hold_payments(works.as_(works.seated()[1]), finding, now)
+
+
+@pytest.mark.parametrize("sent_back", [False, True])
+@pytest.mark.parametrize("what", ["settle", "terminate_officer"])
+def test_nobody_is_late_to_end_a_project_whose_payment_is_held(
+    works: Watched, monkeypatch: pytest.MonkeyPatch, what: str, sent_back: bool
+) -> None:
+    works.drawn().registered().procuring().quoted().awarded().contracted().executing()
+    if what == "settle":
+        monkeypatch.setattr(projects, "SUPERVISOR", works.seated()[0])
+        works.verified(1, 2).accepted().pass_days(14)
+    works.requested("advance", 4_000)
+    checked(works)
+    finding = works.found()
+    with act() as now:
+        actions.hold_payments(works.as_(works.seated()[0]), finding, now)
+    if what != "settle":
+        works.terminating()
+    assert waited(works, what).due_at is None
+    works.pass_days(60)
+    with act() as now:
+        if sent_back:
+            return_payment(
+                works.as_("finance"), works.project, queries.payment(works.project.id, 1), "先退回", now
+            )
+        else:
+            actions.drop(works.as_(works.seated()[0]), finding, "看错了", now)
+    wait = waited(works, what)
+    assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
