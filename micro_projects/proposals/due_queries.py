@@ -240,13 +240,14 @@ def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
     )
 
 
-def _told(kind: str) -> ColumnElement[bool]:
+def told(kind: str) -> ColumnElement[bool]:
+    """That the vote a `Proposal` has its state from was put on notice: not an earlier one, nor its correction."""
     return told_in_full(kind, Proposal.id).where(Notice.posted_at >= Proposal.state_since).exists()
 
 
 def is_told(proposal_id: int, kind: str) -> bool:
-    """Whether the vote that a proposal has its state from was put on notice: not an earlier one, nor its correction."""
-    return bool(db.session.scalar(select(_told(kind)).select_from(Proposal).filter_by(id=proposal_id)))
+    """The same of one proposal."""
+    return bool(db.session.scalar(select(told(kind)).select_from(Proposal).filter_by(id=proposal_id)))
 
 
 def d3_let_go() -> ScalarSelect[datetime | None]:
@@ -255,7 +256,7 @@ def d3_let_go() -> ScalarSelect[datetime | None]:
         select(NoticeSubject.released_at)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D3")
-        .where(_told("D3"))  # not that of a void round
+        .where(told("D3"))  # not that of a void round
         .order_by(Notice.id.desc())
         .limit(1)
         .correlate(Proposal)

@@ -7,19 +7,19 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, select
+from sqlalchemy import Select, and_, exists, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.deliberation.discussion.opinions import queries as opinions
-from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
-from micro_projects.proposals.proposal.disclosure_actions import SUPPLEMENT, SUPPLEMENT_OF_SEVERAL
+from micro_projects.proposals.due_queries import told
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.statements import another, built_once
 from micro_projects.voting.freezing.facts import most_for_one
@@ -131,20 +131,6 @@ def _with_d2(
     return [(row[0], row[1], row[2], row[3], row[4], row[5]) for row in rows]
 
 
-def _minuted() -> ColumnElement[bool]:
-    """That a D2 was posted since a `Proposal` took its state, and not merely to correct an earlier one."""
-    return (
-        select(Notice.id)
-        .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-        .join(LogEntry, and_(LogEntry.log_id == Notice.log_id, LogEntry.index == Notice.log_index))
-        .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D2")
-        .where(Notice.posted_at >= Proposal.state_since)
-        .where(LogEntry.sentence.not_in((SUPPLEMENT["fact"], SUPPLEMENT_OF_SEVERAL["fact"])))
-        .correlate(Proposal)
-        .exists()
-    )
-
-
 @built_once
 def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     newest = (
@@ -169,7 +155,7 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
         .scalar_subquery()
     )
     return (
-        select(Proposal, Notice.posted_at, NoticeSubject.released_at, held, place_taken(), _minuted())
+        select(Proposal, Notice.posted_at, NoticeSubject.released_at, held, place_taken(), told("D2"))
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .outerjoin(Notice, Notice.id == newest)
         .outerjoin(
