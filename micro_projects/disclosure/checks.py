@@ -83,9 +83,9 @@ def behind(
         if votes and kind in votes:
             gone &= ~_voted_since(kind, votes[kind])
         query = select(JournalEntry.act, JournalEntry.subject_kind, JournalEntry.subject_id)
+        query = query.where(JournalEntry.act.in_([act for act, notice in acts.items() if notice == kind]))
         query = query.where(*(~JournalEntry.facts.contains(f'"from":"{state}"') for state in reviews))
-        waiting = [act for act, notice in acts.items() if notice == kind]
-        for act, of, key in db.session.execute(query.where(JournalEntry.act.in_(waiting), ~gone)):
+        for act, of, key in db.session.execute(query.where(~gone)):
             yield Finding(
                 GATES, f"{of} {key}: {act} was taken, though the {kind} in force had never let it go"
             )
