@@ -22,9 +22,10 @@ from micro_projects.disclosure.log.models import (
     Notice,
     NoticeSubject,
 )
-from micro_projects.disclosure.log.rules import NO_NOTICE_FOUND
+from micro_projects.disclosure.log.rules import NO_NOTICE_FOUND, ONLY_OVER
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
 from micro_projects.statements import another, built_once
@@ -217,6 +218,7 @@ def unfinished(cycle_id: int) -> bool:
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
+@unpacks_until("open")
 class InNotice(NamedTuple):
     """A subject as a notice shows it."""
 
@@ -224,13 +226,13 @@ class InNotice(NamedTuple):
     code: str
     released_at: datetime | None
     open: int
+    only_over: bool = False
+    """No step of it waited for the notice when that was over."""
 
 
 def subjects(notice_id: int) -> Sequence[InNotice]:
     """What a notice speaks of, with the open objections that hold each."""
-    return [
-        InNotice(Subject(r[0], r[1]), r[2], r[3], r[4]) for r in db.session.execute(*_subjects(notice_id))
-    ]
+    return [InNotice(Subject(r[0], r[1]), *r[2:]) for r in db.session.execute(*_subjects(notice_id))]
 
 
 @built_once
@@ -241,8 +243,15 @@ def _subjects(notice_id: int) -> Executable:
         .correlate(NoticeSubject)
         .scalar_subquery()
     )
+    code = select(Notice.code).where(Notice.id == notice_id).scalar_subquery()
+    only_over = exists().where(
+        LogEntry.subject_kind == SubjectRow.kind,
+        LogEntry.subject_id == SubjectRow.id,
+        LogEntry.sentence == ONLY_OVER,
+        LogEntry.sentence_facts.contains('"' + code + '"'),
+    )
     return (
-        select(SubjectRow.kind, SubjectRow.id, SubjectRow.code, NoticeSubject.released_at, held)
+        select(SubjectRow.kind, SubjectRow.id, SubjectRow.code, NoticeSubject.released_at, held, only_over)
         .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
         .where(NoticeSubject.notice_id == notice_id)
         .order_by(SubjectRow.code)

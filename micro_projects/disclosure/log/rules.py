@@ -66,3 +66,7 @@ def gate_at(
 ) -> datetime | None:
     """When a notice's gate opens: noon of the next working day, the letter box confirmed; else of the third."""
     return confirmed_at if letter_box else unconfirmed_at
+
+
+ONLY_OVER = N_("公示%(notice)s期满，没有未决的异议；%(subject)s不因此进入下一步。")
+"""What the log says of a subject of which no step waited for the notice any more."""

@@ -200,7 +200,7 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
     )
     if goes_on:
         letters.released(notice, subject, letter_queries.titles([subject])[subject.id], now)
-    _disclose_release(notice, subject, RELEASED if goes_on else ONLY_OVER, now)
+    _disclose_release(notice, subject, RELEASED if goes_on else rules.ONLY_OVER, now)
     calls.emit("gate_opened", subject.kind, subject.id, notice.kind, by, now)
 
 
@@ -294,5 +294,4 @@ UNCONFIRMED_URGENT = N_(
     "公示%(notice)s期满后三个工作日内没有核对意见箱，按规则放行；之后找到的来信按信访来信答复。"
 )
 RELEASED = N_("公示%(notice)s期满，没有未决的异议：%(subject)s可以进入下一步。")
-ONLY_OVER = N_("公示%(notice)s期满，没有未决的异议；%(subject)s不因此进入下一步。")
 LETTER_BOX = N_("公示%(notice)s期满，意见箱已核对。")
