@@ -75,6 +75,11 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
     actions.bear(proposal, cost, asked_queries.location(proposal.id, proposal.version), by, now)
 
 
+def waits_for(subject_id: int, notice: Any) -> bool:
+    """Whether a step waits for that notice: of a terminated project only a firm's suspension does."""
+    return notice.kind == "E7" or queries.by_id(subject_id).state != "terminated"
+
+
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     """E1, E3, E6, E7 let go."""
     project = queries.by_id(subject_id)
@@ -233,6 +238,7 @@ ANSWERS = {
     ("firms", "project"): firms,
     ("file_speaker", "project"): asked_queries.file_speaker,
     ("site", "project"): site,
+    ("waits_for", "project"): waits_for,
     ("motion_amounts", "project.vary"): vary_amounts,
     ("objection_upheld", "project"): objection_upheld,
     ("agenda_due", "project.vary"): vary_due,

@@ -578,6 +578,22 @@ def test_termination_by_the_council_and_the_officer(works: Works, client: Any) -
     assert ledger.reconcile() == []
 
 
+def test_a_project_terminated_while_its_award_hangs_is_not_said_to_go_on(works: Works, client: Any) -> None:
+    works.born().registered().procuring().quoted()
+    firm = queries.contractor_of(works.as_("contractor1").id)
+    assert firm is not None
+    with act() as now:
+        procurement_award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
+    works.terminating()
+    with act() as now:
+        termination_actions.terminate(works.as_("officer"), works.project, now)
+    works.pass_days(30)
+    [said] = [one.sentence for one in notices.entries_of(works.project.ref) if one.kind == "notice.released"]
+    assert "不因此进入下一步" in said
+    page = client.get(f"/notices/{works.code}-E1").get_data(as_text=True)
+    assert ("不因此进入下一步" in page, "已放行" in page) == (True, False)
+
+
 def test_a_lost_motion_lets_the_project_go_on(works: Works) -> None:
     works.to_execution()
     with act() as now:
