@@ -140,6 +140,8 @@ def waits_for(subject_id: int, notice: Notice) -> bool:
     if notice.kind not in WAIT_FOR:
         return True
     state = queries.by_id(subject_id).state
+    if (notice.kind, state) == ("D1", "deferred"):  # while the council may still take it up
+        return not due_queries.is_counted(notice.cycle_id) and not queries.carried_to(subject_id)
     if state not in WAIT_FOR[notice.kind]:
         return False
     return state not in ("advanced", "selected") or due_queries.is_told(subject_id, notice.kind)

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import io
+from pathlib import Path
+
 import pytest
 import sqlalchemy as sa
 
@@ -24,6 +27,8 @@ from micro_projects.proposals import checks, due_queries
 from micro_projects.proposals.proposal import actions, disclosure_actions, queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import run
 from micro_projects.web.acting import act
 from support import voids
 from support.voting import Story
@@ -201,7 +206,7 @@ def test_one_that_is_stored_as_naming_the_round_defers_them_too(year: Story) -> 
 
 
 @pytest.mark.each_database
-def test_a_whole_result_is_corrected_by_one_notice_that_holds_the_answer(year: Story) -> None:
+def test_a_whole_result_is_corrected_by_one_notice_that_holds_the_answer(year: Story, tmp_path: Path) -> None:
     notice, wins, _ = result(year)
     voids.uphold(year, voids.object_to(year, notice), "fact")
     correction = in_force(wins)
@@ -210,6 +215,10 @@ def test_a_whole_result_is_corrected_by_one_notice_that_holds_the_answer(year: S
     assert "属实。" in Objecting(year).sees("", f"/notices/{correction.code}")
     year.to(correction.gate_unconfirmed_at)
     voids.approve(year, wins)
+    year.pass_days(1)
+    made, said = tmp_path / "year.zip", io.StringIO()
+    made.write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    assert run([str(made)], said, said) == 0, said.getvalue()
 
 
 def test_what_is_withdrawn_or_not_funded_is_not_said_to_go_on(year: Story) -> None:
@@ -222,9 +231,28 @@ def test_what_is_withdrawn_or_not_funded_is_not_said_to_go_on(year: Story) -> No
     year.to(d3.gate_unconfirmed_at)
     assert [goes_on(code, d2) for code in (wins, gone.code)] == [True, False]
     assert [goes_on(code, d3) for code in (wins, loses)] == [True, False]
+    assert [(one.code, one.only_over) for one in notices.subjects(d3.id)][:2] == [
+        (wins, False),
+        (loses, True),
+    ]
+    assert Objecting(year).sees("", f"/notices/{d3.code}").count("不因此进入下一步") == 1
     letters = Objecting(year).sees("resident01", "/letters")
     assert "“长者饭堂”的决议公开期满" in letters
     assert "“夜间照明”的决议公开期满" not in letters
+
+
+@pytest.mark.parametrize("counted", [False, True])
+def test_a_deferred_one_goes_on_after_d1_while_the_council_may_take_it_up(year: Story, counted: bool) -> None:
+    code = "FT-LH-2026-003"
+    with act() as now:
+        journal.move(queries.by_code(code), MACHINE, "defer", by=CLOCK_ACTOR, at=now)
+    if counted:
+        year.freeze()
+        voids.adopted(year, [[year.codes[0]]] * 20)
+    with act() as now:
+        supplement = disclosure_actions.supplement(CLOCK_ACTOR, "D1", queries.by_code(code), now, why="fact")
+    year.to(supplement.gate_unconfirmed_at)
+    assert goes_on(code, supplement) is not counted
 
 
 @pytest.mark.parametrize("advanced", [False, True])
