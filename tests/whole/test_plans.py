@@ -64,6 +64,12 @@ ASKED = {
     "whether a cycle has a bundle": lambda: evidence._begun(
         SimpleNamespace(cycle_id=1), SimpleNamespace(log_id=1, size=9)
     ),
+    "a bundle's data, with sessions of other years": lambda: open_data.of_cycle(
+        1,
+        also=[
+            evidence.guests(SimpleNamespace(cycle_id=1), SimpleNamespace(log=SimpleNamespace(id=1), size=9))
+        ],
+    ),
     "who of some seconds it": lambda: proposal_queries.seconding(1, [1, 2]),
     "seconds to carry on": lambda: proposal_queries.seconding_entries(1, 3),
     "a proposal's authors": lambda: proposals.authors(1),

@@ -83,7 +83,14 @@ Also = Sequence[ColumnElement[bool]]
 
 def of_cycle(cycle_id: int, upto: Mapping[str, int] | None = None, also: Also = ()) -> list[Disclosure]:
     """Every disclosure of a cycle in the order of the log, up to these sizes of logs: two statements."""
-    return _read(_entries().where(or_(SubjectRow.cycle_id == cycle_id, *also)), upto)
+    own = SubjectRow.cycle_id == cycle_id
+    query = _entries().where(or_(own, *also))
+    if also:  # their subjects first: no index finds an "or" over two tables
+        others = (select(LogEntry.subject_id).where(one).correlate(None) for one in also)
+        query = query.where(
+            SubjectRow.id.in_(select(SubjectRow.id).where(own).correlate(None).union(*others))
+        )
+    return _read(query, upto)
 
 
 def cycle_of_project(code: str) -> tuple[Place, int]:
