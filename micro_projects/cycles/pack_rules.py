@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.pack_entry import ONE, SEVERAL, YES, Entry
 from micro_projects.cycles.pack_groups import ENTRIES, voting
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -22,6 +23,7 @@ RESOLVE_BY = voting.RESOLVE_BY
 UNITS = voting.UNITS
 
 
+@unpacks_until("why")
 class Fault(NamedTuple):
     """What is wrong with one rule: which, why in words, and the amounts and names of rules the words need."""
 

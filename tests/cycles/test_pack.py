@@ -79,6 +79,10 @@ def test_the_default_contradicts_nothing() -> None:
     assert pack_rules.faults(Pack()) == []
 
 
+def test_faults_are_pairs_of_rule_and_words_as_they_were_released() -> None:
+    assert dict(pack_rules.faults(Pack(rule="none"))) == {"rule": "请从列表里选择。"}
+
+
 def test_a_pack_is_compared_with_the_year_before(app: Flask) -> None:
     last, this = Pack(), replace(Pack(), seconders=3, speech_seconds=120, ballot_form="points")
     with app.test_request_context():
