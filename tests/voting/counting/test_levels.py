@@ -12,6 +12,7 @@ from hypothesis import given, settings
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.equal_shares.engine import shares_of
 from micro_projects.voting.counting.equal_shares.lanes import Lanes
+from micro_projects.voting.counting.equal_shares.levels import raised
 from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.numpy import Shares
 from micro_projects.voting.counting.scores import scores, votes
@@ -90,6 +91,14 @@ def a_round(seed: int) -> Case:
         overshoot=Fraction(seed % 3, 20),
     )
     return RoundData(lines, distinct(ballots), 9_000), rule, Ties("cost")
+
+
+def test_who_raises_by_a_measure_of_their_own_is_shown_the_whole_course() -> None:
+    standing = count(*a_round(0)).standing
+    method = Method(standing, shares_of(standing.data, standing.rule), rising=True, completed=False)
+    found = raised(method.runs(method.ranks()), *method.starts(), lambda course: len(course.bought) < 6)
+    assert found.beyond is not None
+    assert len(found.course.bought) < len(found.beyond.bought) == 6
 
 
 @pytest.mark.parametrize("seed", range(2))

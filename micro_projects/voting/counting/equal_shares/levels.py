@@ -8,7 +8,7 @@ at every step would find.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from fractions import Fraction
 from typing import Protocol
@@ -86,14 +86,14 @@ def climb(
         stride = stride if not same else 2 * stride if rest <= 0 else 1
 
 
-def raised(run: Runs, first: Fraction, step: Fraction, within: Callable[[Sequence[int]], bool]) -> Raised:
+def raised(run: Runs, first: Fraction, step: Fraction, within: Callable[[Course], bool]) -> Raised:
     """From `first` upwards. An outcome at `first` is within by itself: n voters with at most budget/n each."""
     levels = climb(run, first, step)
     counts = next(levels)
     ties = dict.fromkeys(counts.course.ties)
     for level in levels:
         ties.update(dict.fromkeys(level.course.ties))
-        if not within(level.course.projects):
+        if not within(level.course):
             return Raised(counts.course, counts.last, level.course, list(ties))
         counts = level
     return Raised(counts.course, counts.last, None, list(ties))

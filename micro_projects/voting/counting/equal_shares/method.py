@@ -83,7 +83,7 @@ class Method:
     def _course(self, rank: Sequence[int]) -> Raised:
         run = self.runs(rank)
         if self.rising:
-            return raised(run, *self.starts(), self.within)
+            return raised(run, *self.starts(), lambda course: self.within(course.projects))
         course = run(self._share / self.shares.electorate.unit)
         assert course is not None
         return Raised(course, 0, None, course.ties)
