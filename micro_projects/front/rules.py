@@ -147,7 +147,8 @@ _STARTING = {"pack": (READ_RULES,), "held": (READ_RULES,)}
 
 def offers(who: Visitor, standing: Standing | None, pages: Collection[str]) -> list[Offer]:
     """What is open to somebody, the most pressing first; only what has a page in `pages`."""
-    return [offer for offer in _wanted(who, standing) if offer.page in pages]
+    wanted = (VOTE if one is CAST and CAST.page not in pages else one for one in _wanted(who, standing))
+    return [offer for offer in wanted if offer.page in pages]
 
 
 def _wanted(who: Visitor, standing: Standing | None) -> list[Offer]:

@@ -58,3 +58,7 @@ def test_what_has_no_page_is_not_offered():
 def test_without_a_cycle_those_who_plan_may_begin():
     assert offers(Visitor(), None, EVERY) == []
     assert offers(Visitor(frozenset({"worker"})), None, EVERY) == [rules.PLAN]
+
+
+def test_without_a_page_of_the_ballot_a_voter_is_led_to_the_round() -> None:
+    assert offers(Visitor(on_roll=True), Standing(RESOLVE, "voting"), EVERY - {"ballot"}) == [rules.VOTE]
