@@ -20,7 +20,6 @@ from micro_projects.reshaped import RESHAPED
 HERE = "micro_projects"
 RENAMED = {
     "bp": "room",
-    "PACKAGES": "ROOMS",
     "Server": "House",
     "send": "tell",
     "send_to_followers": "tell_followers",
@@ -28,7 +27,12 @@ RENAMED = {
 """Today's name in a moved module → the older one."""
 ELSEWHERE: dict[str, dict[str, tuple[str, ...]]] = {
     "community.people.roll.views": {
-        "community.people.roll.renewal_views": ("import_roll", "import_roll_post", "confirm_roll"),
+        "community.people.roll.renewal_views": (
+            "import_roll",
+            "import_roll_post",
+            "confirm_roll",
+            "MOST_FAULTS",
+        ),
         "community.people.roll.resident_views": (
             "roll_entry",
             "remove_from_roll",
@@ -37,8 +41,16 @@ ELSEWHERE: dict[str, dict[str, tuple[str, ...]]] = {
         ),
     },
     "disclosure.notices.showing": {"moved": ("pack_lines",)},
+    "proposals.proposal.rules": {"proposals.proposal.text_fields": ("LONGEST_TITLE", "LONGEST_LINE")},
+    "packages": {"moved": ("ROOMS",)},
 }
 """What left a moved module for another one: module → where → names."""
+ROOMS = (
+    *("web", "journal", "places", "people", "files", "letters", "cycles", "notices", "proposals", "conduct"),
+    *("deliberation", "viewpoints", "forums", "council", "voting", "funds", "projects", "bank", "oversight"),
+    *("evaluations", "library", "audits", "open_data", "evidence", "neighbourhood", "front"),
+)
+"""The packages of the first release, lowest first: each answers as ``micro_projects.<name>``."""
 
 
 def _table() -> dict[str, str]:

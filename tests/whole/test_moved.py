@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+from importlib import import_module
 from pathlib import Path
 
 import pytest
@@ -19,7 +20,7 @@ for line in open(sys.argv[1]):
     except ImportError as error:
         missing.append(f"{module}: {error}")
         continue
-    missing += [f"{module}.{name}" for name in names.split() if not (name.isupper() or hasattr(found, name))]
+    missing += [f"{module}.{name}" for name in names.split() if not hasattr(found, name)]
 print("\\n".join(missing))
 """
 ARGUMENTS = NAMES.with_name("public_arguments.txt")
@@ -71,9 +72,18 @@ for line in open(sys.argv[2]):
 """
 
 
+WITHOUT_MEANING = [
+    "audits.flag_rules.SOLVED",
+    "demo.filling.LAST_YEAR_BEGAN",
+    "demo.filling.THIS_YEAR_BEGAN",
+    "files.rules.HEIC",
+]
+"""Constants of what is so no more: the rule pack says when it is solved, the demo is a snapshot, HEIC is taken."""
+
+
 def test_every_public_name_is_still_there() -> None:
     asked = subprocess.run([sys.executable, "-c", ASK, NAMES], capture_output=True, text=True, check=True)
-    assert asked.stdout.split("\n") == ["", ""]
+    assert sorted(asked.stdout.split()) == WITHOUT_MEANING
 
 
 def test_an_older_module_is_the_same_module_and_says_where_it_went() -> None:
@@ -84,6 +94,13 @@ def test_an_older_module_is_the_same_module_and_says_where_it_went() -> None:
         from micro_projects.people import roll_rules
     assert roll_rules is rules
     assert rules.__spec__.name == rules.__name__ == "micro_projects.community.people.roll.rules"
+
+
+@pytest.mark.filterwarnings("ignore::DeprecationWarning")
+def test_the_released_packages_are_a_tuple_and_each_is_imported_by_its_name() -> None:
+    rooms = import_module("micro_projects.rooms").ROOMS
+    assert (rooms[0], rooms[-1]) == ("web", "front")
+    assert all(import_module(f"micro_projects.{name}") for name in rooms)
 
 
 def test_nothing_unknown_is_answered() -> None:
