@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from micro_projects.disclosure.open_data.tables.dictionary import TABLES
+
 NAMES = Path(__file__).with_name("public_names.txt")
 ASK = """
 import sys, warnings
@@ -128,3 +130,9 @@ def test_every_tuple_unpacks_as_it_was_released() -> None:
         [sys.executable, "-c", UNPACK, ARGUMENTS, TUPLES], capture_output=True, text=True, check=False
     )
     assert asked.stdout + asked.stderr == ""
+
+
+def test_every_column_of_the_open_data_stands_where_it_was_released() -> None:
+    for line in NAMES.with_name("public_columns.txt").read_text(encoding="utf-8").splitlines():
+        table, *columns = line.replace(":", "").split()
+        assert list(TABLES[table].names[: len(columns)]) == columns
