@@ -213,7 +213,7 @@ def _of_others(sheet: Sheet, at: int) -> dict[int, tuple[str]]:
     if not 0 <= at < len(sheet.rows) - 1:
         return {}
     above, below = sheet.rows[at], sheet.rows[at + 1]
-    if any(_is_data(cell) or re.search("[:：]", str(cell)) for cell in above):  # who sent the list
+    if _says_who_sent_it(above, below):
         return {}
     whose: dict[int, str] = {}
     for place in range(len(above)):
@@ -229,6 +229,15 @@ def _of_others(sheet: Sheet, at: int) -> dict[int, tuple[str]]:
         for place, over in whose.items()
         if own not in (None, over) and _PERSONAL.search(plain(_text(below, place)))
     }
+
+
+def _says_who_sent_it(above: Sequence[Value], below: Sequence[Value]) -> bool:
+    """A line with a number or a colon; or one that names a contact, over headings that need no second line."""
+    if any(_is_data(cell) or re.search("[:：]", str(cell)) for cell in above):
+        return True
+    filled = [place for place in range(len(above)) if _text(above, place)]
+    named = any(plain(above[place]) == "联系人" and place + 1 in filled for place in filled)  # zh only
+    return named and all(_text(below, place) for place in filled)
 
 
 def _is_data(cell: Value) -> bool:

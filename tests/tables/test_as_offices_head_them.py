@@ -114,7 +114,12 @@ def test_a_contacts_telephone_is_taken_only_when_told() -> None:
 
 @pytest.mark.parametrize(
     "above",
-    ["户主,,,户号\n姓名,身份证号,手机,", "填报单位：莲花社区,联系人,,\n姓名,身份证号,手机,户号"],
+    [
+        "户主,,,户号\n姓名,身份证号,手机,",
+        "填报单位：莲花社区,联系人,,\n姓名,身份证号,手机,户号",
+        "填报单位,莲花社区,联系人,李禾\n姓名,身份证号,手机,户号",
+        "莲花社区,联系人,李禾,\n姓名,身份证号,手机,户号",
+    ],
 )
 def test_heads_of_households_alone_and_who_sent_the_list_take_no_column_away(above: str) -> None:
     found = read(pasted(f"{above}\n{OWN},1-101\n"), ROLL)
@@ -126,3 +131,14 @@ def test_another_persons_columns_end_with_the_merged_cell_over_them() -> None:
     rows.append(["张莲", "李禾", "13800000002", "", "13800000001", "1-101"])
     found = read(Workbook((Sheet("", rows, [((0, 1), (0, 2))], typed=True),)), ROLL)
     assert [row.cells["phone"] for row in found.rows] == ["13800000001"]
+
+
+def test_a_contacts_one_column_among_headings_of_two_lines_is_not_the_residents() -> None:
+    book = pasted("姓名,证件号码,联系人,住址,\n,,电话,楼栋,户号\n张莲,,13800000002,1,1-101\n")
+    assert "phone" not in read(book, ROLL).rows[0].cells
+
+
+@pytest.mark.parametrize("beside", ["户主", "与户主关系", "联系人"])
+def test_a_plain_column_of_another_person_leaves_the_telephone_beside_it(beside: str) -> None:
+    found = read(pasted(f"姓名,证件号码,户号,{beside},电话\n张莲,,1-101,户主,13800000001\n"), ROLL)
+    assert ([row.cells["phone"] for row in found.rows], found.unread) == (["13800000001"], [beside])
