@@ -117,7 +117,7 @@ def _read(proposal: Proposal, found: Sequence[Found]) -> list[Line]:
     seen: set[int] = set()
     read = []
     for one in found:
-        only = one.hits[0] if len(one.hits) == 1 else None
+        only = one.only
         may = [h for h in one.hits if h.entry.id not in there and h.entry.person_id != proposal.author_id]
         why = _why_not(proposal, one, only, there, seen) or ("" if may else "already")
         read.append(Line(one.typed, may, why, alone=only is not None))

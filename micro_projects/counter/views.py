@@ -75,8 +75,8 @@ def brought(place: str) -> Any:
     if scanned.kind == "subject" and (thing := queries.thing(scanned.value)):
         return redirect(_inside(thing.url, community), 303)
     found_ = search.search(community.id, scanned.value)
-    if len(found_.hits) == 1:
-        return _to(place, found_.hits[0].entry.code)
+    if found_.only:
+        return _to(place, found_.only.entry.code)
     return _asking(place, scanned.value, found=found_)
 
 

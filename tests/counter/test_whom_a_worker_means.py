@@ -12,12 +12,15 @@ from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll_actions
+from micro_projects.community.people.roll import clues, search
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Second
 from micro_projects.web.acting import act
+from support.founded import PASSWORD
 
 if TYPE_CHECKING:
     from flask import Flask
+    from flask.testing import FlaskClient
 
     from micro_projects.demo.founding import Founded
     from micro_projects.kernel.clock import ManualClock
@@ -86,3 +89,29 @@ def test_a_sheet_is_not_entered_when_somebody_ticked_has_left(counter: Counter) 
     sheet = f"/c/FT-LH/counter/seconds/{code}"
     assert "已经不在名册上" in counter.visits.sends("worker1", sheet, 409, names="", entry=ticked, enter="1")
     assert counter.seconded() == []
+
+
+def test_in_a_large_house_a_household_is_found_whole_and_nobody_is_taken_for_the_only_one(
+    counter: Counter, client: FlaskClient
+) -> None:
+    here, code = counter.founded.place().id, counter.at.split("/")[2]
+    doors = ["77-1-101", "77-2-909", *["77-1-202"] * search.LOOKED_AT, "77-1-101", "77-2-808"]
+    with act() as now:
+        by = counter.founded.actor("admin", now)
+        entries = [
+            people_actions.enrol(here, None, people_actions.add_person(by, "测试甲", now).id, door, now)
+            for door in doors
+        ]
+        db.session.flush()
+        clues.put(clues.prepare(entries))
+        codes = [entry.code for entry in entries]
+    client.post("/sign-in", data={"login": "worker1", "password": PASSWORD, "next": ""})
+    for asked in ("/c/FT-LH/counter", "/c/FT-LH/roll/find"):
+        family = client.post(asked, data={"q": "77-1-101"})
+        assert (family.status_code, codes[0] in family.text, codes[-2] in family.text) == (200, True, True)
+        assert codes[-1] in client.post(asked, data={"q": "77-2-808"}).text
+        stairs = client.post(asked, data={"q": "77-2"})
+        assert (stairs.status_code, "还有更多" in stairs.text) == (200, True)
+    sheet = client.post(f"/c/FT-LH/counter/seconds/{code}", data={"names": "77-2"}).text
+    assert codes[1] in sheet
+    assert " checked" not in sheet

@@ -36,8 +36,8 @@ def find_on_roll(place: str) -> Any:
     """Who is meant; what was typed stands in no address and no log. One hit opens at once."""
     community, typed = kept_by_me(place), text.line(request.form.get("q", ""))[:80]
     found = search.search(community.id, typed)
-    if len(found.hits) == 1:
-        code = found.hits[0].entry.code
+    if found.only:
+        code = found.only.entry.code
         return redirect(url_for("people.roll_entry", place=community.code, code=code), 303)
     return render_template("community/people/roll/found.html", place=community, found=found, typed=typed)
 

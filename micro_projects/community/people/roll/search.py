@@ -53,6 +53,11 @@ class Found:
     more: bool = False
     too_short: bool = False
 
+    @property
+    def only(self) -> Hit | None:
+        """The one who fits, when it can be nobody else."""
+        return self.hits[0] if len(self.hits) == 1 and not self.more else None
+
 
 def search(place_id: int, typed: str) -> Found:
     """By identity number, telephone, name, initials or household, whole or half; several words narrow it down."""
@@ -66,7 +71,7 @@ def several(place_id: int, typed: Sequence[str]) -> list[Found]:
     wanted = {clue for ways in asked.values() for word in ways for way in word for clue in way.clues}
     led = clues.leading_to(place_id, wanted, _MOST_ROWS * len(typed)) if wanted else {}
     ids = whole | {line: _meant(ways, led) for line, ways in asked.items()}
-    looked_at = {one for some in ids.values() for one in sorted(some)[:LOOKED_AT]}
+    looked_at = {one for line, some in ids.items() for one in _likeliest(some, asked.get(line, []), led)}
     rows = _rows(RollEntry.id.in_(looked_at)) if looked_at else {}
     secrets = clues.opened([row[0].person_id for row in rows.values()])
     found = []
@@ -100,6 +105,12 @@ def _meant(ways: Sequence[Sequence[Way]], led: Mapping[str, set[int]]) -> set[in
     """The entries to which every word leads in one of its meanings."""
     each = [{one for way in word for one in _of_way(way, led)} for word in ways]
     return set.intersection(*each) if each else set()
+
+
+def _likeliest(ids: set[int], ways: Sequence[Sequence[Way]], led: Mapping[str, set[int]]) -> list[int]:
+    """Those to compare: of a large house, first who has the room's number too."""
+    behind = [led[clue] for word in ways for way in word for clue in way.clues]
+    return sorted(ids, key=lambda one: (-sum(one in some for some in behind), one))[:LOOKED_AT]
 
 
 def _of_way(way: Way, led: Mapping[str, set[int]]) -> set[int]:
