@@ -144,6 +144,7 @@ def _pass_on(by: Actor, project: Project, request: PaymentRequest, now: datetime
     due = places.due_after(now, pack_of(project).verify_days)
     title = str(request.number)
     waiting.begin(project, "verify_payment", "worker", now, due=due, ref_id=request.id, title=title)
+    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
 
 def _due(project: Project, milestone: Milestone | None, now: datetime) -> datetime:
@@ -207,6 +208,7 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
     )
     inbox.send([parties.payee(request)], words, url(project), now)
     _pay(by, project, request, now)
+    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
 
 def _pay(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
@@ -241,9 +243,9 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     move(request, PAYMENT, "return", by=by, at=now, project=project.id)
     waiting.meet(project, "verify_payment", now, request.id)
     waiting.meet(project, "release_payment", now, request.id)
-    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
     words = say(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
     inbox.send([parties.payee(request)], words, url(project), now)
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_alone(project, contract) and request.kind not in KEPT:
         settlement_actions.let_ask(project, contract, claims.claim(project, contract, now), now)
+    overdue_actions.move_limits(CLOCK_ACTOR, project, now)

@@ -149,6 +149,7 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     if spare:
         words = say(TO_SOURCES, code=project.code, title=project.title, amount=spare)
         funds.give_back(by, project.subject, spare, words, now)
+    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
 
 def _in_words(project: Project, request: PaymentRequest, cause: str, spare: Money) -> Sentence:
@@ -192,6 +193,7 @@ def decline_reversal(
     db.session.flush()
     journal.write(by, "project.decline_reversal", project.ref, now, number=request.number)
     waiting.meet(project, "confirm_reversal", now, request.id)
+    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
     words = say(REVERSAL_DECLINED, title=project.title, number=request.number, reason=reason)
     inbox.send([made.proposed_by], words, f"{url(project)}/payments/{request.number}", now)
 

@@ -25,6 +25,7 @@ from micro_projects.execution.project.models import (
     Project,
     Wait,
 )
+from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -103,6 +104,8 @@ def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
     if ends is None or _is_stopped(project, wait):
         wait.due_at = None
         return True
+    if wait.what == "terminate_officer":
+        ends += claims.times_to_ask(project, now)
     if wait.due_at is None:
         ends.append(now)
     if not ends:
@@ -136,7 +139,9 @@ def _is_stopped(project: Project, wait: Wait) -> bool:
         return True
     if wait.what == "release_payment":
         return bool(parties.holds(project))
-    if wait.what in ("settle", "terminate_officer"):
+    if wait.what == "terminate_officer":  # no payment is the officer's to finish, held or not
+        return bool(queries.open_payments(project.id))
+    if wait.what == "settle":
         return bool(parties.holds(project) and queries.open_payments(project.id))
     ending = queries.termination(project.id) if wait.what == "contract" else None
     return ending is not None and ending.closed_at is None

@@ -63,6 +63,14 @@ def staying_open(project: Project, now: datetime) -> dict[int, Money]:
     return found
 
 
+def times_to_ask(project: Project, now: datetime) -> list[datetime]:
+    """Until when firms that have something left to ask for are waited for."""
+    owed_ = [one for one in queries.contracts(project.id) if claim(project, one, now)]
+    return [_until(project, one, now) for one in owed_] + [
+        due for contract_id, due in _limits(project).items() if contract_id in {one.id for one in owed_}
+    ]
+
+
 def kept_under_contract(project: Project, owed_: Money) -> Money:
     """What stays under contract for firms that are owed so much: all of it, as far as it is there."""
     return min(owed_, ledger.balance(project.id, "contracted"))

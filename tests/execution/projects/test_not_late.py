@@ -9,7 +9,9 @@ from execution.funds.test_freezes import frozen, thawed
 from execution.projects.test_offered import offered
 
 from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.payments import reversal_actions
 from micro_projects.execution.project import queries
+from micro_projects.execution.settlement import claims
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
@@ -111,3 +113,41 @@ def test_a_payments_page_names_the_limit_that_the_clock_keeps(works: Works, page
     thawed(works, number)
     due = waited(works, "release_payment").due_at
     assert last_minute(due, lang="zh") in pages.read("finance", "/payments/1")
+
+
+def test_the_time_to_terminate_begins_when_the_firms_time_to_ask_is_over(works: Works) -> None:
+    works.to_execution().verified(1).terminating()
+    until = claims.asked_until(works.project, works.now)
+    works.pass_days((until - works.now).days + 2)
+    wait = waited(works, "terminate_officer")
+    assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
+
+
+def test_nobody_is_late_to_terminate_while_a_payment_is_with_others(works: Works) -> None:
+    works.to_execution().terminating().requested("advance", 4_000)
+    checked(works)
+    works.pass_days(25)
+    assert waited(works, "terminate_officer").due_at is None
+    with act() as now:
+        request = queries.payment(works.project.id, 1)
+        payment_actions.release_payment(works.as_("finance"), works.project, request, now)
+    wait = waited(works, "terminate_officer")
+    assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
+
+
+@pytest.mark.parametrize("came_back", [False, True])
+def test_the_time_to_terminate_runs_again_once_a_reversal_is_decided(works: Works, came_back: bool) -> None:
+    works.to_execution().paid("advance", 4_000).terminating()
+    with act() as now:
+        request = queries.payment(works.project.id, 1)
+        reversal_actions.propose_reversal(
+            works.as_("finance"), works.project, request, "mistake", "付错", now
+        )
+    assert waited(works, "terminate_officer").due_at is None
+    with act() as now:
+        known = works.as_("officer"), works.project, queries.payment(works.project.id, 1)
+        if came_back:
+            reversal_actions.confirm_reversal(*known, now)
+        else:
+            reversal_actions.decline_reversal(*known, "没有到账", now)
+    assert waited(works, "terminate_officer").due_at > works.now

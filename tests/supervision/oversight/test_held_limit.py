@@ -8,7 +8,7 @@ import pytest
 from execution.projects.test_not_late import checked, waited
 
 from makers import projects
-from micro_projects.execution.payments.actions import return_payment
+from micro_projects.execution.payments.actions import release_payment, return_payment
 from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions
@@ -90,5 +90,9 @@ def test_nobody_is_late_to_end_a_project_whose_payment_is_held(
             )
         else:
             actions.drop(works.as_(works.seated()[0]), finding, "看错了", now)
+            if what != "settle":  # the officer waits for finance
+                release_payment(
+                    works.as_("finance"), works.project, queries.payment(works.project.id, 1), now
+                )
     wait = waited(works, what)
     assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
