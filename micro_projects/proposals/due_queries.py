@@ -12,10 +12,12 @@ from sqlalchemy import (
     Select,
     SQLColumnExpression,
     Text,
+    case,
     cast,
     exists,
     func,
     literal,
+    null,
     select,
 )
 
@@ -24,6 +26,7 @@ from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import told_in_full
+from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.proposals.listing.models import ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal import rules
@@ -251,9 +254,33 @@ def is_told(proposal_id: int, kind: str) -> bool:
 
 
 def d3_let_go() -> ScalarSelect[datetime | None]:
-    """When the D3 in force let a `Proposal` go; NULL before. From then the officer has their time to decide (P14)."""
+    """When the D3 in force let a `Proposal` go; NULL before. From then the officer has their time to decide (P14).
+
+    A letter found late holds it again, and that time begins anew after it, unless it was said to be over before.
+    """
+    objected, listed = another(Notice, "objected D3"), another(NoticeSubject, "objected D3")
+    objections = (
+        select(Objection.state_since)
+        .join(objected, objected.id == Objection.notice_id)
+        .join(listed, listed.notice_id == objected.id)
+        .where(listed.subject_id == Proposal.id, objected.kind == "D3", Objection.concerns(Proposal.id))
+        .correlate(Proposal)
+    )
+    late_before = exists().where(
+        DueWork.job == "proposal.approval_overdue",
+        DueWork.key == approval_key(),
+        DueWork.due_at <= Objection.entered_at,
+    )
+    last = objections.where(~late_before.correlate(Proposal, Objection))
+    ended = last.order_by(Objection.state_since.desc()).limit(1).scalar_subquery()
+    since = case(
+        (objections.where(Objection.state.in_(OPEN_STATES)).exists(), null()),
+        (ended > NoticeSubject.released_at, ended),
+        else_=NoticeSubject.released_at,
+    )
     return (
-        select(NoticeSubject.released_at)
+        select(since)
+        .select_from(NoticeSubject)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D3")
         .where(told("D3"))  # not that of a void round
@@ -262,6 +289,11 @@ def d3_let_go() -> ScalarSelect[datetime | None]:
         .correlate(Proposal)
         .scalar_subquery()
     )
+
+
+def let_go(proposal_id: int) -> datetime | None:
+    """The same of one proposal."""
+    return db.session.scalar(select(d3_let_go()).select_from(Proposal).filter_by(id=proposal_id))
 
 
 def approval_key() -> ColumnElement[str]:

@@ -5,13 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from sqlalchemy import select
-
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.cycles import queries as cycles
-from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals import due_queries, postponing
@@ -147,10 +144,7 @@ def approval_late(now: datetime) -> Iterator[Due]:
 def note_approval(due: Due, now: datetime) -> None:
     """Disclose one."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
-    let_go = db.session.scalar(
-        select(due_queries.d3_let_go()).select_from(Proposal).filter_by(id=proposal.id)
-    )
-    require_due(proposal.state == "selected" and let_go)
+    require_due(proposal.state == "selected" and due_queries.let_go(proposal.id))
     overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "approval", due.due_at, now)
 
 

@@ -268,3 +268,46 @@ def test_nor_is_it_by_the_correction_of_a_vote_that_is_void(year: Story, advance
     voids.uphold(year, second, "fact")
     year.to((correction := in_force(code, "D2")).gate_unconfirmed_at)
     assert not goes_on(code, correction)
+
+
+@pytest.mark.each_database
+def test_no_approval_is_late_while_a_letter_found_late_holds_it(year: Story) -> None:
+    def said_late() -> int:
+        return [one.kind for one in notices.entries_of(queries.by_code(wins).ref)].count("proposal.overdue")
+
+    notice, wins, _ = result(year)
+    year.to(notice.gate_unconfirmed_at)
+    year.pass_days(9)
+    visits = Objecting(year)
+    at = visits.takes_up(visits.letter(notice, wins))
+    year.pass_days(10)
+    with pytest.raises(Refused, match="held"):
+        voids.approve(year, wins)
+    assert said_late() == 0
+    visits.decides(at, "rejected")
+    year.to(objections.find(at.rpartition("/")[2]).objection.due_at)
+    year.pass_days(9)
+    assert said_late() == 0
+    with pytest.raises(Refused, match="not_yet_overdue"):
+        approved_by_district(year, wins)
+    year.pass_days(21)
+    assert said_late() == 1
+    approved_by_district(year, wins)
+
+
+def test_a_letter_found_after_an_approval_was_late_gives_no_new_time(year: Story) -> None:
+    notice, wins, _ = result(year)
+    year.to(notice.gate_unconfirmed_at)
+    year.pass_days(25)
+    visits = Objecting(year)
+    at = visits.takes_up(visits.letter(notice, wins))
+    visits.decides(at, "rejected")
+    year.to(objections.find(at.rpartition("/")[2]).objection.due_at)
+    approved_by_district(year, wins)
+    assert queries.by_code(wins).state == "approved"
+
+
+def approved_by_district(year: Story, code: str) -> None:
+    with act() as now:
+        ruling = decision_actions.Ruling(True, "区办〔2026〕1号", now.date(), "同意")
+        decision_actions.decide(year.actor("district"), queries.by_code(code), ruling, now)

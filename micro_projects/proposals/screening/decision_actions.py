@@ -22,7 +22,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
-from micro_projects.proposals.proposal import letters, page_queries, queries, rules
+from micro_projects.proposals.proposal import letters, queries, rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.proposals.proposal.moving import require_no_interest, take, who_decides
@@ -56,9 +56,9 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     permit(by, "proposal.decide", proposal.place_id, proposal.path)
     require(proposal.state == "selected", WRONG_STATE)
     require(due_queries.is_told(proposal.id, "D3"), NO_NOTICE)
-    notice = require_gate(proposal.ref, "D3", now)
+    require_gate(proposal.ref, "D3", now)
     cycle = queries.cycle_of(proposal)
-    released = page_queries.released_at(proposal.id, notice.id)
+    released = due_queries.let_go(proposal.id)
     assert released is not None
     require_turn(by, proposal, places.due_after(released, cycle.pack.approval_days), now)
     _require_sound(by, proposal, ruling)
