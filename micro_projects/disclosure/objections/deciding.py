@@ -46,6 +46,7 @@ OVERDUE = {
 NOBODY = N_(
     "异议%(code)s到%(due)s逾期没有办完；现在没有可以办理的人，也没有可以抽签的议事会成员，由区里负责，继续暂缓。"
 )
+UNDRAWN = N_("异议%(code)s的抽签到%(due)s没有完成，小组没有组成，重新抽签。")
 SOMEBODY = N_("异议%(code)s到%(due)s逾期没有办完；此前没有人可以办理，现在已经找到办理人。")
 TAKEN_UP = N_("异议%(code)s已受理，%(due)s前答复；答复全文会公开。")
 SPLIT = N_("异议%(code)s的抽签小组意见不一，没有形成决定，重新抽签组成小组。")
@@ -139,6 +140,8 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
         msgid = NOBODY
     elif found.handler and not held:
         msgid = SOMEBODY
+    elif found.members and office == "panel" and not queries.panel(objection):
+        msgid = UNDRAWN
     handling.disclose_step(objection, notice, "objection.overdue", msgid, now, due=due)
     handling.hand_to(by, objection, notice, found, now)
     journal.write(by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office)

@@ -575,6 +575,13 @@ def test_overdue_it_is_said_to_go_to_a_panel_only_when_one_is_drawn(d1, heard):
     assert (office, "小组" in sentence, "已经找到" in sentence) == ("officer", False, True)
 
 
+def test_a_panel_that_was_never_drawn_is_not_said_to_be_late(d1):
+    made = overdue(d1, overdue(d1, overdue(d1, file(d1))))
+    told = select(LogEntry.sentence).filter_by(kind="objection.overdue").order_by(LogEntry.index.desc())
+    assert "小组没有组成" in db.session.scalars(told).first()
+    assert len(panelists(d1, made)) == 3
+
+
 def test_the_lot_for_its_panel_leaves_the_desks_when_it_is_withdrawn(d1):
     made = overdue(d1, overdue(d1, file(d1)))
     assert desk_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
