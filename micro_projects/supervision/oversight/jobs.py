@@ -29,9 +29,11 @@ def late_lots(now: datetime) -> Iterator[Due]:
 def disclose_late_lot(due: Due, now: datetime) -> None:
     """Say one."""
     call = db.session.get_one(Supervision, int(due.key.split(":")[0]))
-    require_due(projects.by_id(call.project_id).state not in PROJECT.finals)
+    project = projects.by_id(call.project_id)
+    require_due(project.state not in PROJECT.finals)
     if call.lot_due_at is not None and call.lot_due_at <= now and call.overdue_at is None:
-        supervision_actions.disclose_overdue(CLOCK_ACTOR, call, now)
+        nobody = seat_actions.nobody_stands(project, call.load, now)
+        supervision_actions.disclose_overdue(CLOCK_ACTOR, call, now, nobody=nobody)
 
 
 def late_findings(now: datetime) -> Iterator[Due]:

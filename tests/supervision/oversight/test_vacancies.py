@@ -8,8 +8,10 @@ from supervision.oversight.test_draw import kinds
 from makers.oversight import VOLUNTEERS, Watched
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.execution.ending import termination_actions
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.acting import act
 from support.desks import desk_lines
@@ -76,6 +78,19 @@ def test_who_stands_by_and_is_free_again_blocks_no_lot(works: Watched) -> None:
     works.code = first
     works.numbered(works.prepared())
     assert works.seated() == waiting
+
+
+def test_nobody_is_blamed_for_a_lot_in_which_nobody_can_stand(works: Watched) -> None:
+    works.called(())
+    with act():
+        db.session.execute(
+            db.text("UPDATE role_holding SET until_on = from_on WHERE role = 'council_member'")
+        )
+    with pytest.raises(Refused, match="nobody"):
+        works.prepared()
+    works.pass_days(20)
+    [said] = [e.sentence for e in notices.entries_of(works.project.ref) if e.kind == "supervision.overdue"]
+    assert ("没有可以抽签的人" in said, "召集人" in said) == (True, False)
 
 
 def test_no_lot_is_asked_for_a_project_that_is_over(works: Watched) -> None:

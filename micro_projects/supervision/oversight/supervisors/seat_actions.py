@@ -69,6 +69,11 @@ def prepare_lot(
     return lot
 
 
+def nobody_stands(project: Project, load: int, now: datetime) -> bool:
+    """Whether a lot would be refused for want of anybody to draw."""
+    return not _population(project, {seat.person_id for seat in queries.seats(project.id)}, load, now)
+
+
 def _population(project: Project, taken: set[int], load: int, now: datetime) -> dict[int, str]:
     by_tier = {
         "resident": queries.consenting(project.id),

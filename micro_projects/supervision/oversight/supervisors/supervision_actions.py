@@ -26,6 +26,7 @@ CALLED = N_(
     "项目%(code)s“%(title)s”公开征集居民监督员：与项目没有利害关系的本社区居民都可以报名，%(until)s截止，之后公开抽签。"
 )
 LATE = N_("项目%(code)s“%(title)s”的监督员抽签没有按期准备，应由社区工作者或召集人办理，%(due)s到期。")
+NOBODY = N_("项目%(code)s“%(title)s”的监督员抽签到%(due)s还不能准备：现在没有可以抽签的人，监督员仍有空缺。")
 
 
 def open_call(project: Project, by: Actor, now: datetime) -> None:
@@ -90,13 +91,14 @@ def related(project: Project) -> set[int]:
     return interested(project) | households(project.proposal_id)
 
 
-def disclose_overdue(by: Actor, call: Supervision, now: datetime) -> None:
-    """The lot was not prepared in time: said publicly, with who should have."""
+def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: bool = False) -> None:
+    """The lot was not prepared in time: said publicly, with who should have, or that `nobody` can stand in it."""
     project = db.session.get_one(Project, call.project_id)
     permit(by, "supervision.disclose_overdue", project.place_id, project.path)
     due, call.overdue_at = call.lot_due_at, now
     journal.write(by, "supervision.disclose_overdue", project.ref, now)
-    disclose_about(project, "supervision.overdue", say(LATE, **named(project), due=due), at=now)
+    words = say(NOBODY if nobody else LATE, **named(project), due=due)
+    disclose_about(project, "supervision.overdue", words, at=now)
 
 
 def named(project: Project) -> dict[str, str]:
