@@ -201,6 +201,21 @@ def test_the_clock_notes_vacancies_reminds_and_says_what_is_late(council: Counci
     assert again.overdue_at == first is not None
 
 
+def test_a_counted_by_election_is_late_with_those_who_certify(council: Council) -> None:
+    place = council.founded.place()
+    leave(council, 5)
+    council.pass_days(2)
+    row = announce(council, 5, "resident05", "resident06")
+    council.clock.forward(timedelta(days=3))
+    done(seat_election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
+    council.clock.forward(timedelta(days=61))
+    council.tick()
+    [late] = [e for e in notices.entries_below(place.path, 0, 20) if e.kind == "seat.vacant_overdue"]
+    assert "由居务监督委员会负责" in late.sentence
+    told = db.session.query(Letter).filter_by(msgid=late.sentence)
+    assert {one.person_id for one in told} == {council.as_("affairs").id}
+
+
 def test_a_seat_is_made_once(council: Council) -> None:
     place, admin = council.founded.place(), council.as_("admin")
     with refused("seat_number_taken"):

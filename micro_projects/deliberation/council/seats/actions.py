@@ -24,6 +24,10 @@ MADE = N_("居民议事会设第%(number)d席：%(seat)s。")
 OVERDUE = N_(
     "居民议事会第%(number)d席（%(seat)s）从%(since)s起空缺，补选期限%(due)s已过，还没有补选；由社区居委会负责。"
 )
+UNCERTIFIED = N_(
+    "居民议事会第%(number)d席（%(seat)s）从%(since)s起空缺，补选期限%(due)s已过；"
+    "补选已经举行，结果还没有确认，由居务监督委员会负责。"
+)
 HOLDS = ("committee", "worker")
 """Who organises by-elections, and is named when one is late."""
 TERM_ENDS = N_("您的议事会任期到%(until)s前结束，请提醒社区安排换届。")
@@ -83,16 +87,18 @@ def vacant(by: Actor, seat_id: int, since: date, now: datetime) -> None:
 
 
 def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
-    """The clock: the by-election was not held in time. Disclosed with who holds it; they are told."""
+    """The clock: the by-election was not held or certified in time. Disclosed with who holds it; they are told."""
     seat = db.session.get_one(CouncilSeat, vacancy.seat_id)
     place = db.session.get_one(Place, seat.place_id)
     permit(by, "seat.overdue", place.id, place.path)
     vacancy.overdue_at = now
     db.session.flush()
     journal.write(by, "seat.overdue", None, now, seat=seat.number, place=place.id)
-    holders = people.holders(place.path, now, HOLDS)
+    running = seat_queries.running(vacancy.id)
+    counted = running is not None and running.state == "counted"
+    holders = people.holders(place.path, now, ("affairs",) if counted else HOLDS)
     days = {"since": {"day": vacancy.since_on.isoformat()}, "due": {"day": vacancy.due_on.isoformat()}}
-    said = say(OVERDUE, number=seat.number, seat=seat.name, **days)
+    said = say(UNCERTIFIED if counted else OVERDUE, number=seat.number, seat=seat.name, **days)
     of_seat(
         "seat.vacant_overdue",
         said,
