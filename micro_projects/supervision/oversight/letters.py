@@ -17,6 +17,9 @@ REPORT_AGAIN = N_(
 RAISED = N_("发现事项%(finding)s需要书面答复，请在%(due)s前答复。")
 ANSWERED = N_("您提出的发现事项%(finding)s已有书面答复，请在%(due)s前复查。")
 TAKEN_OVER = N_("发现事项%(finding)s已有书面答复，提出人已经卸任，请您在%(due)s前复查。")
+NOBODY_LOOKS = N_(
+    "发现事项%(finding)s的答复现在没有人可以复查：应由%(holder)s办理，请管理员登记一位不用回避的人。"
+)
 SENT_BACK = N_("发现事项%(finding)s复查没有通过，请在%(due)s前再次书面答复。")
 CLOSED = N_("发现事项%(finding)s已经了结。")
 

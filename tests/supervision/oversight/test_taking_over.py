@@ -5,9 +5,10 @@ from __future__ import annotations
 import inspect
 
 import pytest
+from execution.projects.test_whose_turn import tied
 
 from makers import projects as project_makers
-from makers.oversight import Watched
+from makers.oversight import VOLUNTEERS, Watched
 from makers.visits import Visits
 from micro_projects import clockwork
 from micro_projects.community.people import actions as people_actions
@@ -15,8 +16,10 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as log
 from micro_projects.extensions import db
+from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import actions
 from micro_projects.supervision.oversight.findings import queries as findings
+from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.acting import act
 from support.statements import counted
@@ -149,3 +152,93 @@ def test_a_tick_goes_through_the_seats_only_after_somebody_acted(works: Watched)
     assert [one for one in asked if "supervisor" in one] == []
     leaves(works.founded, first, "supervisor")
     assert len(due_of(job, works.now)) == 1
+
+
+def held_and_answered(works: Watched) -> Finding:
+    """The first supervisor holds the payments of a project whose work has begun, and has an answer."""
+    works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
+    finding = works.found()
+    with act() as now:
+        actions.hold_payments(works.as_(works.seated()[0]), finding, now)
+    return works.answered(finding)
+
+
+def resigns(works: Watched) -> None:
+    with act() as now:
+        seat_actions.leave(works.as_(works.seated()[0]), works.project, now)
+
+
+def test_who_takes_over_an_answer_is_told_once_and_has_the_whole_time(works: Watched) -> None:
+    finding, visits = held_and_answered(works), Visits(works.app, works.clock)
+    works.pass_days(3)
+    resigns(works)
+    due = places.due_after(works.now, rules.REVIEW_DAYS)
+    assert findings.finding(finding.code).due_at == due
+    works.pass_days(3)
+    resigns(works)  # the other had it already
+    assert findings.finding(finding.code).due_at == due
+    assert [visits.sees(who, "/letters").count("提出人已经卸任，请您") for who in works.seated()] == [1, 1]
+
+
+def test_a_hold_does_not_end_by_the_silence_of_who_may_not_look(works: Watched) -> None:
+    finding, visits = held_and_answered(works), Visits(works.app, works.clock)
+    first, second = works.seated()
+    tied(works, first)
+    assert finding.code not in visits.sees(first, "/desk")
+    while first in works.seated() and findings.holds(works.project.id):
+        works.pass_days(1)
+    assert len(findings.holds(works.project.id)) == 1
+    assert "finding.overdue" not in [one.kind for one in log.entries_of(works.project.ref)]
+    assert "提出人已经卸任，请您" in visits.sees(second, "/letters")
+    works.pass_days(20)
+    assert not findings.holds(works.project.id)
+
+
+def test_who_has_an_interest_takes_over_nothing_but_ends_their_own(works: Watched) -> None:
+    code, visits = raised_by(works.drawn(), "auditor"), Visits(works.app, works.clock)
+    takes_office(works.founded, "resident01", "affairs", "FT-LH")  # the author
+    leaves_office(works, "auditor")
+    own = raised_by(works, "resident01")
+    for one in (code, own):
+        works.answered(findings.finding(one))
+    visits.sends("resident01", f"/findings/{code}/review", 403, outcome="close")
+    shown = visits.sees("resident01", "/desk") + visits.sees("resident01", "/letters")
+    assert (f"发现事项{code}已有" in shown, f"复查发现事项{code}" in shown, own in shown) == (
+        False,
+        False,
+        True,
+    )
+    visits.presses("resident01", f"/findings/{own}", "/review", outcome="close")
+    visits.presses("affairs", f"/findings/{code}", "/review", outcome="close")
+
+
+@pytest.mark.parametrize("answered_first", [False, True])
+def test_the_administrator_hears_when_nobody_is_left_to_look(works: Watched, answered_first: bool) -> None:
+    code, visits = raised_by(works.drawn(), "auditor"), Visits(works.app, works.clock)
+    if answered_first:
+        works.answered(findings.finding(code))
+    for role in ("auditor", "affairs"):
+        leaves_office(works, role)
+    if answered_first:
+        works.pass_days(20)
+    else:
+        works.answered(findings.finding(code))
+    for who in ("admin", "officer"):
+        assert f"发现事项{code}的答复现在没有人可以复查" in visits.sees(who, "/letters")
+    takes_office(works.founded, "resident30", "affairs", "FT-LH")
+    visits.presses("resident30", f"/findings/{code}", "/review", outcome="close")
+
+
+def test_at_the_project_s_end_affairs_are_told_of_an_answer_that_waits(
+    works: Watched, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(project_makers, "SUPERVISOR", works.drawn().seated()[0])
+    works.registered().to_the_end()
+    works.evaluating()
+    works.pass_days(10)
+    other, visits = works.seated()[1], Visits(works.app, works.clock)
+    works.answered(works.found())
+    works.pass_days(6)
+    works.pass_days(1)
+    told = [visits.sees(who, "/letters").count("提出人已经卸任，请您") for who in ("affairs", other)]
+    assert told == [1, 0]

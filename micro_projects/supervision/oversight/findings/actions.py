@@ -22,8 +22,8 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.supervision.oversight import letters, queries, rules
+from micro_projects.supervision.oversight.findings import handing_over, review_queries
 from micro_projects.supervision.oversight.findings import queries as finding_queries
-from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import (
     Finding,
@@ -108,7 +108,7 @@ def raise_finding(
     words = say(RAISED[raised_as], about=about.code, finding=code, due=due)
     _disclose(finding, "finding.raised", words, now, text, severity=severity)
     calls.emit("finding_raised", "finding", finding, by, now)
-    send(_answerers(finding, now), say(letters.RAISED, finding=code, due=due), _url(finding), now)
+    send(_answerers(finding, now), say(letters.RAISED, finding=code, due=due), handing_over.url(finding), now)
     return finding
 
 
@@ -138,6 +138,7 @@ def answer(
     require(_handles(by, finding), rules.NOT_YOUR_PROJECT)
     require(text.strip(), rules.SAYS_NOTHING)
     FINDING.target(finding.state, "answer")
+    _give_way(finding, now)
     number, due = finding.answers + 1, places.due_after(now, rules.REVIEW_DAYS)
     about = Subject(finding.about_kind, finding.about_id)
     file = keep(by, photo, about, finding.place_id, finding.path, alt, now) if photo else None
@@ -153,25 +154,20 @@ def answer(
     )
     move(finding, FINDING, "answer", by=by, at=now, number=number)
     finding.answers, finding.due_at, finding.overdue_at = number, due, None
-    _give_way(finding, now)
     other = _taken_over(finding, now)
     words = say(TAKEN_OVER if other else ANSWERED, finding=finding.code, due=due, **other)
     _disclose(finding, "finding.answered", words, now, text)
     told = say(letters.TAKEN_OVER if other else letters.ANSWERED, finding=finding.code, due=due)
-    send(review_queries.reviewers(finding, now), told, _url(finding), now)
+    send(review_queries.free(finding, now), told, handing_over.url(finding), now)
+    handing_over.ask_for_another(finding, now)
     if rules.hold_ends(number):
         _lift(by, finding, now)
 
 
-def _aside(finding: Finding) -> set[int]:
-    """Who serves on its project and has come to have an interest in it."""
-    serving = queries.serving(finding.about_id)
-    return serving and serving & standing_aside(finding.about_id)
-
-
 def _give_way(finding: Finding, now: datetime) -> None:
-    """An answer is not left to them: the next in the lot take their seats."""
-    aside = sorted(_aside(finding))
+    """An answer is not left to supervisors who came to have an interest: the next in the lot take their seats."""
+    serving = queries.serving(finding.about_id)
+    aside = sorted(serving and serving & standing_aside(finding.about_id))
     if aside and db.session.get_one(Project, finding.about_id).state not in PROJECT.finals:
         seat_actions.replace(CLOCK_ACTOR, finding.about_id, aside, "conflict", now)
 
@@ -203,7 +199,7 @@ def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     words = say(SENT_BACK, finding=finding.code, due=due)
     _disclose(finding, "finding.sent_back", words, now, text)
     told = say(letters.SENT_BACK, finding=finding.code, due=due)
-    send(_answerers(finding, now), told, _url(finding), now)
+    send(_answerers(finding, now), told, handing_over.url(finding), now)
 
 
 def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
@@ -215,7 +211,7 @@ def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
 
 def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
     permit(by, "finding.review", finding.place_id, finding.path)
-    require(by.id not in _aside(finding), rules.INTERESTED)
+    require(by.id not in review_queries.aside(finding), rules.INTERESTED)
     require(may_review(by, finding, now) and (act != "drop" or by.id == finding.raised_by), rules.NOT_RAISER)
     require(act != "drop" or not finding.answers, rules.ANSWERED_ALREADY)
     settled = act != "send_back"
@@ -228,7 +224,7 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
     db.session.flush()
     if settled:
         told = say(DROPPED if act == "drop" else letters.CLOSED, finding=finding.code)
-        send(_answerers(finding, now), told, _url(finding), now)
+        send(_answerers(finding, now), told, handing_over.url(finding), now)
         _lift(by, finding, now)
 
 
@@ -236,7 +232,7 @@ def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
     """Whether somebody may look at the answer: for showing the form."""
     if by is None or not by.roles & rules.RAISED_AS.keys():
         return False
-    return by.id in review_queries.reviewers(finding, now) and by.id not in _aside(finding)
+    return by.id in review_queries.reviewers(finding, now) and by.id not in review_queries.aside(finding)
 
 
 def may_answer(by: Actor | None, finding: Finding) -> bool:
@@ -278,6 +274,11 @@ def _lift(by: Actor, finding: Finding, now: datetime) -> None:
 def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
     """The next word is late: said publicly, with whose it is. A hold whose answer nobody looked at ends."""
     permit(by, "finding.disclose_overdue", finding.place_id, finding.path)
+    if finding.state == "answered":
+        due = finding.due_at
+        _give_way(finding, now)
+        if finding.due_at != due:  # it lay only with who may not look: nobody is late yet
+            return
     finding.overdue_at = now
     journal.write(by, "finding.overdue", finding.ref, now, state=finding.state)
     other = _taken_over(finding, now) if finding.state == "answered" else {}
@@ -287,7 +288,7 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
     _disclose(finding, "finding.overdue", words, now)
     if finding.state == "answered":
         _lift(by, finding, now)
-        _give_way(finding, now)
+        handing_over.ask_for_another(finding, now)
 
 
 def _answerers(finding: Finding, now: datetime) -> set[int]:
@@ -313,7 +314,3 @@ def _disclose(
         # what people wrote is a part of its own, so that a name in it can be withheld
         attachments={"words": ("text/plain", text.encode())} if text else None,
     )
-
-
-def _url(finding: Finding) -> str:
-    return f"/findings/{finding.code}"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import date, datetime
 from functools import partial
 from typing import Any
@@ -12,6 +13,8 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
+from micro_projects.execution.project.asked_queries import has_interest, standing_aside
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.statements import built_once, starts_with
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, Supervisor
@@ -39,11 +42,30 @@ def reviewers(finding: Finding, now: datetime) -> set[int]:
     return set(db.session.scalars(query))
 
 
+def aside(finding: Finding) -> set[int]:
+    """Who has an interest in its project, and so does not end it; what they raised in an office stays theirs."""
+    people = standing_aside(finding.about_id) if finding.about_kind == "project" else set()
+    return people if finding.raised_as == "supervisor" else people - {finding.raised_by}
+
+
+def free(finding: Finding, now: datetime) -> set[int]:
+    """Those whose turn it is and who need not stand aside."""
+    return reviewers(finding, now) - aside(finding)
+
+
+def answered(about_id: int) -> Sequence[Finding]:
+    """The findings about a subject whose answer waits for a look."""
+    query = select(Finding).where(Finding.about_id == about_id, Finding.state == "answered")
+    return db.session.scalars(query.order_by(Finding.id)).all()
+
+
 def waits_for(person_id: int, today: date) -> ColumnElement[bool]:
     """That an answer waits for somebody's look, in a statement about findings with their subjects."""
     theirs = {office: _is_in(office, today, person_id) for office in RAISED_AS}
     whose = case({"raiser": Finding.raised_by == person_id, **theirs}, value=_turn(today))
-    return and_(Finding.state == "answered", whose)
+    own = and_(Finding.raised_by == person_id, Finding.raised_as != "supervisor")
+    interested = select(Project.id).where(Project.id == Finding.about_id, has_interest(person_id)).exists()
+    return and_(Finding.state == "answered", whose, or_(own, ~interested))
 
 
 def day(now: datetime) -> date:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import nullcontext
 from datetime import date, datetime
 
 from micro_projects import bulk
@@ -24,6 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.supervision.oversight import letters, queries, rules
+from micro_projects.supervision.oversight.findings import handing_over
 from micro_projects.supervision.oversight.machine import SEAT
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_queries, seat_rules
@@ -126,7 +128,8 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     since = SEAT.start, bulk.stored(now)
     rows = [(project.id, one, lot.id, tiers[one], rank, *since) for rank, one in enumerate(order, first)]
     bulk.put(Supervisor, "project_id person_id lot_id tier rank state state_since", rows)
-    _fill(by, project, now)
+    with handing_over.of_answers(project.id, now):
+        _fill(by, project, now)
     _disclose_seats(project, SEATED, now, lot=lot.code)
 
 
@@ -160,13 +163,16 @@ def discharge(by: Actor, seat: Supervisor, now: datetime) -> None:
     """The project is final: its supervisors' term ends."""
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.discharge", project.place_id, project.path)
-    _end(by, seat, "finished", now)
+    last = queries.serving(project.id) == {seat.person_id}  # the others are about to go too
+    with handing_over.of_answers(project.id, now) if last else nullcontext():
+        _end(by, seat, "finished", now)
 
 
 def _replace(by: Actor, project: Project, seats: Sequence[Supervisor], reason: str, now: datetime) -> None:
-    for seat in seats:
-        _end(by, seat, reason, now)
-    seated = _fill(by, project, now)
+    with handing_over.of_answers(project.id, now):
+        for seat in seats:
+            _end(by, seat, reason, now)
+        seated = _fill(by, project, now)
     _disclose_seats(project, REPLACED, now, left=len(seats), seated=seated)
 
 

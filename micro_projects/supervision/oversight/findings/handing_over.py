@@ -1,0 +1,45 @@
+"""An answer waits for a look: whoever is to take it is told, and where there is nobody, who can find somebody."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+
+from micro_projects.community.letters.actions import send
+from micro_projects.community.people.queries import holders
+from micro_projects.community.places import queries as places
+from micro_projects.supervision.oversight import letters, rules
+from micro_projects.supervision.oversight.findings import review_queries
+from micro_projects.supervision.oversight.models import Finding
+from micro_projects.web.sentence import say
+
+
+@contextmanager
+def of_answers(project_id: int, now: datetime) -> Iterator[None]:
+    """Around a change of seats: who comes to look is told, and has the whole time unless another had it already."""
+    waiting = [(one, review_queries.free(one, now)) for one in review_queries.answered(project_id)]
+    yield
+    for finding, before in waiting:
+        after = review_queries.free(finding, now)
+        if after and not after & before:
+            finding.due_at, finding.overdue_at = places.due_after(now, rules.REVIEW_DAYS), None
+        told = say(letters.TAKEN_OVER, finding=finding.code, due=finding.due_at)
+        if finding.overdue_at is None:
+            send(after - before, told, url(finding), now)
+        if before and not after:
+            ask_for_another(finding, now)
+
+
+def ask_for_another(finding: Finding, now: datetime) -> None:
+    """Where an office is to look and nobody in it may, it is on no desk: officers and the administrator hear it."""
+    whose = review_queries.turn(finding, now)
+    if whose in rules.TAKE_OVER and not review_queries.free(finding, now):
+        told = say(letters.NOBODY_LOOKS, finding=finding.code, holder=say(rules.REVIEWERS[whose]))
+        people = {one.person_id for one in holders(finding.path, now, ("officer", "admin"))}
+        send(people, told, url(finding), now, at_once=True)
+
+
+def url(finding: Finding) -> str:
+    """Its page."""
+    return f"/findings/{finding.code}"
