@@ -26,6 +26,7 @@ _NOT_YUAN = re.compile("万|千元|[(（/:：]分[)）]?$")  # zh only
 _ANOTHER = re.compile(
     "(?:户主|配偶|监护人|(?:紧急)?联[系络]人|家属|父亲|母亲|代理人|房东)(?:信息|情况|资料)?"  # zh only
 )
+_GROUP = re.compile("本人|居民|[住地]址|信息|情况|资料")  # zh only
 _NAME = re.compile("(?:居民)?姓名|名字")  # zh only
 _PERSONAL = re.compile("姓名|名字|证件|身份|电话|手机|联系方式|性别|年龄")  # zh only
 _UNITS = (
@@ -236,7 +237,8 @@ def _says_who_sent_it(above: Sequence[Value], below: Sequence[Value]) -> bool:
     if any(_is_data(cell) or re.search("[:：]", str(cell)) for cell in above):
         return True
     filled = [place for place in range(len(above)) if _text(above, place)]
-    named = any(plain(above[place]) == "联系人" and place + 1 in filled for place in filled)  # zh only
+    after = [plain(_text(above, place + 1)) for place in filled if plain(above[place]) == "联系人"]  # zh only
+    named = any(one and not _ANOTHER.fullmatch(one) and not _GROUP.search(one) for one in after)
     return named and all(_text(below, place) for place in filled)
 
 

@@ -142,3 +142,11 @@ def test_a_contacts_one_column_among_headings_of_two_lines_is_not_the_residents(
 def test_a_plain_column_of_another_person_leaves_the_telephone_beside_it(beside: str) -> None:
     found = read(pasted(f"姓名,证件号码,户号,{beside},电话\n张莲,,1-101,户主,13800000001\n"), ROLL)
     assert ([row.cells["phone"] for row in found.rows], found.unread) == (["13800000001"], [beside])
+
+
+@pytest.mark.parametrize(
+    ("beside", "below"), [("联系人", "关系"), ("配偶", "年龄"), ("家庭住址", "楼栋"), ("其他信息", "备注")]
+)
+def test_a_contacts_column_beside_another_group_is_not_the_residents(beside: str, below: str) -> None:
+    book = pasted(f"本人,,,联系人,{beside}\n姓名,证件号码,户号,电话,{below}\n张莲,,1-101,13800000002,\n")
+    assert "phone" not in read(book, ROLL).rows[0].cells
