@@ -194,6 +194,18 @@ def test_a_hold_does_not_end_by_the_silence_of_who_may_not_look(works: Watched) 
     assert not findings.holds(works.project.id)
 
 
+def test_nobody_is_asked_to_look_by_a_day_that_is_past(works: Watched) -> None:
+    finding, visits = held_and_answered(works), Visits(works.app, works.clock)
+    resigns(works)
+    before = works.seated()
+    tied(works, before[0])
+    works.pass_days(20)
+    [new] = set(works.seated()) - set(before)
+    assert findings.finding(finding.code).unreviewed
+    assert "提出人已经卸任，请您" not in visits.sees(new, "/letters")
+    assert finding.code in visits.sees(new, "/desk")
+
+
 def test_who_has_an_interest_takes_over_nothing_but_ends_their_own(works: Watched) -> None:
     code, visits = raised_by(works.drawn(), "auditor"), Visits(works.app, works.clock)
     takes_office(works.founded, "resident01", "affairs", "FT-LH")  # the author

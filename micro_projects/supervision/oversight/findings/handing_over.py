@@ -25,7 +25,7 @@ def of_answers(project_id: int, now: datetime) -> Iterator[None]:
         if after and not after & before:
             finding.due_at, finding.overdue_at = places.due_after(now, rules.REVIEW_DAYS), None
         told = say(letters.TAKEN_OVER, finding=finding.code, due=finding.due_at)
-        if finding.overdue_at is None:
+        if finding.due_at and finding.due_at > now:
             send(after - before, told, url(finding), now)
         if before and not after:
             ask_for_another(finding, now)
