@@ -88,10 +88,17 @@ ALL_THEY_HAVE = RoundData(
     "points",
 )
 """The supporters of d have exactly its cost, in thirds: a price told by floats alone lies above what anybody has."""
+ONE_IN_QUARTERS = RoundData(
+    (Project("a", Fraction(1, 4)), Project("b", Fraction(1, 2)), Project("c", 2)),
+    ((Ballot(("a", "b", "c")), 1),),
+    Fraction(3, 2),
+)
+"""At a whole cost of a, the round's smallest step is another."""
 
 
 @FEW
 @given(rounds(RAISED))
+@example((ONE_IN_QUARTERS, Rule("mes_add1"), Ties("file")))
 @example((ALL_THEY_HAVE, Rule("mes_add1"), Ties("file")))
 def test_raised_starts_are_true_at_the_value_and_false_one_step_short(case: Case) -> None:
     counted = count(*case)

@@ -117,7 +117,8 @@ class Levels:
         place = self._standing.places[project.id]
         for known in self._all:
             if place in known.level.course.projects:
-                gone = replace(project, withdrawn=True)
+                own = self._standing.data.projects[place]  # at another cost the round may have another unit
+                gone = replace(own, withdrawn=True)
                 for level in _climbed(changed(self._standing, project, gone), known.level.first):
                     yield Known(level, shared=False)
                 return
