@@ -65,7 +65,7 @@ def discharge(due: Due, now: datetime) -> None:
         seat_actions.discharge(CLOCK_ACTOR, seat, now)
     else:
         require_due(queries.cannot_serve(seat, now))
-        seat_actions.replace(CLOCK_ACTOR, seat.project_id, [seat.person_id], "office", now)
+        seat_actions.give_way(CLOCK_ACTOR, seat, now)
 
 
 def reports(now: datetime) -> Iterator[Due]:

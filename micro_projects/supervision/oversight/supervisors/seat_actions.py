@@ -140,7 +140,7 @@ def leave(by: Actor, project: Project, now: datetime) -> None:
 
 
 def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, now: datetime) -> None:
-    """Others take over from supervisors who kept silent (X8), or whose interests or offices changed: no act."""
+    """Others take over from supervisors who kept silent (X8) or came to have an interest: a consequence, no act."""
     project = db.session.get_one(Project, project_id)
     seats = [queries.seat_of(project_id, person) for person in person_ids]
     _replace(by, project, seats, reason, now)
@@ -166,6 +166,13 @@ def discharge(by: Actor, seat: Supervisor, now: datetime) -> None:
     last = queries.serving(project.id) == {seat.person_id}  # the others are about to go too
     with handing_over.of_answers(project.id, now) if last else nullcontext():
         _end(by, seat, "finished", now)
+
+
+def give_way(by: Actor, seat: Supervisor, now: datetime) -> None:
+    """A supervisor has taken an office over the project, or their term was ended: the next takes over."""
+    project = db.session.get_one(Project, seat.project_id)
+    permit(by, "supervision.discharge", project.place_id, project.path)
+    _replace(by, project, [seat], "office", now)
 
 
 def _replace(by: Actor, project: Project, seats: Sequence[Supervisor], reason: str, now: datetime) -> None:
