@@ -37,9 +37,11 @@ def test_a_risk_is_confirmed_for_the_new_text_once(story: Story, as_) -> None:
     worker = as_("worker1")
     page = worker.get(worker.get(f"/proposals/{proposal.code}/conditions").link("/risk"))
     assert "仍然成立，确认" not in as_("resident01").get(page.path).text
+    other_tab = worker.get(page.path)
     after = worker.send(page, "/confirm")
+    assert worker.send(page, "/confirm").path == after.path
     with pytest.raises(Stuck, match="不用再确认"):
-        worker.send(page, "/confirm")
+        worker.send(other_tab, "/confirm")
     assert "第 2 版文本的评估" in after.text
     assert "仍然成立，确认" not in after.text
     db.session.rollback()

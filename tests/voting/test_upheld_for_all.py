@@ -103,6 +103,7 @@ def test_a_corrected_result_has_its_files_without_counting_again(voting: Story) 
     assert not [one for one in statements if "FROM cast_vote_record" in one]
     was, now = parts(first), parts(queries.notice_of(round_.id))
     assert was.pop("facts") != now.pop("facts")
+    assert now.pop("said-1").decode() == "属实。"
     assert "explanations" in now
     assert was == now
 

@@ -29,7 +29,7 @@ def leads_on(view: Any, depth: int, seen: set[Any]) -> bool:
     names = {f.id for f in called if isinstance(f, ast.Name)}
     parts = {f.attr for f in called if isinstance(f, ast.Attribute)}
     modules = {n.id for n in ast.walk(tree) if isinstance(n, ast.Name)}
-    if "redirect" in names or any(map(_goes_on, ast.walk(tree))):
+    if names & {"redirect", "leave_for"} or any(map(_goes_on, ast.walk(tree))):
         return True
     return depth > 0 and any(leads_on(one, depth - 1, seen) for one in _called(view, names, parts, modules))
 
