@@ -15,8 +15,9 @@ from support.sent_again import ONLY_LOOKS
 
 WRITE_NOTHING = f"""{ONLY_LOOKS}
 front.preferences neighbourhood.follow_post neighbourhood.leave people.find_on_roll people.sign_out voting.tablet_step
+counter.brought founding.open_start people.activate voting.code_typed voting.tablet_typed
 """.split()
-"""Forms that have succeeded when they are answered."""
+"""Forms that have succeeded when they are answered; those of the last line take a code, and count a try at most."""
 
 
 def watch(folder: Path) -> None:
