@@ -87,6 +87,11 @@ def compact(value: Value) -> str:
     return "".join(text.narrowed(str(value)).translate(_DASHES).split())
 
 
+def says_none(typed: str) -> bool:
+    """Whether a text is what people write where there is nothing to write."""
+    return typed.casefold() in _NONE
+
+
 def is_like_date(typed: str) -> bool:
     """Whether a text looks like what a spreadsheet makes of ``1-10`` or ``3/7``."""
     return _LIKE_DATE.fullmatch(typed) is not None

@@ -58,8 +58,9 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     if checked.shown:
         _say(checked.shown.notes)
     _stop_at(checked.faults)
-    found = comparing.renewal(place, checked.lines).comparison
-    _stop_at(found.faults)
+    compared = comparing.renewal(place, checked.lines)
+    _stop_at(compared.comparison.faults)
+    _say([note(one) for one in compared.doubts()])
     with click.progressbar(length=1, label="Written, in force when all are", file=sys.stderr) as bar:
 
         def report(done: int, of: int) -> None:

@@ -13,6 +13,7 @@ from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import RefuseRequest
 from micro_projects.community.people.requests.models import PersonRequest
+from micro_projects.community.people.roll import households
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
@@ -51,13 +52,18 @@ def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[s
     person_id = asked.person_id or queries.person_with("national_id", typed.get("national_id", ""))
     entry = queries.entry_of(person_id) if person_id else None
     cannot = _why_not(place, asked)
+    here = entry if entry and entry.place_id == place.id else None
+    moves_in = "household" in typed and (asked.kind == "household" or here is None) and not cannot
     return render_template(
         "community/people/requests/decide.html",
         place=place,
         asked=asked,
         typed=typed,
         what=rules.KINDS[asked.kind],
-        known=requests.standing(entry.person_id) if entry and entry.place_id == place.id else None,
+        known=requests.standing(here.person_id) if here else None,
+        home=households.as_kept(place.id, typed["household"], but=here.id if here else 0)
+        if moves_in
+        else None,
         registered=person_id is not None,
         cannot=cannot,
         form=form,

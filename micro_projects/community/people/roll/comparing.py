@@ -14,7 +14,7 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonKey, PersonSecret, RollEntry
-from micro_projects.community.people.roll import seen
+from micro_projects.community.people.roll import household_rules, seen
 from micro_projects.community.people.roll.comparison_rules import (
     NUMBER,
     PHONE,
@@ -27,6 +27,7 @@ from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.tables import Note
 from micro_projects.web.acting import now
 
 
@@ -66,6 +67,13 @@ class Renewal:
 
     A line is counted once: here only where more of it is passed over than an outdated telephone.
     """
+    lines: Sequence[RollLine] = field(default=(), repr=False)
+    """With their households as they would be kept."""
+    respelt: dict[str, str] = field(default_factory=dict)
+
+    def doubts(self) -> list[Note]:
+        """Households that look like several, or like one."""
+        return household_rules.doubts(self.lines, self.comparison.gone, self.respelt)
 
     @property
     def arrivals(self) -> list[tuple[Brought, There]]:
@@ -88,7 +96,8 @@ class Renewal:
 def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) -> Renewal:
     """Compare a file that `by` brings with a roll; six statements, and a few for each 500 who are new or changed."""
     since = seen.last()
-    vault = queries.vault()
+    vault, on_roll = queries.vault(), standing(place.id)
+    lines, respelt = household_rules.as_on_roll(lines, on_roll)
     brought = [
         Brought(
             line,
@@ -97,7 +106,6 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
         )
         for line in lines
     ]
-    on_roll = standing(place.id)
     found = compare(brought, on_roll)
     persons = known([one.number for one in found.new if one.number])
     outdated = {one: _without_phone(one) for one in _outdated(found, persons)}
@@ -107,7 +115,8 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
         found = compare([without.get(one, one) for one in brought], on_roll)
     there = _elsewhere(list(persons.values()))
     keys = _keys([*persons.values(), *(one.was.person_id for one in (*found.changed, *found.older))])
-    return Renewal(place, found, persons, there, since, keys, len(without) - len(in_office), len(in_office))
+    passed = len(without) - len(in_office), len(in_office)
+    return Renewal(place, found, persons, there, since, keys, *passed, lines, respelt)
 
 
 def _without_phone(one: Brought) -> Brought:

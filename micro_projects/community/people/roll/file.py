@@ -9,18 +9,24 @@ from typing import Any
 
 from micro_projects import tables
 from micro_projects.community.people import queries
+from micro_projects.community.people.roll import household_rules
 from micro_projects.community.people.roll import rules as roll_rules
 from micro_projects.community.people.roll.rules import RollLine
-from micro_projects.community.people.roll.table import ROLL
+from micro_projects.community.people.roll.table import DOORS, HOME, ROLL, WITH_HOME
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.csv_file import Fault, Row
+from micro_projects.kernel.refusal import N_, Refused
+from micro_projects.tables.columns import plain
 from micro_projects.tables.kinds import compact
 from micro_projects.web.show import ZONE
-from micro_projects.web.tables import Shown, shown
+from micro_projects.web.tables import FIRST, Shown, shown
 from micro_projects.web.tables import fault as fault_said
 
 SAMPLE = ROLL.sample
+BESIDE = N_(
+    "这些列只用来分清各户，不单独保存：%(heading)s。“房号”“门牌号”前面会加上小区、楼栋和单元，作为户号。"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,10 +48,16 @@ class Checked:
 
 def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | None = None) -> Checked:
     """What a file says of a community's people, whoever is on the roll; a `Refused` when it cannot be read at all."""
-    table = tables.read(tables.read_workbook(data), ROLL, told)
+    table = _table(tables.read_workbook(data), told)
     grids = {_folded(key): grid.id for grid in places.grids(place.id) for key in (grid.code, grid.name)}
     rows = [Row(row.line, {**row.cells, "grid": _grid(row.cells, grids)}) for row in table.rows]
     lines, faults = roll_rules.read(rows, grids, now.astimezone(ZONE).date())
+    if plain(table.written["household"]) in DOORS:
+        lines = list(household_rules.with_buildings(lines))
+        first = zip(table.rows[:FIRST], lines, strict=False)
+        table = replace(
+            table, rows=[Row(r.line, {**r.cells, "household": one.household}) for r, one in first]
+        )
     children = {fault.line for fault in faults if fault.why == roll_rules.UNDER_AGE}
     return Checked(
         [line for line in lines if line.line not in children],
@@ -56,6 +68,19 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
         sorted(children),
         shown(table, ROLL, told),
     )
+
+
+def _table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.Read:
+    """With what it says of people's homes, unless that alone cannot be read."""
+    try:
+        whole = tables.read(book, WITH_HOME, told)
+    except Refused:
+        return tables.read(book, ROLL, told)
+    beside = [heading for key, heading in whole.written.items() if key in HOME]
+    if beside and whole.faults and not (without := tables.read(book, ROLL, told)).faults:
+        return without
+    notes = [tables.Note(BESIDE, {"heading": "、".join(beside)})] if beside else []
+    return replace(whole, notes=[*whole.notes, *notes])
 
 
 def check(place: Place, data: bytes, now: datetime) -> Checked:

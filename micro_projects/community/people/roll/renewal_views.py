@@ -32,7 +32,7 @@ from micro_projects.kernel.text import public_name
 from micro_projects.web.access import NOT_ALLOWED, allow, permit
 from micro_projects.web.acting import act, me, now
 from micro_projects.web.refusals import lines
-from micro_projects.web.tables import Asked, asked, told
+from micro_projects.web.tables import Asked, asked, note, told
 
 MOST_FAULTS = 200
 """How many bad lines a page shows; the file is refused whole either way."""
@@ -108,6 +108,7 @@ def _confirming(checked: Checked, renewal: Renewal, token: str, refused: Refused
         children=len(checked.children),
         outdated=renewal.outdated,
         in_office=renewal.in_office,
+        doubts=[note(one) for one in renewal.doubts()],
         shown=checked.shown,
         most=MOST_NAMED,
         masked=public_name,

@@ -14,7 +14,7 @@ from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonSecret, RollEntry
-from micro_projects.community.people.roll import clues, resident_rules, sealing
+from micro_projects.community.people.roll import clues, households, resident_rules, sealing
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -48,7 +48,8 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     else:
         person = actions.add_person(by, said.name, now, national_id=said.national_id, phone=said.phone)
         person_id = person.id
-    entry = actions.enrol(place.id, said.grid_id, person_id, said.household, now, age_band=band, sex=sex)
+    household, _ = households.as_kept(place.id, said.household, said.grid_id)
+    entry = actions.enrol(place.id, said.grid_id, person_id, household, now, age_band=band, sex=sex)
     journal.write(
         by, "people.add_resident", None, now, on_behalf_of=person_id, entry=entry.id, place=place.id
     )
@@ -94,7 +95,8 @@ def mend_resident(
     if said.name:
         _rename(entry.person_id, said.name)
     _seal(entry.person_id, said, now)
-    entry.household = said.household or entry.household
+    if said.household not in ("", entry.household):
+        entry.household, _ = households.as_kept(place.id, said.household, said.grid_id, but=entry.id)
     entry.grid_id = said.grid_id or entry.grid_id
     facts = {"why": why} if said.national_id else {}
     journal.write(

@@ -6,13 +6,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from micro_projects.community.people.roll.table import ROLL
+from micro_projects.community.people.roll.table import HOME, ROLL
 from micro_projects.kernel.contacts import RESIDENT_ID
 from micro_projects.kernel.csv_file import Fault, Row
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.tables.kinds import compact, says_none
 
 COLUMNS, NEEDED = ROLL.headings, ROLL.needed
 OF_AGE = 18
+LONGEST_HOUSEHOLD = 30
 AGE_BANDS = {"18_34": (18, 34), "35_49": (35, 49), "50_64": (50, 64), "65_up": (65, 200)}
 """Ages in whole years, both ends included; what draws with quotas are balanced by."""
 
@@ -67,6 +69,10 @@ class RollLine:
     grid_id: int | None
     age_band: str | None = None
     sex: str | None = None
+    home: tuple[str, ...] = ()
+    """Estate, building, staircase and address, where the file has any of them: not kept."""
+    door: str = ""
+    """The household as the file writes it, where the building was put before that."""
 
 
 def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[list[RollLine], list[Fault]]:
@@ -88,7 +94,7 @@ def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[li
 def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, list[Fault]]:
     cells = row.cells
     number, household, grid = cells["national_id"], cells["household"], cells.get("grid", "")
-    wrong = [Fault(row.line, _HOUSEHOLD)] if len(household) > 30 else []
+    wrong = [Fault(row.line, _HOUSEHOLD)] if len(household) > LONGEST_HOUSEHOLD else []
     if RESIDENT_ID.fullmatch(number):
         wrong += [Fault(row.line, why) for why in _of_resident(number, today)]
     if grid and grid not in grids:
@@ -103,7 +109,14 @@ def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, li
         grids.get(grid),
         cells.get("age_band") or band,
         cells.get("sex") or sex,
+        _home(cells),
     ), wrong
+
+
+def _home(cells: Mapping[str, str]) -> tuple[str, ...]:
+    if HOME.keys().isdisjoint(cells):
+        return ()
+    return tuple("" if says_none(part) else part for part in (compact(cells.get(key, "")) for key in HOME))
 
 
 def age_band(age: int) -> str | None:

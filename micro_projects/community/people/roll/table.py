@@ -37,3 +37,16 @@ ROLL = Table(
     ),
     most=MOST,
 )
+
+HOME = Table(
+    (
+        Column("estate", "小区", kinds.TEXT, "小区名称 所在小区 楼盘 院落"),
+        Column("building", "楼栋", kinds.TEXT, "楼栋号 楼号 栋号 栋 幢号 幢 楼幢 楼座 楼宇 楼栋名称"),
+        Column("staircase", "单元", kinds.TEXT, "单元号"),
+        Column("address", "住址", kinds.TEXT, "现住址 居住地址 现居住地址 家庭住址 家庭地址 详细地址 地址"),
+    )
+).by_key
+"""What else a file may say of where somebody lives: it tells households apart."""
+WITH_HOME = Table((*ROLL.columns, *HOME.values()), most=MOST)
+DOORS = ("门牌号", "门牌", "房号", "房间号", "室号")
+"""Headings of a number that every building may have."""

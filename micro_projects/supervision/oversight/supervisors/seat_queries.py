@@ -44,7 +44,10 @@ def homes(project: Project, grid: str, people: Collection[int]) -> Mapping[int, 
         .outerjoin(Place, Place.id == RollEntry.grid_id)
         .where(RollEntry.person_id.in_(people), RollEntry.removed_at.is_(None))
     )
-    listed = {person: (code, f"{place}:{door}") for person, code, place, door in db.session.execute(query)}
+    listed = {
+        person: (code, f"{place}:{door}" if door else f"person:{person}")
+        for person, code, place, door in db.session.execute(query)
+    }
     found = {}
     for person in people:
         code, door = listed.get(person, (None, f"person:{person}"))

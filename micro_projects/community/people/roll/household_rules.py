@@ -1,0 +1,168 @@
+"""One household is those of one roll with the same number: how that comes to be written, what is doubted. Pure.
+
+A door is known with its building, and a home that the roll has is written as the roll writes it. What stands on the
+roll is not written anew because of that.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from micro_projects.community.people.roll.clue_rules import plain
+from micro_projects.community.people.roll.comparison_rules import Standing
+from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine
+from micro_projects.kernel.refusal import N_
+from micro_projects.tables import Note
+from micro_projects.tables.kinds import compact, says_none
+
+MOST_ADULTS = 8
+"""More under one number are hardly one family."""
+MOST_NAMED = 10
+"""Of each kind of doubt."""
+
+APART = N_("“%(household)s”不像一户：网格、楼栋或住址不一样。")
+CROWDED = N_("“%(household)s”不像一户：有%(count)d位成年人。")
+ALIKE = N_("“%(household)s”和“%(other)s”可能是同一户，现在算作两户。")
+RESPELT = N_("“%(household)s”算作“%(other)s”这一户。")
+FURTHER = N_("这样的还有%(count)d处，没有列出。")
+
+_COLLECTIVE = ("集体", "集体户", "集体户口")  # zh only
+_BEHIND = ("-", "栋", "单元")  # zh only
+"""What follows an estate, a building and a staircase that end in a figure or a letter."""
+_BETWEEN = re.compile("(?:号楼|#楼|[栋幢座#-])+")  # zh only
+_STAIRCASE = re.compile("(-[0-9A-Z]+)单元-?")  # zh only
+_IDLE = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房]$|-$")  # zh only
+
+_Marks = set[tuple[int, object]]
+"""Where somebody lives beside the number, as far as it is said: the grid, then each part of `RollLine.home`."""
+
+
+def folded(household: str) -> str:
+    """What ways of writing one home have in common: ``3栋0502室`` and ``3#502`` are ``3-502``."""  # zh only
+    if household.isdigit():  # 0101 may count households where 101 is a door
+        return household
+    return _IDLE.sub("", _STAIRCASE.sub(r"\1-", _BETWEEN.sub("-", compact(household).upper())))
+
+
+def is_none(household: str) -> bool:
+    """Whether it names no home that people share."""
+    return says_none(household) or household in _COLLECTIVE
+
+
+def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:
+    """Lines whose household is a door's number: with estate, building and staircase before it.
+
+    The same door right below, with nothing beside it, is the same home: its cells were merged once.
+    """
+    above = ("", "")
+    for line in lines:
+        door = line.household
+        whole = above[1] if door == above[0] and not any(line.home[:3]) else _whole(door, line.home)
+        above = (door, whole)
+        fits = whole != door and len(whole) <= LONGEST_HOUSEHOLD and not is_none(door)
+        yield replace(line, household=whole, door=door) if fits else line
+
+
+def _whole(door: str, home: Sequence[str]) -> str:
+    parts = [
+        part + behind if part[-1:].isascii() and part[-1:].isalnum() else part
+        for part, behind in zip(home, _BEHIND, strict=False)
+    ]
+    for said in range(len(parts)):  # what the door's number says itself
+        before = folded("".join(parts[said:]))
+        if before and re.match(re.escape(before) + "(?:(?<![0-9A-Z])|(?![0-9A-Z])).", folded(door)):
+            return "".join(parts[:said]) + door
+    return "".join(parts) + door
+
+
+class Spellings:
+    """How the households of a roll are written, and where they live."""
+
+    def __init__(self, there: Iterable[tuple[str, int | None]]) -> None:
+        self._ways: defaultdict[str, list[str]] = defaultdict(list)
+        self._marks: dict[str, _Marks] = {}
+        for household, grid_id in there:
+            self._note(household, _marks(grid_id))
+
+    def written(self, household: str, grid_id: int | None, home: Sequence[str] = ()) -> str:
+        """As the one household is written that it can be, unless that lives elsewhere; known from now on."""
+        if is_none(household):
+            return ""
+        marks = _marks(grid_id, home)
+        if household not in self._marks:
+            fitting = [one for one in self._ways[folded(household)] if _agree(marks, self._marks[one])]
+            household = fitting[0] if len(fitting) == 1 else household
+        self._note(household, marks)
+        return household
+
+    def _note(self, household: str, marks: _Marks) -> None:
+        if household not in self._marks:
+            self._ways[folded(household)].append(household)
+        self._marks.setdefault(household, set()).update(marks)
+
+
+def _marks(grid_id: int | None, home: Sequence[str] = ()) -> _Marks:
+    said = (grid_id, *(part and folded(part).removesuffix("单元") for part in home))  # zh only
+    return {(at, one) for at, one in enumerate(said) if one}
+
+
+def _agree(some: _Marks, others: _Marks) -> bool:
+    return not {at for at, _ in some - others} & {at for at, _ in others}
+
+
+def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[list[RollLine], dict[str, str]]:
+    """The lines with their households as they are kept, and those that are written otherwise by that.
+
+    Who stands on the roll under what the file says, a bare door or a word for none, stays so; their family with them.
+    """
+    there = {(plain(one.name), one.household) for one in roll}
+    bare = {one.household for one in lines if one.door and (plain(one.name), one.door) in there}
+    spellings, kept, respelt = Spellings((one.household, one.grid_id) for one in roll), [], {}
+    for line in lines:
+        if line.door and line.household in bare:
+            household = line.door
+        elif is_none(line.household) and (plain(line.name), line.household) in there:
+            household = line.household
+        else:
+            household = spellings.written(line.household, line.grid_id, line.home)
+            if household not in ("", line.household):
+                respelt[line.household] = household
+        kept.append(line if household == line.household else replace(line, household=household))
+    return kept, respelt
+
+
+def doubts(lines: Sequence[RollLine], others: Sequence[Standing], respelt: dict[str, str]) -> list[Note]:
+    """What whoever brings these lines should look at; `others` are on the roll and not among them."""
+    marks: defaultdict[str, _Marks] = defaultdict(set)
+    for line in lines:
+        marks[line.household] |= _marks(line.grid_id, line.home)
+    brought = dict.fromkeys(one for one in marks if one)
+    for other in others:
+        marks[other.household] |= _marks(other.grid_id)
+    sizes = Counter([one.household for one in lines] + [one.household for one in others])
+    apart = dict.fromkeys(one for one in brought if len(dict(marks[one])) < len(marks[one]))
+    crowded = [
+        one for one in brought if sizes[one] > (1 if is_none(one) else MOST_ADULTS) and one not in apart
+    ]
+    unplaced = {one.household for one in others} | {one.household for one in lines if not one.door}
+    alike = {one.household: one.door for one in lines if one.door not in ("", one.household)}
+    alike = {whole: door for whole, door in alike.items() if door in unplaced}
+    first: dict[str, str] = {}
+    for one in marks:
+        other_way = first.setdefault(folded(one), one)
+        if other_way != one and other_way in brought and _agree(marks[one], marks[other_way]):
+            alike[one] = other_way
+    return [
+        *_some([Note(APART, {"household": one}) for one in apart]),
+        *_some([Note(CROWDED, {"household": one, "count": sizes[one]}) for one in crowded]),
+        *_some([Note(ALIKE, {"household": one, "other": other}) for one, other in alike.items()]),
+        *_some([Note(RESPELT, {"household": one, "other": other}) for one, other in respelt.items()]),
+    ]
+
+
+def _some(notes: list[Note]) -> list[Note]:
+    further = len(notes) - MOST_NAMED
+    return notes[:MOST_NAMED] + ([Note(FURTHER, {"count": further})] if further > 0 else [])
