@@ -184,6 +184,7 @@ class _People:
         elif known not in self._rows:
             self._rows[known] = db.session.get_one(Person, known)
             people_actions.name_in_full(known)
+            identity.keep_number(known, who.national_id)
         return known
 
 

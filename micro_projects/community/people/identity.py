@@ -10,8 +10,10 @@ from typing import NamedTuple, Protocol
 from sqlalchemy import select
 
 from micro_projects.community.people import actions, queries
+from micro_projects.community.people.activation.queries import administered
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import PersonSecret
+from micro_projects.community.people.roll.clue_rules import part_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.tables.kinds import compact, telephone
@@ -44,11 +46,17 @@ def recognised(said: Sequence[Said]) -> list[int | None]:
     Two numbers are two people, whatever else is alike: without a number, telephone and name must both fit one person.
     """
     by_number = queries.known([one.national_id for one in said if one.national_id])
-    found = [by_number.get(one.national_id) for one in said]
-    left = [at for at, one in enumerate(said) if found[at] is None and one.phone and one.name]
+    found = by_phone([None if one.national_id in by_number else one for one in said])
+    return [by_number.get(one.national_id, other) for one, other in zip(said, found, strict=True)]
+
+
+def by_phone(said: Sequence[Said | None]) -> list[int | None]:
+    """The same of those whose number, if they bring one, is nobody's yet."""
+    found: list[int | None] = [None] * len(said)
+    left = [(at, one) for at, one in enumerate(said) if one and one.phone and one.name]
     for start in range(0, len(left), AT_ONCE):
-        some = left[start : start + AT_ONCE]
-        for at, person_id in zip(some, _by_phone([said[at] for at in some]), strict=True):
+        some = dict(left[start : start + AT_ONCE])
+        for at, person_id in zip(some, _by_phone([*some.values()]), strict=True):
             found[at] = person_id
     return found
 
@@ -61,6 +69,8 @@ def _by_phone(said: Sequence[Said]) -> list[int | None]:
     having: defaultdict[bytes | None, set[int]] = defaultdict(set)
     for index, person_id in db.session.execute(query):
         having[index].add(person_id)
+    if not having:
+        return [None] * len(said)
     every = sorted(set().union(*having.values()))
     names = {person_id: bare(name) for person_id, name in queries.secrets(every, "name").items()}
     numbered = _numbered(every)
@@ -104,4 +114,21 @@ def person_for(by: Actor, said: Said, now: datetime, *, in_full: bool = False) -
         ).id
     if in_full:
         actions.name_in_full(person_id)
+    if said.national_id and (not by.person_id or administered(by, person_id)):
+        keep_number(person_id, said.national_id)
     return person_id
+
+
+def keep_number(person_id: int, national_id: str) -> None:
+    """The identity number of who was known without one. It leads into their account: the caller asks who may.
+
+    The caller's act is journalled.
+    """
+    if not national_id or _numbered([person_id]) or (key := queries.key_of(person_id)) is None:
+        return
+    vault, kind = queries.vault(), "national_id"
+    part, index = vault.seal(key, kind, part_of(national_id)), vault.index(kind, national_id)
+    db.session.add(PersonSecret(person_id=person_id, kind=kind, ciphertext=part, blind_index=index))
+    if (entry := queries.entry_of(person_id)) is not None:
+        entry.has_clues = None
+    db.session.flush()

@@ -15,7 +15,7 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation import rules as code_rules
-from micro_projects.community.people.identity import Newcomer
+from micro_projects.community.people.identity import Newcomer, keep_number
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules as request_rules
@@ -94,7 +94,7 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
     number = requests.typed(request).get("national_id", "")
-    person_id = request.person_id or queries.person_with("national_id", number)
+    person_id = requests.whose(request)
     ties = codes.ties([person_id], now)[person_id] if person_id else rules.Ties((), None)
     if request.kind != "register":
         require(ties.roll == place.path, request_rules.LEFT)
@@ -132,13 +132,14 @@ def _details(typed: Mapping[str, str]) -> Details:
 def _admit(by: Actor, place: Place, request: PersonRequest, typed: Mapping[str, str], now: datetime) -> None:
     """On the roll, as they said; the code in their hands opens the account."""
     said = _details(typed)
-    person_id = queries.person_with("national_id", said.national_id)
+    person_id = requests.whose(request)
     entry = queries.entry_of(person_id) if person_id else None
     if entry is None or entry.place_id != place.id:
         entry = resident_actions.add_resident(by, place, said, now)
     elif not requests.is_known(entry.person_id, Newcomer(said.name, said.national_id, said.phone)):
         resident_actions.mend_resident(by, place, entry, Details(name=said.name, phone=said.phone), now)
     activating.require_help(by, place, [entry.person_id], now)
+    keep_number(entry.person_id, said.national_id)
     assert request.mac is not None
     activating.let_serve(by, place.id, {entry.person_id: request.mac}, now)
 

@@ -49,7 +49,7 @@ def person_request(place: str, token: str) -> Any:
 
 def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[str] | None = None) -> str:
     typed = requests.typed(asked)
-    person_id = asked.person_id or queries.person_with("national_id", typed.get("national_id", ""))
+    person_id = requests.whose(asked)
     entry = queries.entry_of(person_id) if person_id else None
     cannot = _why_not(place, asked)
     here = entry if entry and entry.place_id == place.id else None
@@ -65,6 +65,7 @@ def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[s
         if moves_in
         else None,
         registered=person_id is not None,
+        numbered=queries.person_with("national_id", typed.get("national_id", "")) is not None,
         cannot=cannot,
         form=form,
         extra=[] if extra == cannot else extra or [],

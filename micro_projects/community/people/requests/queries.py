@@ -12,7 +12,7 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.alike import bare
-from micro_projects.community.people.identity import Said, phone_forms
+from micro_projects.community.people.identity import Newcomer, Said, phone_forms, recognised
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.models import PersonRequest
@@ -104,6 +104,14 @@ def typed(request: PersonRequest) -> dict[str, str]:
         return {}
     found_: dict[str, str] = json.loads(queries.vault().open(request.wrapped, "request", request.sealed))
     return found_
+
+
+def whose(request: PersonRequest) -> int | None:
+    """Who asks, if they are known: signed in, or by what they typed."""
+    if request.person_id:
+        return request.person_id
+    said = typed(request)
+    return recognised([Newcomer(*(said.get(key, "") for key in Newcomer._fields))])[0]
 
 
 class Standing(NamedTuple):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
@@ -12,7 +12,7 @@ from sqlalchemy import select
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation.queries import in_office_beyond
-from micro_projects.community.people.identity import phone_forms
+from micro_projects.community.people.identity import by_phone, phone_forms
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.roll import household_rules, seen
 from micro_projects.community.people.roll.comparison_rules import (
@@ -59,7 +59,7 @@ class Renewal:
     seen: int
     """The journal's last number when all this was read."""
     keys: Mapping[int, Key] = field(repr=False)
-    """Of each person whose details change, or who is known already and new here."""
+    """Of each person whose details change, or who is known already and new here, if they may be written."""
     outdated: int = 0
     """How many lines have a telephone that was replaced by hand: they are read as if they had none."""
     in_office: int = 0
@@ -108,15 +108,32 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
     ]
     found = compare(brought, on_roll)
     persons = known([one.number for one in found.new if one.number])
+    numberless = _numberless(found, persons, on_roll)
+    persons |= numberless
+    stay_so = in_office_beyond(by, place.path, [*numberless.values()], now()) if by.person_id else set()
     outdated = {one: _without_phone(one) for one in _outdated(found, persons)}
     in_office = _in_office(by, place, found, persons) if by.person_id else {}
     in_office = {one: read for one, read in in_office.items() if read.line != outdated.get(one, one).line}
     if without := outdated | in_office:
         found = compare([without.get(one, one) for one in brought], on_roll)
     there = _elsewhere(list(persons.values()))
-    keys = _keys([*persons.values(), *(one.was.person_id for one in (*found.changed, *found.older))])
-    passed = len(without) - len(in_office), len(in_office)
+    coming = [person for person in persons.values() if person not in stay_so]
+    keys = _keys([*coming, *(one.was.person_id for one in (*found.changed, *found.older))])
+    passed = len(without) - len(in_office), len(in_office) + len(stay_so)
     return Renewal(place, found, persons, there, since, keys, *passed, lines, respelt)
+
+
+def _numberless(
+    found: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[Standing]
+) -> dict[bytes, int]:
+    """By the number that the file brings: the new who are known by name and telephone, where only one line fits."""
+    fitting = by_phone([None if one.number in persons else one.line for one in found.new])
+    meant = Counter([*fitting, *(one.person_id for one in on_roll)])
+    return {
+        one.number: person
+        for one, person in zip(found.new, fitting, strict=True)
+        if one.number and person and meant[person] == 1
+    }
 
 
 def _without_phone(one: Brought) -> Brought:
@@ -137,7 +154,7 @@ def _in_office(
         line = replace(one.now.line, phone="")
         if NUMBER in one.what:  # nor what is read from the number
             line = replace(line, national_id="", age_band=None, sex=None)
-        instead[one.now] = Brought(line, one.was.number, None)
+        instead[one.now] = Brought(line, one.was.number, None if one.was.number else one.was.phone)
     for person in beyond & come.keys():
         if not phone_forms(queries.secret(person, "phone") or "") & phone_forms(come[person].line.phone):
             instead[come[person]] = _without_phone(come[person])

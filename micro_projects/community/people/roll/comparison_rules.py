@@ -1,7 +1,7 @@
 """A roll brought again: who is new, who is gone, who moved, whose details changed. Pure.
 
 People are known by their identity number. Who has none in the file, or another than last time, is known by their name
-together with what else stays: the household, or the date of birth and the telephone.
+together with what else stays: the household, or the telephone and, where it is known, the date of birth.
 """
 
 from __future__ import annotations
@@ -136,7 +136,7 @@ def _is_same(was: Standing, now: Brought) -> bool:
     """Two of one name: one human whose number was missing or copied wrongly, or two."""
     part = part_of(now.line.national_id) if now.number else ""
     dated = len(was.part) == PART == len(part)
-    if dated and was.part[:8] == part[:8] and was.phone and was.phone == now.phone:
+    if was.phone and was.phone == now.phone and (was.number is None or (dated and was.part[:8] == part[:8])):
         return True
     if plain(was.household) != plain(now.line.household):
         return False

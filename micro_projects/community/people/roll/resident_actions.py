@@ -12,7 +12,7 @@ from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.alike import bare
-from micro_projects.community.people.identity import phone_forms
+from micro_projects.community.people.identity import keep_number, phone_forms, recognised
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, households, resident_rules, sealing
 from micro_projects.community.places.models import Place
@@ -40,11 +40,13 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     """Somebody who came with their document. Known already, from an office or an earlier year, they stay one person."""
     permit(by, "people.add_resident", place.id, place.path)
     band, sex = resident_rules.known_of(said.national_id, now.astimezone(ZONE).date())
-    person_id = queries.person_with("national_id", said.national_id)
+    person_id = recognised([said])[0]
     other = Details()
     if person_id is not None:
         require_on_none(person_id, place)
         other = _other_than_known(person_id, said)
+        if not in_office_beyond(by, place.path, [person_id], now):
+            keep_number(person_id, said.national_id)
     else:
         person = actions.add_person(by, said.name, now, national_id=said.national_id, phone=said.phone)
         person_id = person.id

@@ -12,6 +12,7 @@ from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import OpenResidentAccount, RemoveFromRoll, ResetPassword
+from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll_actions
 from micro_projects.community.people.roll import helped, resident_actions, search
 from micro_projects.community.people.roll.clue_rules import field_of
@@ -59,11 +60,16 @@ def add_resident_post(place: str) -> Any:
         return _adding(community, AddResident(formdata=None, **{field: typed}))
     form = AddResident()
     _grids(form, community)
+
+    def then(entry: RollEntry) -> str:
+        done = "added" if queries.person_with("national_id", form.national_id.data) else "without_number"
+        return url_for("counter.person", place=community.code, code=entry.code, done=done)
+
     return handle_form(
         form,
         lambda at: resident_actions.add_resident(me(), community, form.details(), at),
         lambda refused: _adding(community, form, lines(refused)),
-        lambda entry: url_for("counter.person", place=community.code, code=entry.code, done="added"),
+        then,
         within=act,
     )
 
