@@ -7,6 +7,7 @@ again until its check is one of the 32. It finds every wrong character and every
 
 from __future__ import annotations
 
+import hashlib
 import secrets
 
 ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
@@ -41,8 +42,14 @@ def check_of(code: str) -> str:
 
 def drawn(length: int) -> str:
     """A random plain code of `length` characters, the last of them its check: 5 bits for each other, less 0.21."""
+    return of_secret(secrets.token_bytes(32), length)
+
+
+def of_secret(secret: bytes, length: int) -> str:
+    """Such a code that is the same for the same secret."""
     while True:
-        code = written(secrets.randbits(5 * (length - 1)), length - 1)
+        secret = hashlib.sha256(secret).digest()
+        code = written(int.from_bytes(secret), length - 1)
         if (check := check_of(code)) in ALPHABET:
             return code + check
 

@@ -60,6 +60,18 @@ def require_new(what: str, now: datetime) -> None:
     ask(_NOTE, {"digest": digest, "at": now})
 
 
+def first_press(now: datetime) -> tuple[str, datetime | None]:
+    """`require_new` for a form whose answer only the browser keeps, which a second press must therefore give again.
+
+    A word that is the same for both presses, and when the first was, if this is the second.
+    """
+    try:
+        require_new(PAGE, now)
+    except SentBefore:
+        return g.sent, db.session.scalar(*_when(bytes.fromhex(g.sent)))
+    return g.get("sent") or secrets.token_hex(32), None
+
+
 def was_done(now: datetime) -> bool:
     """Outside an act: whether the form in hand was done before, which may be just why its page refuses it now."""
     numbered = g.get("csrf_valid") and request.form.get(ONCE)

@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import text, update
 
+from makers.visits import Visits
 from micro_projects.community.delivery import adapters, sending
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.people import actions as people
@@ -189,6 +190,26 @@ def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provide
     db.session.rollback()
     assert queries.secret(queries.account("resident01").person_id, "phone") == "13900000077"
     assert client.get(at).headers["Location"] == "/account/phone"
+
+
+def test_a_new_telephone_sent_twice_gets_one_code_which_serves(app, clock, residents, provider):
+    with act():
+        people.keep_secret(queries.account("resident01").person_id, "national_id", "110105194912310038")
+    visits, new = Visits(app, clock), {"phone": "13900000077", "national_id": "110105194912310038"}
+    page, browser = visits.opens("resident01", "/account/phone"), visits.browser("resident01")
+    visits.presses("resident01", page, "/phone", **new)
+    with browser.session_transaction(base_url=page.url) as kept:  # the browser threw the first answer away
+        del kept["handed"]
+    asking = visits.presses("resident01", page, "/phone", **new)
+    sent(app)
+    ((_, said),) = provider.sms
+    visits.presses("resident01", asking, "/code", code=re.search(r"\d{6}", said)[0])
+    assert queries.secret(queries.account("resident01").person_id, "phone") == "13900000077"
+    clock.forward(timedelta(minutes=11))
+    visits.presses("resident01", page, "/phone", 303, **new)  # it lives no longer for that
+    visits.presses("resident01", "/account/phone", "/phone", **new)
+    sent(app)
+    assert len(provider.sms) == 2
 
 
 def test_an_e_mail_names_no_code_in_its_subject(client, app, residents, provider):

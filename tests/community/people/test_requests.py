@@ -289,3 +289,20 @@ def test_the_page_of_one_code_never_shows_that_of_who_asked_next(client, founded
     assert client.get(first).status_code == 303
     shown = client.get(second)
     assert (shown.status_code, shown.headers["Cache-Control"]) == (200, "no-store")
+
+
+@pytest.mark.parametrize("waited", [True, False])
+def test_an_address_sent_twice_is_one_request_and_shows_its_code(visits, waited):
+    visits.sends("", "/register", **SAID)
+    page, browser = visits.opens("", "/register/address"), visits.browser("")
+    with browser.session_transaction(base_url=page.url) as kept:
+        before = dict(kept)
+    first = visits.presses("", page, "/address", place="FT-LH", household="3栋502")
+    if not waited:  # the browser threw the first answer away
+        with browser.session_transaction(base_url=page.url) as kept:
+            kept.clear()
+            kept.update(before)
+    second = visits.presses("", page, "/address", place="FT-LH", household="3栋502")
+    assert "请抄下这个码" in second.text
+    assert second.text == first.text
+    assert db.session.query(PersonRequest).count() == 1

@@ -66,11 +66,16 @@ def send_code(by: Actor, person_id: int, said: Newcomer, now: datetime) -> None:
     message_actions.send_to_asker(by, db.session.get_one(Place, entry.place_id), person_id, now)
 
 
-def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datetime) -> str:
-    """Ask the counter of a community. The plain code by which somebody without an account follows it, else empty."""
+def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datetime, code: str = "") -> str:
+    """Ask the counter of a community. The plain code by which somebody without an account follows it, else empty.
+
+    With a `code` that follows a request already, nothing is asked again.
+    """
     permit(by, "people.ask_counter", place.id, place.path)
+    if code and requests.by_mac(codes.mac(code)):
+        return code
     require(requests.count(place.id) < request_rules.MOST_WAITING, request_rules.FULL)
-    code = "" if by.person_id else base32.drawn(code_rules.LENGTH)
+    code = "" if by.person_id else code or base32.drawn(code_rules.LENGTH)
     wrapped = queries.vault().new_key()
     request = PersonRequest(
         token=secrets.token_urlsafe(9),
@@ -179,11 +184,11 @@ def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None,
     )
 
 
-def send_phone_code(by: Actor, national_id: str, phone: str, now: datetime) -> str:
+def send_phone_code(by: Actor, national_id: str, phone: str, now: datetime, code: str = "") -> str:
     """A new telephone shows by a code that it is theirs, before anything else is sent there; the plain code."""
     permit(by, "people.change_phone", 0, "")
     require(queries.person_with("national_id", national_id) == by.id, request_rules.NOT_CONFIRMED)
-    code = f"{secrets.randbelow(1_000_000):06d}"
+    code = code or f"{secrets.randbelow(1_000_000):06d}"
     until = now + request_rules.PHONE_CODE_LIFE
     calls("send_phone_code", "person", by.id, phone, code, until, now)
     return code

@@ -24,6 +24,7 @@ from micro_projects.web.acting import act, adding, counting, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.handed import hand, handed, take_back
+from micro_projects.web.once import first_press
 from micro_projects.web.refusals import lines
 
 
@@ -34,11 +35,17 @@ def change_phone() -> Any:
     form, by_code = NewPhone(), "sms" in codes.open_channels()
 
     def change(at: datetime, _counted: None) -> str:
+        number, phone = form.national_id.data, form.phone.data
+        press, before = first_press(at)
         if not by_code:
-            asking.change_phone(me(), form.national_id.data, form.phone.data, at)
+            if before is None:
+                asking.change_phone(me(), number, phone, at)
             return url_for("people.account", changed="phone")
-        code = asking.send_phone_code(me(), form.national_id.data, form.phone.data, at)
-        hand(url_for("people.confirm_phone"), [form.phone.data, code], at)
+        secret = queries.vault().index("phone-code", f"{me().id}|{phone}|{press}")
+        code = f"{int.from_bytes(secret) % 1_000_000:06d}"
+        if before is None:
+            asking.send_phone_code(me(), number, phone, at, code)
+        hand(url_for("people.confirm_phone"), [phone, code], before or at)
         return url_for("people.confirm_phone")
 
     return handle_form(form, change, partial(_page, form), str, ahead=partial(_count, "phone"), within=act)

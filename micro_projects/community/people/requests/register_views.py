@@ -13,7 +13,7 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.people import actions, pending_files, queries
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation.choosing import choosing
-from micro_projects.community.people.activation.rules import GROUP, TICKET_OVER
+from micro_projects.community.people.activation.rules import GROUP, LENGTH, TICKET_OVER
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.models import Account
@@ -23,12 +23,15 @@ from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import WhereILive, WhoIAm
 from micro_projects.community.people.rules import WINDOW, wait
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, counting, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.handed import hand, handed
+from micro_projects.web.once import SentBefore
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import named
 
@@ -100,18 +103,33 @@ def register_password() -> Any:
 @bp.route("/register/address", methods=["GET", "POST"])
 @allow("people.register")
 def register_address() -> Any:
-    """Everybody else says where they live, and the counter of that community looks at it."""
-    said, form = _said(), WhereILive()
+    """Everybody else says where they live, and the counter of that community looks at it.
+
+    The code comes of this browser's token: a second press, for which it threw the first answer away, shows the same.
+    """
+    secret = queries.vault().index("request-code", session.get(SAID, ""))
+    code = base32.of_secret(secret, LENGTH)
+    try:
+        return _asking(_said(), code)
+    except (Refused, SentBefore):
+        db.session.rollback()
+        if requests.by_mac(codes.mac(code)) is None:
+            raise
+        return redirect(_received(code), 303)
+
+
+def _asking(said: Newcomer, code: str) -> Any:
+    form = WhereILive()
     every = places.communities()
     form.place.choices = [
         *([SelectChoice("", _("请选择"))] if len(every) > 1 else []),
         *(SelectChoice(code, name) for code, name in places.choices(every, named).items()),
     ]
 
-    def ask(at: datetime) -> tuple[str, str]:
+    def ask(at: datetime) -> str:
         community = places.community(form.place.data)
         typed = {**said._asdict(), "household": form.household.data}
-        return community.name, asking.ask(asking.VISITOR, community, "register", typed, at)
+        return asking.ask(asking.VISITOR, community, "register", typed, at, code)
 
     def page(refused: Refused | None) -> str:
         only = every[0] if len(every) == 1 else None
@@ -119,14 +137,14 @@ def register_address() -> Any:
             "community/people/requests/address.html", form=form, only=only, extra=lines(refused)
         )
 
-    def asked(made: tuple[str, str]) -> str:
-        name, code = made
-        pending_files.drop(session.pop(SAID))
-        return hand(
-            url_for("people.registered"), [name, base32.grouped(code, GROUP).replace("-", " ")], now()
-        )
+    return handle_form(form, ask, page, _received)
 
-    return handle_form(form, ask, page, asked, within=act)
+
+def _received(code: str) -> str:
+    asked = found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
+    pending_files.drop(session.pop(SAID))
+    shown = [db.session.get_one(Place, asked.place_id).name, base32.grouped(code, GROUP).replace("-", " ")]
+    return hand(url_for("people.registered"), shown, asked.asked_at)
 
 
 @bp.get("/register/asked")
