@@ -13,7 +13,10 @@ from makers import counter
 from makers.council import Council
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.actions import add_person
 from micro_projects.community.places import queries as places
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
 from support.first_day import staff, workbook
 
 pytestmark = pytest.mark.founded
@@ -165,3 +168,22 @@ def test_an_administrator_in_office_is_renewed_after_a_pause_too(inside, clock, 
     visits = Visits(inside, clock)
     bring(visits, "2026.1.1-2026.12.30", "管理员", "青禾区")
     assert "/people/add/confirm" in bring(visits, "2027.1.1-2029.12.31", "管理员", "青禾区")
+
+
+@pytest.mark.parametrize("written", ["第一网格", "第01网格", "网格1", "1号网格", "第１网格"])
+def test_a_grid_is_not_made_twice_under_another_way_of_counting(inside, clock, founded, written):
+    rows = [["街道", "社区", "网格"], ["福田坊街道", "莲花社区", written], ["", "", "第十一网格"]]
+    before, visits = len(places.grids(founded.community)), Visits(inside, clock)
+    page = visits.sends("admin", "/people/add", 200, file=(BytesIO(workbook({"辖区": rows}, {})), "a.xlsx"))
+    visits.sends(
+        "admin", "/people/add/confirm", token=re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
+    )
+    counter.fresh()
+    assert len(places.grids(founded.community)) == before + 1
+
+
+def test_a_number_that_a_later_workbook_gives_is_kept(inside, clock, founded):
+    with act() as at:
+        known = add_person(CLOCK_ACTOR, counter.NAME, at, phone=counter.PHONE).id
+    bring(Visits(inside, clock), "长期")
+    assert people.person_with("national_id", counter.NUMBER) == known

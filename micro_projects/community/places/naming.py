@@ -18,6 +18,9 @@ _ENDINGS = {
 _USUAL = {"district": "区 县 市", "subdistrict": "街道", "community": "社区"}  # zh only
 """What a name without a word for its level stands for: never a town or a village, which may lie beside it."""
 _OFFICES = {"办事处": "subdistrict", "居委会": "community", "居民委员会": "community"}  # zh only
+_DIGITS = {c: n for n, c in enumerate("一二三四五六七八九", 1)}  # zh only
+_NUMBER = r"(\d{1,4}|[二三四五六七八九]?十[一二三四五六七八九]?|[一二三四五六七八九])"  # zh only
+_COUNTED = re.compile(f"第?{_NUMBER}号?网格|网格{_NUMBER}")  # zh only
 
 
 def bare(level: str, name: str) -> str:
@@ -32,7 +35,16 @@ def _without_office(name: str) -> str:
 def usual(level: str, name: str) -> str:
     """The name with the word for its level and without its office: 莲花, 莲花居委会 → 莲花社区."""  # zh only
     plain = _without_office(name) or name
+    if level == "grid" and (counted := _COUNTED.fullmatch(plain)):
+        return f"第{_number(counted[1] or counted[2])}网格"  # zh only
     return plain + _USUAL[level].split()[0] if level in _USUAL and plain == bare(level, plain) else plain
+
+
+def _number(said: str) -> int:
+    if said.isdecimal():
+        return int(said)
+    tens, ten, ones = said.rpartition("十")  # zh only
+    return (_DIGITS.get(tens, 1) * 10 if ten else 0) + _DIGITS.get(ones, 0)
 
 
 def _also(level: str, name: str) -> set[str]:
@@ -61,11 +73,14 @@ class Names:
             if len(key) < 4:
                 for name in _also(LEVELS[len(key) - 1], key[-1]):
                     short[name].append(key)
+            else:
+                short[usual("grid", key[-1])].append(key)
 
     def found(self, typed: str, under: Key = ()) -> Sequence[Key]:
         """Every place that `typed` may mean."""
         said = _without_office(typed)
-        meant = next((usual(level, typed) for word, level in _OFFICES.items() if typed.endswith(word)), said)
+        level = next((level for word, level in _OFFICES.items() if typed.endswith(word)), "grid")
+        meant = usual(level, typed)
         for way, name in zip(self._ways, (said.upper(), said, said, meant), strict=True):
             fits = [key for key in way.get(name, ()) if key[: len(under)] == under]
             if fits:
