@@ -37,12 +37,22 @@ def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typ
     require(own, refusals.INVOICE_NOT_THEIRS, firm=firm.name, code=firm.credit_code)
     kept_from = payment_queries.kept_from(contract.id) if kind == "retention" else []
     said = set(re.split("[,、;]", payment_rules.invoice_number(typed))) - {""}
-    if kept_from and said <= set(kept_from):
+    if kept_from and set(map(_bare, said)) <= set(map(_bare, kept_from)):
         return Invoice(",".join(kept_from), True)
     require(said, refusals.INVOICE_MISSING)
     require(len(said) == 1, SEVERAL)
-    (number,) = said
+    (written,) = said
+    number = _bare(written)
     used = payment_queries.invoice_use(firm.credit_code, number)
+    if used is None and written != number:  # older requests keep it as it was typed
+        used = payment_queries.invoice_use(firm.credit_code, written)
     if used is not None:
         raise Refused(refusals.INVOICE_USED, invoice=number, **used._asdict())
     return Invoice(number, False)
+
+
+def _bare(number: str) -> str:
+    """Without the No. that an invoice prints before it; one of twenty digits without dashes."""
+    number = re.sub(r"^(?:NO|发票号码?)[.:]*(?=[0-9-]{8,}$)", "", number)  # zh only
+    digits = number.replace("-", "")
+    return digits if re.fullmatch("[0-9]{20}", digits) else number

@@ -198,6 +198,14 @@ def asked(works: Works, invoice: tuple[str, str], yuan: int = 500) -> None:
         )
 
 
+def test_an_invoice_is_the_same_with_what_is_printed_before_its_number(works: Works) -> None:
+    works.to_execution()
+    asked(works, (credit(1), "No. 26442000000012345678"))
+    for typed in ("26442000000012345678", "№26442000000012345678", "2644-2000-0000-1234-5678"):
+        with pytest.raises(Refused, match="invoice_used"):
+            asked(works, (credit(1), typed), 600)
+
+
 def test_an_invoice_is_known_however_it_is_typed(works: Works) -> None:
     works.to_execution()
     own = credit(1)
