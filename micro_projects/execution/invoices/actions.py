@@ -6,9 +6,10 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.execution.invoices import queries, rules
-from micro_projects.execution.invoices.models import Invoice
+from micro_projects.execution.invoices.models import Invoice, InvoiceCorrection
 from micro_projects.execution.invoices.rules import Details
 from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
+from micro_projects.execution.project.refusals import REASON_NEEDED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -18,11 +19,7 @@ from micro_projects.web.show import ZONE
 
 def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datetime) -> None:
     """With the request that names it; refused when it speaks of another firm, number or sum."""
-    whose = (firm.name, firm.credit_code)
-    rules.compare(details, whose, request.invoice_number, request.amount, now.astimezone(ZONE).date())
-    awarded = queries.awarded_at(request).astimezone(ZONE).date()
-    early = rules.BEFORE_AWARD if request.mending_id is None else rules.BEFORE_MENDING
-    require(details.issued_on >= awarded, early, day=awarded)
+    _require_fitting(request, firm, details, now)
     db.session.add(
         Invoice(
             payment_id=request.id,
@@ -35,6 +32,29 @@ def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datet
         )
     )
     db.session.flush()
+
+
+def _require_fitting(request: PaymentRequest, firm: Contractor, details: Details, now: datetime) -> None:
+    whose = (firm.name, firm.credit_code)
+    rules.compare(details, whose, request.invoice_number, request.amount, now.astimezone(ZONE).date())
+    awarded = queries.awarded_at(request).astimezone(ZONE).date()
+    early = rules.BEFORE_AWARD if request.mending_id is None else rules.BEFORE_MENDING
+    require(details.issued_on >= awarded, early, day=awarded)
+
+
+def correct(
+    by: Actor, project: Project, request: PaymentRequest, details: Details, reason: str, now: datetime
+) -> None:
+    """The day or the tax was typed wrongly: both are typed anew from the invoice; what was typed before is kept."""
+    permit(by, "project.complete_invoice", project.place_id, project.path)
+    invoice = queries.of(request).invoice
+    require(invoice is not None and not invoice.is_read, rules.NOT_TYPED)
+    require(reason.strip(), REASON_NEEDED)
+    _require_fitting(request, queries.firm(request), details, now)
+    typed = {"issued_on": details.issued_on, "tax": details.tax, "reason": reason.strip()}
+    db.session.add(InvoiceCorrection(payment_id=request.id, **typed, by_id=by.id, at=now))
+    db.session.flush()
+    journal.write(by, "project.correct_invoice", project.ref, now, number=request.number)
 
 
 def complete(by: Actor, project: Project, request: PaymentRequest, details: Details, now: datetime) -> None:

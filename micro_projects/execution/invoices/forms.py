@@ -16,7 +16,7 @@ from micro_projects.community.files.rules import MOST_BYTES, TOO_BIG
 from micro_projects.execution.invoices.reading import Said, read
 from micro_projects.execution.invoices.rules import Details
 from micro_projects.kernel.refusal import require
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
+from micro_projects.web.forms import Form, MoneyField, at_most, chosen, public, required
 
 
 def prepare_invoice(stream: IO[bytes]) -> Prepared:
@@ -113,3 +113,9 @@ class CompleteInvoice(Form):
 
     issued_on = DateField(_l("开票日期"), [required()])
     tax = MoneyField(_l("税额"), [required()], description=_l("免税的填0。"))
+
+
+class CorrectInvoice(CompleteInvoice):
+    """The same once more, and why."""
+
+    reason = StringField(_l("为什么更正"), [required(), at_most(200), public])

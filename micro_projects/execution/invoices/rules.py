@@ -48,7 +48,12 @@ BEFORE_MENDING = Refusal(
     422,
 )
 TAX_TOO_HIGH = Refusal("invoice_tax", N_("税额不能比发票金额还大。"), N_("请照发票核对税额。"), 422)
-KNOWN = Refusal("invoice_details_known", N_("这张发票已经登记过。"), N_("不用再填写。"))
+KNOWN = Refusal("invoice_details_known", N_("这张发票已经登记过。"), N_("填错了的，请在这笔请款的页面更正。"))
+NOT_TYPED = Refusal(
+    "invoice_not_typed",
+    N_("这张发票的开票日期和税额不是人工填写的，没有可以更正的。"),
+    N_("请回到这笔请款的页面查看。"),
+)
 
 
 @dataclass(frozen=True, slots=True)

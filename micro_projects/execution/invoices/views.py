@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from flask import url_for
@@ -9,7 +10,7 @@ from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.invoices import actions
-from micro_projects.execution.invoices.forms import CompleteInvoice
+from micro_projects.execution.invoices.forms import CompleteInvoice, CorrectInvoice
 from micro_projects.execution.invoices.rules import Details
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.answering import answer
@@ -32,6 +33,31 @@ def complete_invoice(code: str, number: int) -> Any:
             me(), project, request, Details(form.issued_on.data, form.tax.data or ZERO), at
         ),
         title=_("补填第%(n)d号请款的发票", n=number),
+        lede=_(
+            "发票%(number)s，金额%(sum)s。请照发票填写。", number=request.invoice_number, sum=request.amount
+        ),
+        label=_("保存"),
+        back=url_for("projects.payment", code=code, number=number),
+    )
+
+
+@bp.route("/projects/<code>/payments/<int:number>/invoice/correct", methods=["GET", "POST"])
+@allow("project.complete_invoice")
+def correct_invoice(code: str, number: int) -> Any:
+    """One of them was typed wrongly."""
+    project, form = projects.project(code), CorrectInvoice()
+    request = projects.payment(project.id, number)
+
+    def do(at: datetime) -> None:
+        details = Details(form.issued_on.data, form.tax.data or ZERO)
+        actions.correct(me(), project, request, details, form.reason.data or "", at)
+
+    return answer(
+        project,
+        "project.complete_invoice",
+        form,
+        do,
+        title=_("更正第%(n)d号请款的发票", n=number),
         lede=_(
             "发票%(number)s，金额%(sum)s。请照发票填写。", number=request.invoice_number, sum=request.amount
         ),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import io
+from datetime import timedelta
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any
 
@@ -12,6 +13,9 @@ import pytest
 
 from makers.bank import Bank, name
 from makers.project_pages import ProjectPages
+from micro_projects.execution.bank.vouchers.register import registered
+from micro_projects.execution.invoices import queries as invoices
+from micro_projects.kernel.money import Money
 from support.people import People
 
 if TYPE_CHECKING:
@@ -138,3 +142,21 @@ def test_an_advance_that_was_paid_back_lowers_what_was_spent(bank: Bank, client:
     spent = [one for one in rows(people) if one["科目名称"] == "行政支出"]
     assert [one["借方金额"] for one in spent] == ["4000.00", "2910.00", "-2800.00"]
     assert (spent[2]["业务编号"], spent[2]["摘要"][:2]) == (f"{bank.code}-P1", "收回")
+
+
+@pytest.mark.each_database
+def test_an_invoices_day_and_tax_are_corrected_after_it_was_paid(bank: Bank) -> None:
+    pages = ProjectPages(bank.paid_advance())
+    day, correct = bank.today().isoformat(), "/payments/1/invoice/correct"
+    pages.press("finance", correct, 409, issued_on=day, tax="233", reason="多打了一个零")
+    pages.press("worker1", "/payments/1/invoice", issued_on=day, tax="2330")
+    assert "更正开票日期和税额" in pages.read("finance", "/payments/1")
+    pages.press("finance", correct, 422, issued_on=day, tax="4000", reason="多打了一个零")
+    bank.pass_days(1)
+    page = pages.press(
+        "finance", correct, issued_on=bank.today().isoformat(), tax="233", reason="多打了一个零"
+    )
+    assert [words for words in ("¥233.00", "多打了一个零", "税额¥2,330.00") if words not in page] == []
+    (one,) = invoices.register(bank.place.path, bank.now - timedelta(days=9), bank.now)
+    cells = registered(one, "")
+    assert (cells[1], cells[5]) == (bank.today().isoformat(), Money.yuan(233))

@@ -16,8 +16,8 @@ def registered(one: Registered, state: str) -> list[Cell]:
     how = "" if invoice is None else "电子发票" if invoice.is_read else "人工填写"  # zh only
     return [
         request.invoice_number,
-        invoice.issued_on.isoformat() if invoice else "",
+        invoice.right_day.isoformat() if invoice else "",
         invoice.seller if invoice else one.firm,
-        *(request.invoice_issuer, request.amount, invoice.tax if invoice else ""),
+        *(request.invoice_issuer, request.amount, invoice.right_tax if invoice else ""),
         *(one.project, one.title, str(request.number), state, how),
     ]

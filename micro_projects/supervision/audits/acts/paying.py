@@ -28,6 +28,7 @@ WORDS = {
     "payment_order.turn_down": N_("银行没有付这张付款单"),
     "project.classify": N_("填写预算科目"),
     "project.complete_invoice": N_("补填发票"),
+    "project.correct_invoice": N_("更正发票"),
     "project.confirm_speaker": N_("确认更换经办人"),
     "project.decline_reversal": N_("不同意冲回付款"),
     "project.decline_speaker": N_("不更换经办人"),
