@@ -13,6 +13,7 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.disclosure import checks as disclosure_checks
 from micro_projects.execution.ending import checks as ending_checks
 from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.strikes.standing_queries import stands
 from micro_projects.execution.project.closing import SETTLED
 from micro_projects.execution.project.models import (
     Acceptance,
@@ -74,7 +75,7 @@ def _moved() -> defaultdict[int, defaultdict[str, int]]:
         select(Posting.subject_id, Posting.act, func.sum(Posting.amount))
         .join(debit, debit.id == Posting.debit_id)
         .join(Project, Project.id == Posting.subject_id)
-        .where(or_(Posting.act.not_in(("contract", "reverse")), debit.kind == "contracted"))
+        .where(or_(Posting.act.not_in(("contract", "reverse")), debit.kind == "contracted"), stands())
         .group_by(Posting.subject_id, Posting.act)
     )
     found: defaultdict[int, defaultdict[str, int]] = defaultdict(lambda: defaultdict(int))

@@ -31,6 +31,8 @@ from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.models import TopUp
 from micro_projects.execution.funds.pledges import actions as pledge_actions
 from micro_projects.execution.funds.pledges import queries as pledge_queries
+from micro_projects.execution.funds.strikes import actions as strike_actions
+from micro_projects.execution.funds.strikes import queries as strike_queries
 from micro_projects.execution.funds.top_ups import actions as top_up_actions
 from micro_projects.execution.invoices import actions as invoice_actions
 from micro_projects.execution.invoices.rules import Details
@@ -207,6 +209,15 @@ def on_top_up(do: Callable[..., None]) -> Try:
     return lambda w, by, now, n: do(by, w.cycle, pick(db.session.query(TopUp).all(), n), now)
 
 
+def on_typed(do: Callable[..., None], *more: str) -> Try:
+    """An act on something that was recorded as having come in."""
+
+    def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
+        do(by, w.cycle, pick(strike_queries.of_cycle(w.cycle_id), n).first.posting.number, *more, now)
+
+    return attempt
+
+
 def on(do: Callable[..., Any], *more: Any) -> Try:
     """An act that needs only the project."""
     return lambda w, by, now, n: do(by, w.project, *more, now)
@@ -304,6 +315,8 @@ ACTS: dict[str, tuple[Try, ...]] = {
     ),
     "funds.record_top_up": (more_money,),
     "funds.confirm_top_up": (on_top_up(top_up_actions.confirm), on_top_up(top_up_actions.decline)),
+    "funds.propose_strike": (on_typed(strike_actions.propose, WHY),),
+    "funds.confirm_strike": (on_typed(strike_actions.confirm), on_typed(strike_actions.decline, WHY)),
 }
 """By the act's name, in the order in which a project lives; what only spoils a payment comes last."""
 SPOIL = tuple(ACTS)[tuple(ACTS).index("project.propose_reversal") :]

@@ -19,6 +19,7 @@ LABELS = {
     "penalty_was": N_("原来的违约金"),
     "planned": N_("按合同和变更计划付给承接单位"),
     "reply": N_("承接单位的意见"),
+    "struck": N_("冲销的是第几号分录"),
     "variations": N_("变更"),
 }
 AT = {

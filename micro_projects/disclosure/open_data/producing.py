@@ -77,7 +77,7 @@ def of_place(place: Place) -> Dataset | None:
 
 PAYING = (
     *("money.commit", "money.contract", "money.replace", "project.mending"),
-    *("money.pay", "money.release_retention", "money.reverse", "money.reclaim"),
+    *("money.pay", "money.release_retention", "money.reverse", "money.reclaim", "money.strike"),
     *("project.milestone", "money.terminate", "project.terminated"),
 )
 """What tells who was paid how much, and whose advance came back."""

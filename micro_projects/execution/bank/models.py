@@ -14,6 +14,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.journal.models import HasState
 from micro_projects.execution.bank.rules import ORDER, PAYEE_ACCOUNT
 from micro_projects.execution.bank.statements.models import BankLine, BankMatch, BankRule, BankStatement
+from micro_projects.execution.funds.strikes.models import unstruck
 from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted, only_steps
 from micro_projects.kernel.money import Money
 
@@ -195,10 +196,11 @@ guard(
     "ordered_payment",
     when="INSERT",
     sqlite_if=(
-        "NEW.refund_id IS NOT NULL AND (NOT EXISTS (SELECT 1 FROM posting p "
+        "NEW.refund_id IS NOT NULL AND (NOT EXISTS (SELECT 1 FROM posting p "  # noqa: S608  # nosec B608 - ours
         "JOIN ledger_account d ON d.id = p.debit_id JOIN pledge_move m ON m.id = p.voucher_id "
         "JOIN payee_account a ON a.pledge_id = m.pledge_id WHERE m.id = NEW.refund_id AND d.kind = 'contributed' "
-        "AND p.amount = NEW.amount AND a.id = NEW.account_id AND a.state = 'confirmed') "
+        "AND p.amount = NEW.amount AND a.id = NEW.account_id AND a.state = 'confirmed' "
+        f"AND p.act = m.act AND {unstruck('m')}) "
         "OR EXISTS (SELECT 1 FROM pledge_move m JOIN pledge g ON g.id = m.pledge_id "
         "JOIN subject s ON s.id = g.project_id JOIN money_freeze f ON f.owner_id IN (s.id, s.cycle_id) "
         "WHERE m.id = NEW.refund_id AND f.state IN ('frozen', 'thaw_asked')))"

@@ -27,6 +27,7 @@ from micro_projects.execution.bank.rules import payment_code, refund_code
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.funds.strikes.standing_queries import stands
 from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -246,7 +247,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
         .join(Project, Project.id == Pledge.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(account, (account.pledge_id == Pledge.id) & usable(account, Pledge.name))
-        .where(PledgeMove.id.in_(went_back), ~ordered, ~SHOWN)  # begun with these, not with the whole ledger
+        .where(PledgeMove.id.in_(went_back), ~ordered, ~SHOWN, stands())  # begun with these, not the ledger
         .order_by(PledgeMove.id)
     )
 

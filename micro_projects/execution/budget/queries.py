@@ -12,6 +12,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.execution.budget.models import BudgetCode
 from micro_projects.execution.budget.rules import Codes
 from micro_projects.execution.funds.models import LedgerAccount, TopUp
+from micro_projects.execution.funds.top_ups.queries import STANDS
 from micro_projects.execution.project.models import PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -120,7 +121,7 @@ def grants(path: str, cycles: Collection[int]) -> Sequence[Grant]:
         select(TopUp)
         .join(Cycle, Cycle.id == TopUp.cycle_id)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
-        .where(*here, TopUp.state == "posted")
+        .where(*here, STANDS)
         .order_by(TopUp.id)
     )
     further: dict[int, list[TopUp]] = {}

@@ -8,6 +8,8 @@ ACTS = {
     "funds.disclose_month": THE_CLOCK,
     "funds.agree": role("officer", "worker"),
     "funds.contribute": role("finance"),
+    "funds.propose_strike": role("finance"),
+    "funds.confirm_strike": role("finance", "officer", "district"),
     "funds.ask_freeze": role("district"),
     "funds.confirm_freeze": role("district", "finance"),
     "funds.record_top_up": role("district", "finance"),

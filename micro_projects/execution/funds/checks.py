@@ -11,7 +11,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.funds import queries
-from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeMove, Posting, TopUp
+from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeMove, Posting, Strike, TopUp
 from micro_projects.execution.funds.rules import FLOWS
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -131,9 +131,31 @@ def vouchers() -> Iterator[Finding]:
             yield Finding(CHECK, f"cycle {code}: {_fen(fen)} fen were brought forward, not {_fen(brought)}")
 
 
+def strikes() -> Iterator[Finding]:
+    """Of a counter-entry that was confirmed, each posting was taken back whole."""
+    counter = aliased(Posting)
+    back = select(counter.id).where(
+        counter.act == "strike",
+        counter.voucher_id == Posting.id,
+        counter.amount == Posting.amount,
+        counter.debit_id == Posting.credit_id,
+        counter.credit_id == Posting.debit_id,
+    )
+    its = and_(Posting.cycle_id == Strike.cycle_id, Posting.number.between(Strike.number, Strike.last_number))
+    query = (
+        select(SubjectRow.code, Posting.number)
+        .select_from(Strike)
+        .join(SubjectRow, SubjectRow.id == Strike.cycle_id)
+        .join(Posting, its)
+        .where(Strike.confirmed.is_(True), ~back.exists())
+    )
+    for code, number in db.session.execute(query):
+        yield Finding(CHECK, f"cycle {code}: posting {number} was struck, but is not taken back")
+
+
 def _posted(act: Any, voucher: Any) -> Any:
     query = select(Posting.id).where(Posting.act == act, Posting.voucher_id == voucher)
     return query.exists()
 
 
-CHECKS = (balances, postings, vouchers)
+CHECKS = (balances, postings, vouchers, strikes)

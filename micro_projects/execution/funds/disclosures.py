@@ -133,6 +133,12 @@ KINDS = (
         days="verify_days",
     ),
     DisclosureKind(
+        "money.strike",
+        N_("冲销记错的登记"),
+        N_("记错的出资到账、收回预付款或追加拨款冲销时公开理由、两个经手人、原来的分录号和反向的分录。"),
+        "funds.confirm_strike",
+    ),
+    DisclosureKind(
         "money.return",
         N_("余款退回财政"),
         N_("周期结束、剩余资金退回财政时公开分录。"),

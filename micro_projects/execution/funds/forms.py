@@ -79,6 +79,17 @@ class Because(Form):
     )
 
 
+class WhyStrike(Form):
+    """Why an entry is struck, or is not."""
+
+    reason = TextAreaField(
+        _l("理由"),
+        [required(_l("请写一两句理由。")), at_most(500), public],
+        description=_l("这段话会公开。"),
+        render_kw={"rows": 3},
+    )
+
+
 class AskFreeze(Form):
     """A court's or an audit's order to stop money; `of` is offered by the view."""
 

@@ -14,6 +14,7 @@ from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
 from micro_projects.execution.funds.statement.closing_models import Closing
+from micro_projects.execution.funds.strikes.models import Strike
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.extensions import Base, add_trigger, append_only, guard, never_deleted
 from micro_projects.kernel.money import Money
@@ -71,7 +72,7 @@ class Posting(Base):
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
     """What the act was about: the cycle, the round, the project."""
     voucher_id: Mapped[int | None]
-    """What ordered a payment (payment request), once per act."""
+    """What ordered a payment (payment request), once per act; of a counter-entry the posting it takes back."""
     at: Mapped[datetime]
 
 
@@ -135,4 +136,4 @@ guard(
     ),
 )
 
-__all__ = ["Closing", "LedgerAccount", "MoneyFreeze", "Pledge", "PledgeMove", "Posting", "TopUp"]
+__all__ = ["Closing", "LedgerAccount", "MoneyFreeze", "Pledge", "PledgeMove", "Posting", "Strike", "TopUp"]

@@ -78,8 +78,21 @@ FLOWS: tuple[tuple[str, str, str], ...] = (
     ("return", "pool", "returned"),
     ("return", "variation_reserve", "returned"),
     ("return", "urgent_reserve", "returned"),
+    ("strike", "committed", "contributed"),
+    ("strike", "pool", "paid"),
+    ("strike", "contributed", "paid"),
+    ("strike", "returned", "pool"),
+    ("strike", "pool", "grant"),
 )
 """Every way money may go (invariant 8)."""
+STRUCK = {
+    ("committed", "contributed"): "contribute",
+    ("pool", "paid"): "reclaim",
+    ("contributed", "paid"): "reclaim",
+    ("returned", "pool"): "return",
+    ("pool", "grant"): "top_up",
+}
+"""The act that a counter-entry takes back, by the accounts that give and receive in it."""
 
 ACT_WORDS = {
     "open": N_("周期启动"),
@@ -103,6 +116,7 @@ ACT_WORDS = {
     "contribute": N_("居民和社会出资到账"),
     "penalty": N_("逾期违约金"),
     "reverse": N_("冲回付款"),
+    "strike": N_("冲销记错的登记"),
 }
 """What people read for each act."""
 assert {act for act, _, _ in FLOWS} == set(ACT_WORDS)

@@ -24,6 +24,7 @@ CAME_BACK = N_("项目%(code)s“%(title)s”：换下的承接单位退回没�
 CAME_BACK_UNDER = N_(
     "项目%(code)s“%(title)s”：换下的承接单位（合同%(number)s）退回没有挣得的预付款%(amount)s。"
 )
+OWED_STILL = N_("项目“%(title)s”：登记收回的预付款%(amount)s记错了，已经冲销。这笔钱还没有收到，仍要退回。")
 
 
 def unearned(contract: Contract) -> Money:
@@ -96,3 +97,32 @@ def record_advance(by: Actor, project: Project, now: datetime, contract_id: int 
     which, number = next((n, one.number) for n, one in signed if one.id == owed.contract_id)
     words = say(CAME_BACK_UNDER, code=project.code, title=project.title, number=number, amount=amount)
     funds.reclaim(by, project.subject, amount, words, now, {"contract": which})
+
+
+def paid_back(project_id: int, at: datetime, amount: Money) -> Contract:
+    """The contract of whose advance so much was recorded as paid back at that moment."""
+    those = (one for one in queries.contracts(project_id) if _back_at(one) == at and unearned(one) == amount)
+    return found(next(those, None), refusals.NOTHING_TO_RECLAIM)
+
+
+def _back_at(contract: Contract) -> datetime | None:
+    if contract.ended_at:
+        owed = db.session.get(AdvanceOwed, contract.id)
+        return owed.returned_at if owed else None
+    ending = queries.termination(contract.project_id)
+    return ending.reclaimed_at if ending else None
+
+
+def owe_again(contract_id: int, now: datetime) -> None:
+    """The repayment of a contract's advance was struck: the firm owes it as before, by the day it was told."""
+    contract = db.session.get_one(Contract, contract_id)
+    project = queries.by_id(contract.project_id)
+    waiting.take_up(project, "reclaim", _back_at(contract), contract.id if contract.ended_at else 0)
+    if contract.ended_at:
+        owed = db.session.get_one(AdvanceOwed, contract.id)
+        owed.returned_at = owed.recorded_by = None
+    else:
+        found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaimed_at = None
+    db.session.flush()
+    words = say(OWED_STILL, title=project.title, amount=unearned(contract))
+    inbox.send([queries.firm_person(contract.contractor_id)], words, url(project), now)

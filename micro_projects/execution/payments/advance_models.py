@@ -31,13 +31,16 @@ class AdvanceOwed(Base):
 
 
 never_deleted("advance_owed")
+# What came back is owed again only once that very repayment is struck.
 guard(
     "advance_owed_fixed",
     "advance_owed",
     when="UPDATE",
     sqlite_if=(
-        "OLD.returned_at IS NOT NULL OR NEW.amount <> OLD.amount OR NEW.contract_id <> OLD.contract_id "
-        "OR NEW.project_id <> OLD.project_id"
+        "NEW.amount <> OLD.amount OR NEW.contract_id <> OLD.contract_id OR NEW.project_id <> OLD.project_id "
+        "OR (OLD.returned_at IS NOT NULL AND (NEW.returned_at IS NOT NULL OR NOT EXISTS (SELECT 1 FROM strike s "
+        "JOIN posting p ON p.cycle_id = s.cycle_id AND p.number = s.number "
+        "WHERE s.contract_id = OLD.contract_id AND s.confirmed AND p.at = OLD.returned_at)))"
     ),
 )
 # X3: it is owed under a contract that ended, and never more than its advance was.

@@ -278,7 +278,7 @@ RETENTION_PROMISED = Refusal(
 ADVANCE_RECLAIMED = Refusal(
     "advance_reclaimed",
     N_("没有挣得的预付款%(reclaim)s已经登记收回，这笔付款不再冲回。"),
-    N_("账上另有退回的钱，请在银行流水里写明它是什么。"),
+    N_("收回登记错了的，请先冲销那笔登记；账上另有退回的钱，请在银行流水里写明它是什么。"),
 )
 # X8
 ACCEPTANCE_EARLY = Refusal(

@@ -141,6 +141,12 @@ def meet(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:
     )
 
 
+def take_up(project: Project, what: str, met_at: datetime | None, ref_id: int = 0) -> None:
+    """It was not done after all: it is waited for as before."""
+    its = (Wait.project_id == project.id, Wait.what == what, Wait.ref_id == ref_id, Wait.met_at == met_at)
+    db.session.execute(update(Wait).where(*its).values(met_at=None))
+
+
 def meet_all(project: Project, now: datetime) -> None:
     """Nothing is waited for any more, but what firms may ask for, pay back or mend, and answers to residents."""
     stays = (*OF_FIRMS, "mend", "answer_impression")

@@ -7,6 +7,7 @@ from datetime import date, datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.project.models import AdvanceOwed, PaymentRequest, Settlement
 from micro_projects.extensions import Base, guard, never_deleted
 from micro_projects.kernel.money import ZERO, Money
@@ -20,6 +21,15 @@ _REVERSED = (
     .scalar_subquery()
 )
 """What of an advance came back by a reversal after it was asked back, and before the account was closed."""
+_SAID_BACK = (
+    select(Strike.id)
+    .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
+    .where(Strike.contract_id == AdvanceOwed.contract_id, Strike.confirmed.is_(True))
+    .where(Posting.at <= Settlement.at, Strike.decided_at > Settlement.at)
+    .correlate_except(Strike, Posting)
+    .exists()
+)
+"""The final account counted it as paid back, and that was struck only later."""
 
 
 class PastProject(Base):
@@ -67,7 +77,7 @@ class PastProject(Base):
         .select_from(AdvanceOwed)
         .join(Settlement, Settlement.project_id == AdvanceOwed.project_id)
         .where(AdvanceOwed.project_id == project_id)
-        .where(AdvanceOwed.returned_at.is_(None) | (AdvanceOwed.returned_at > Settlement.at))
+        .where(AdvanceOwed.returned_at.is_(None) | (AdvanceOwed.returned_at > Settlement.at), ~_SAID_BACK)
         .correlate_except(AdvanceOwed, Settlement)
         .scalar_subquery()
     )

@@ -63,6 +63,10 @@ FIGURES: Mapping[str, tuple[str, str]] = {
     ),
     "posting_gap": ("第%(number)s笔分录没有公开过", "posting %(number)s was never disclosed"),
     "posting_order": ("第%(number)s笔分录的编号不在前一笔之后", "posting %(number)s is out of turn"),
+    "struck_other": (
+        "第%(number)s笔分录不是原样冲销的，或者冲销了两次",
+        "posting %(number)s is not struck as it stands, or is struck twice",
+    ),
     "posting_other": ("第%(number)s笔分录前后说法不一", "posting %(number)s is stated in two ways"),
     "posting_twice": ("第%(number)s笔分录出现两次", "posting %(number)s is there twice"),
     "posting_unsaid": (

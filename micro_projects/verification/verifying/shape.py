@@ -108,6 +108,11 @@ def texts(value: Any, key: str) -> list[str]:
     return found
 
 
+def numbers(value: Any, key: str) -> list[int]:
+    """`value[key]`, a list of whole numbers from 1."""
+    return [number({key: one}, key, 1) for one in listed(value, key)]
+
+
 def digest(value: Any, key: str) -> bytes:
     """`value[key]`, 64 lower-case hexadecimal digits."""
     return hash_of(text(value, key), key)

@@ -8,7 +8,9 @@ from typing import Any
 import pytest
 
 from micro_projects.verification.verifying.case import Entry
+from micro_projects.verification.verifying.checks.ledger import _struck
 from micro_projects.verification.verifying.checks.returned import Sources, returned
+from micro_projects.verification.verifying.postings import Ledger, Posting
 from micro_projects.verification.verifying.report import Fault
 
 CONTRACT = {"amount": 1_600_000, "penalty_share": 5, "penalty_most_share": 500}
@@ -49,3 +51,16 @@ def test_each_source_gets_its_share(partner: int, wrong: list[str]) -> None:
 @pytest.mark.parametrize(("fen", "wrong"), [(8_000, []), (5_000, []), (8_001, ["sum_other"])])
 def test_a_penalty_is_lowered_but_never_raised(fen: int, wrong: list[str]) -> None:
     assert faults(told("penalty", ("contracted", "pool", fen), days_late=10)) == wrong
+
+
+@pytest.mark.parametrize(
+    ("fen", "times", "wrong"), [(500, 1, []), (499, 1, ["struck_other"]), (500, 2, ["struck_other"])]
+)
+def test_a_counter_entry_takes_back_its_posting_whole_and_once(
+    fen: int, times: int, wrong: list[str]
+) -> None:
+    books = {"C": Ledger("C", {1: Posting(1, "contribute", "contributed", "committed", 500, "project:P")})}
+    line = {"act": "strike", "from": "committed", "to": "contributed", "fen": fen, "number": 2}
+    entry, taken = told("strike", postings=[line], struck=[1], cycle="C"), set()
+    lines = [one for _ in range(times) for one in _struck(entry, books, taken)]
+    assert [one.code for one in lines if isinstance(one, Fault)] == wrong

@@ -203,10 +203,18 @@ def _terminated(where: Where, life: Life, told: Disclosure) -> Json | None:
     return ended or _both(_award_fell(where, life, told), _void(where, life, told))
 
 
+def _struck(where: Where, life: Life, told: Disclosure) -> Json | None:
+    """A contribution leaves the budget; a repayment is taken back by a transaction."""
+    if any(posting["from"] == "committed" for posting in told.facts.get("postings", ())):
+        return _planning(where, life, told)
+    return ocds_contract_releases.MAKERS["money.reclaim"](where, life, told)
+
+
 MAKERS: dict[str, Maker] = {
     **ocds_contract_releases.MAKERS,
     "money.commit": _planning,
     "money.contribute": _planning,
+    "money.strike": _struck,
     "money.supplement": _varied,
     "project.variation": _varied,
     "project.quotations_void": _void,

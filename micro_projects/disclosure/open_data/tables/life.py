@@ -321,6 +321,18 @@ def _reclaimed(life: Life, told: Disclosure) -> None:
     _transact(life, told, contract, contract.firm if contract else next(unknown, {}), -back)
 
 
+def _struck(life: Life, told: Disclosure) -> None:
+    """Only what was counted is taken back."""
+    numbers = told.facts.get("struck", ())
+    for made in life.seen:
+        if not any(p["number"] in numbers for p in made.facts.get("postings", ())):
+            continue
+        if made.kind == "money.contribute":
+            life.contributions[made.facts["number"]].fen -= _moved(made, to="committed")
+        for one in [one for one in life.transactions if one.seen is made]:
+            _transact(life, told, one.contract, one.firm, -one.fen)
+
+
 def _penalized(life: Life, told: Disclosure) -> None:
     life.penalty_fen += _moved(told, to="pool")
 
@@ -358,6 +370,7 @@ STEPS: dict[str, Callable[[Life, Disclosure], None]] = {
     "money.terminate": _terminated,
     "project.terminated": _terminated,
     "money.reclaim": _reclaimed,
+    "money.strike": _struck,
     "money.penalty": _penalized,
     "project.overdue": _late,
 }

@@ -21,6 +21,7 @@ from micro_projects.execution.bank.models import (
 from micro_projects.execution.bank.queries import LIVE, PAID_OUT
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.funds.strikes.standing_queries import stands
 from micro_projects.execution.project.models import Contractor, PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -125,7 +126,7 @@ def refund_ways(project_id: int) -> Sequence[RefundWay]:
         .outerjoin(PaymentOrder, PaymentOrder.id == OrderedPayment.order_id)
         .outerjoin(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
         .outerjoin(BankLine, BankLine.id == BankMatch.line_id)
-        .where(Pledge.project_id == project_id)
+        .where(Pledge.project_id == project_id, stands())
         .order_by(PledgeMove.id)
     )
     return [RefundWay(*row) for row in db.session.execute(query)]

@@ -25,6 +25,7 @@ from micro_projects.execution.bank.queries import PAID_OUT, SHOWN
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.funds.strikes.standing_queries import stands
 from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -55,7 +56,7 @@ class Outer(NamedTuple):
 
 @cache
 def _outer() -> Select[*tuple[Any, ...]]:
-    """Postings with one side outside the bank account, oldest first."""
+    """Postings with one side outside the bank account, oldest first. What was struck never went through it."""
     debit, credit, cycle = aliased(LedgerAccount), aliased(LedgerAccount), aliased(SubjectRow)
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
     refund = and_(PledgeMove.id == Posting.voucher_id, debit.kind == "contributed")
@@ -84,7 +85,7 @@ def _outer() -> Select[*tuple[Any, ...]]:
         .outerjoin(Project, Project.id == Posting.subject_id)
         .outerjoin(PaymentRequest, voucher)
         .outerjoin(PledgeMove, refund)
-        .where(debit.kind.in_(rules.OUTSIDE) != credit.kind.in_(rules.OUTSIDE))
+        .where(debit.kind.in_(rules.OUTSIDE) != credit.kind.in_(rules.OUTSIDE), stands())
         .order_by(Posting.id)
     )
 

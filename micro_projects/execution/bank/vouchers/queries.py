@@ -13,7 +13,7 @@ from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.vouchers.rules import Paid
 from micro_projects.execution.budget import queries as budget
-from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.models import LedgerAccount, Posting, Strike
 from micro_projects.execution.payments.advance_queries import unearned_fen
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import (
@@ -31,7 +31,7 @@ from micro_projects.web.show import ZONE
 
 
 def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
-    """Payments, reversals and advances paid back, of a place and below it, as they were posted: three statements."""
+    """Payments, reversals and advances paid back, of a place and below it, as they were posted: four statements."""
     debit, credit = another(LedgerAccount, "debit"), another(LedgerAccount, "credit")
 
     def into(kind: str) -> Any:
@@ -58,6 +58,9 @@ def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
         .order_by(func.min(Posting.id))
     )
     found: list[Any] = [*db.session.execute(query), *db.session.execute(_paid_back(path, since, until))]
+    for at, *row in db.session.execute(_struck(path)):  # as it was booked, and its counter-entry
+        both = [(row[0], "reclaim", at, *row[3:-2], -row[-2], 0), row]
+        found += [one for one in both if since <= one[2] < until]
     found.sort(key=lambda row: row[2])
     codes = budget.of_payments([row[0].id for row in found], {row[3] for row in found}) if found else {}
     return [_paid(row, codes) for row in found]
@@ -87,10 +90,33 @@ def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
     )
 
 
+def _struck(path: str) -> Executable:
+    """When each repayment was recorded that was struck since; then its counter-entry in the same columns."""
+    other = another(PaymentRequest, "other")
+    last = select(func.max(other.id)).where(
+        other.contract_id == Contract.id, other.kind == "advance", other.released_at <= Posting.at
+    )
+    last = last.where((other.state == "released") | (other.state_since >= Strike.decided_at))
+    act = (literal("strike"), Strike.decided_at, SubjectRow.cycle_id, SubjectRow.code, Project.title)
+    firm = (Contractor.name, Contractor.credit_code)
+    return (
+        select(Posting.at, PaymentRequest, *act, *firm, Strike.amount, literal(0))
+        .select_from(Strike)
+        .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
+        .join(Contract, Contract.id == Strike.contract_id)
+        .join(Project, Project.id == Contract.project_id)
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .join(Contractor, Contractor.id == Contract.contractor_id)
+        .join(PaymentRequest, PaymentRequest.id == last.correlate_except(other).scalar_subquery())
+        .where(Strike.confirmed.is_(True), SubjectRow.path.startswith(path, autoescape=True))
+        .order_by(Strike.id)
+    )
+
+
 def _paid(row: Any, codes: Any) -> Paid:
     request, act, at, cycle_id, project, title, firm, firm_code, out, kept = row
     own = codes.get(request.id) or codes.get(None, {})
-    words = {"reverse": "冲回", "reclaim": "收回"}.get(act, "付")  # zh only
+    words = {"reverse": "冲回", "reclaim": "收回", "strike": "冲销误记的收回"}.get(act, "付")  # zh only
     return Paid(
         payment_code(project, request.number),
         (project, request.number),

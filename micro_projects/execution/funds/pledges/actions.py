@@ -18,6 +18,8 @@ from micro_projects.execution.funds.actions import Move, post
 from micro_projects.execution.funds.pledges import queries
 from micro_projects.execution.funds.pledges import rules as pledge_rules
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.funds.strikes.rules import OPEN
+from micro_projects.execution.funds.strikes.standing_queries import doubted
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -145,6 +147,9 @@ def back(
     The weights are what each source has in the project now. Besides the moves what a disclosure says of them.
     """
     pledged = [p for p in queries.of_project(project.id) if p.balance]
+    if pledged and act in ("contract", "terminate"):  # after these a contribution is struck no more
+        number = doubted(project)
+        require(number is None, OPEN, number=number)
     public = max(Money.sum(ledger.balances(project.id).values()), ZERO)
     has = [public, *(p.balance for p in pledged)]
     moves: list[Move] = []

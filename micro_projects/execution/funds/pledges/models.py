@@ -7,6 +7,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.execution.funds.strikes.models import unstruck
 from micro_projects.extensions import Base, append_only, guard, never_deleted
 from micro_projects.kernel.money import Money
 
@@ -68,20 +69,23 @@ guard(
     "pledge",
     when="UPDATE",
     sqlite_if=(
-        "OLD.ended_at IS NOT NULL OR NEW.project_id <> OLD.project_id OR NEW.amount <> OLD.amount "
+        "OLD.ended_at IS NOT NULL "  # noqa: S608  # nosec B608 - ours
+        "OR NEW.project_id <> OLD.project_id OR NEW.amount <> OLD.amount "
         "OR NEW.party <> OLD.party OR NEW.name <> OLD.name OR NEW.condition <> OLD.condition "
-        "OR NEW.document <> OLD.document OR EXISTS (SELECT 1 FROM pledge_move m WHERE m.pledge_id = NEW.id)"
+        "OR NEW.document <> OLD.document "
+        f"OR EXISTS (SELECT 1 FROM pledge_move m WHERE m.pledge_id = NEW.id AND {unstruck('m')})"
     ),
 )
-# Never more than was agreed comes in, never more than came in goes back.
+# Never more than was agreed comes in, never more than came in goes back. What was struck never moved.
 guard(
     "pledge_move_in",
     "pledge_move",
     when="INSERT",
     sqlite_if=(
-        "NEW.act = 'contribute' AND NOT EXISTS (SELECT 1 FROM pledge p WHERE p.id = NEW.pledge_id "
+        "NEW.act = 'contribute' "  # noqa: S608  # nosec B608 - ours
+        "AND NOT EXISTS (SELECT 1 FROM pledge p WHERE p.id = NEW.pledge_id "
         "AND p.ended_at IS NULL AND p.amount >= NEW.amount + (SELECT COALESCE(SUM(m.amount), 0) "
-        "FROM pledge_move m WHERE m.pledge_id = p.id AND m.act = 'contribute'))"
+        f"FROM pledge_move m WHERE m.pledge_id = p.id AND m.act = 'contribute' AND {unstruck('m')}))"
     ),
 )
 guard(
@@ -89,17 +93,19 @@ guard(
     "pledge_move",
     when="INSERT",
     sqlite_if=(
-        "NEW.act <> 'contribute' AND NEW.amount > (SELECT COALESCE(SUM(CASE WHEN m.act = 'contribute' "
-        "THEN m.amount ELSE -m.amount END), 0) FROM pledge_move m WHERE m.pledge_id = NEW.pledge_id)"
+        "NEW.act <> 'contribute' "  # noqa: S608  # nosec B608 - ours
+        "AND NEW.amount > (SELECT COALESCE(SUM(CASE WHEN m.act = 'contribute' "
+        "THEN m.amount ELSE -m.amount END), 0) FROM pledge_move m WHERE m.pledge_id = NEW.pledge_id "
+        f"AND {unstruck('m')})"
     ),
 )
-# Whose money it is that comes in or goes back is known of every fen.
+# Whose money it is that comes in or goes back is known of every fen; a counter-entry names the posting that says it.
 guard(
     "posting_pledged",
     "posting",
     when="INSERT",
     sqlite_if=(
-        "EXISTS (SELECT 1 FROM ledger_account a WHERE a.id IN (NEW.credit_id, NEW.debit_id) "
+        "NEW.act <> 'strike' AND EXISTS (SELECT 1 FROM ledger_account a WHERE a.id IN (NEW.credit_id, NEW.debit_id) "
         "AND a.kind = 'contributed') AND NOT EXISTS (SELECT 1 FROM pledge_move m JOIN pledge p "
         "ON p.id = m.pledge_id WHERE m.id = NEW.voucher_id AND m.act = NEW.act AND m.amount = NEW.amount "
         "AND p.project_id = NEW.subject_id)"

@@ -10,9 +10,13 @@ from sqlalchemy import ScalarSelect, func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.pledges.rules import NO_PLEDGE, NO_PROJECT
+from micro_projects.execution.funds.strikes.standing_queries import unstruck
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
+
+STANDS = unstruck(PledgeMove.act, PledgeMove.id)
+"""Of a `PledgeMove` in a query: no counter-entry took it back."""
 
 
 class Pledged(NamedTuple):
@@ -38,7 +42,7 @@ def of_project(project_id: int) -> Sequence[Pledged]:
     arrived = func.sum(PledgeMove.amount).filter(PledgeMove.act == "contribute")
     query = (
         select(Pledge, arrived, func.sum(PledgeMove.amount))
-        .outerjoin(PledgeMove, PledgeMove.pledge_id == Pledge.id)
+        .outerjoin(PledgeMove, (PledgeMove.pledge_id == Pledge.id) & STANDS)
         .where(Pledge.project_id == project_id)
         .group_by(Pledge.id)
         .order_by(Pledge.number)
@@ -56,7 +60,8 @@ def _money(value: object) -> Money:
 def contributed(project_id: Any) -> ScalarSelect[Any]:
     """What arrived for a project beside public money, as part of a larger statement."""
     arrived = select(func.sum(PledgeMove.amount)).join(Pledge, Pledge.id == PledgeMove.pledge_id)
-    return arrived.where(Pledge.project_id == project_id, PledgeMove.act == "contribute").scalar_subquery()
+    arrived = arrived.where(Pledge.project_id == project_id, PledgeMove.act == "contribute", STANDS)
+    return arrived.scalar_subquery()
 
 
 def one(project_id: int, number: int) -> Pledged:
@@ -67,7 +72,7 @@ def one(project_id: int, number: int) -> Pledged:
 def has_arrived(pledge_id: int, amount: Money, reference: str) -> bool:
     """Whether that sum was recorded for a pledge under that number of the bank."""
     query = select(PledgeMove.id).where(PledgeMove.pledge_id == pledge_id, PledgeMove.act == "contribute")
-    same = query.where(PledgeMove.amount == amount, PledgeMove.reference == reference)
+    same = query.where(PledgeMove.amount == amount, PledgeMove.reference == reference, STANDS)
     return db.session.scalar(same.limit(1)) is not None
 
 

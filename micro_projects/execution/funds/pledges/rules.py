@@ -30,7 +30,7 @@ ARRIVED_ALREADY = Refusal(
 MONEY_ARRIVED = Refusal(
     "money_arrived",
     N_("这份约定已经有钱到账，不能撤销。"),
-    N_("没有用完的钱会在签合同、决算或者终止时按比例退回出资人。"),
+    N_("没有用完的钱会在签合同、决算或者终止时按比例退回出资人。到账记错了的，请财务先冲销。"),
 )
 ENDED = Refusal("pledge_ended", N_("这份出资约定已经撤销。"), N_("还要出资的，请重新登记一份约定。"))
 NO_PLEDGE = Refusal("no_pledge", N_("没有这份出资约定。"), N_("请从项目的资金来源页查找。"), 404)

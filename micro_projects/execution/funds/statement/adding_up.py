@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
-from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
+from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES, STRUCK
 
 
 class Moved(NamedTuple):
@@ -76,11 +76,24 @@ class Statement:
 
     def came_in(self) -> list[tuple[str, str, int]]:
         """Act, source, how much."""
-        return [(act, gives, fen) for act, gives, _, fen in self.by_act if gives in SOURCES]
+        return [(act, gives, fen) for act, gives, _, fen in self._standing() if gives in SOURCES]
 
     def given_back(self) -> int:
         """What went back to those who contributed."""
-        return sum(fen for _, _, receives, fen in self.by_act if receives in SOURCES)
+        return sum(fen for _, _, receives, fen in self._standing() if receives in SOURCES)
+
+    def _standing(self) -> list[tuple[str, str, str, int]]:
+        """`by_act` without what was struck, and without its counter-entries."""
+        sums: Counter[tuple[str, str, str]] = Counter()
+        for one in (_in_red(Moved("", *line)) for line in self.by_act):
+            sums[one.act, one.gives, one.receives] += one.fen
+        return [(*flow, fen) for flow, fen in sums.items() if fen]
+
+
+def _in_red(one: Moved) -> Moved:
+    """A counter-entry as what it takes back, below zero: that neither came in nor went back."""
+    act = STRUCK.get((one.gives, one.receives)) if one.act == "strike" else None
+    return Moved(one.subject, act, one.receives, one.gives, -one.fen) if act else one
 
 
 def add_up(moved: Iterable[Moved]) -> Statement:
@@ -94,7 +107,7 @@ def add_up(moved: Iterable[Moved]) -> Statement:
         balances[one.receives] += one.fen
         kind, _, code = one.subject.partition(":")
         if kind == "project":
-            _add(projects.setdefault(code, Counter()), one)
+            _add(projects.setdefault(code, Counter()), _in_red(one))
     return Statement(
         [(*flow, acts[flow]) for flow in FLOWS if acts[flow]],
         [

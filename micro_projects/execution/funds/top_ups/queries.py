@@ -9,11 +9,15 @@ from sqlalchemy import Executable, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.execution.funds.strikes.standing_queries import unstruck
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.top_ups.rules import NO_TOP_UP
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import built_once
+
+STANDS = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
+"""Of a `TopUp` in a query: it came in, and no counter-entry took it back."""
 
 
 def one(cycle_id: int, number: int) -> TopUp:
@@ -23,8 +27,8 @@ def one(cycle_id: int, number: int) -> TopUp:
 
 
 def posted(cycle_id: int) -> Sequence[TopUp]:
-    """Those that came in, as they came."""
-    query = select(TopUp).where(TopUp.cycle_id == cycle_id, TopUp.state == "posted")
+    """Those that came in and stand, as they came."""
+    query = select(TopUp).where(TopUp.cycle_id == cycle_id, STANDS)
     return db.session.scalars(query.order_by(TopUp.state_since)).all()
 
 

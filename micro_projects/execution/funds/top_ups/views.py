@@ -59,6 +59,7 @@ def top_up(place: str, year: int, number: int) -> Any:
         place=community,
         cycle=cycle,
         row=row,
+        struck=row.state == "posted" and row not in queries.posted(cycle.id),
         works=works,
         own=works and me().id == row.recorded_by,
         confirms=works and offices.may_confirm(me(), cycle.path, row.office, row.recorded_by),

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from itertools import pairwise
 from typing import Any
 
-from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
+from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES, STRUCK
 from micro_projects.execution.funds.statement.adding_up import Moved, add_up
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
@@ -19,6 +19,7 @@ from micro_projects.verification.verifying.postings import (
     Ledger,
     Posting,
     Unseen,
+    cycle_of,
     ledgers,
     posting_of,
 )
@@ -34,6 +35,8 @@ def ledger(case: Case) -> Iterator[Line]:
         yield from _monthly(case, found[cycle], unseen)
         yield from _cycle(case, found[cycle])
     yield from _carried(case, found, unseen)
+    taken: set[tuple[str, int]] = set()
+    yield from each(case, lambda entry: _struck(entry, found, taken), "money.strike")
 
     of_project: dict[str, list[tuple[Posting, Place]]] = defaultdict(list)
     for book in found.values():
@@ -206,6 +209,25 @@ def _carried(case: Case, found: dict[str, Ledger], unseen: Unseen) -> Iterator[L
             if fen != right:
                 yield fault(entry.where, "carried_other", cycle=before[:64], said=fen, right=right)
             yield Checked(1)
+
+
+def _struck(entry: Entry, found: dict[str, Ledger], taken: set[tuple[str, int]]) -> Iterator[Line]:
+    """A counter-entry is the postings it names the other way round, whole, and none of them was `taken` back before."""
+    cycle, numbers = cycle_of(entry), shape.numbers(entry.facts, "struck")
+    said = [posting_of(line, entry.subject) for line in shape.listed(entry.facts, "postings")]
+    if len(said) != len(numbers):
+        raise shape.Malformed("struck")
+    book = found.get(cycle, Ledger(cycle))
+    for one, number in zip(said, numbers, strict=True):
+        act = STRUCK.get((one.gives, one.receives), "")
+        right = Posting(number, act, one.receives, one.gives, one.fen, one.subject)
+        first = (
+            book.postings.get(number) or book.monthly.get(number) or right
+        )  # one that is missing: `_cycle`
+        if first != right or number >= one.number or (cycle, number) in taken:
+            yield fault(entry.where, "struck_other", number=number)
+        taken.add((cycle, number))
+    yield Checked(1)
 
 
 def _final(

@@ -124,6 +124,8 @@ def _post(one: Posting, code: str, money: _Money) -> None:
         money.committed[code] += one.fen
     if one.act in ("supplement", "contribute"):
         money.supplements[code] += one.fen
+    if one.act == "strike" and one.gives == "committed":
+        money.supplements[code] -= one.fen
     if one.receives == "contracted":
         money.contracted[code] += one.fen
     elif one.gives == "contracted":

@@ -30,6 +30,8 @@ class Sources:
     pledged: Counter[int] = field(default_factory=Counter)
     """What partners and residents have in it, by the agreement's number."""
     contract: dict[str, Any] = field(default_factory=dict)
+    moved: dict[int, dict[int, int]] = field(default_factory=dict)
+    """What each entry added to `pledged`, by the number of its first posting: a counter-entry takes that back."""
 
 
 @renamed(held="sources")
@@ -39,13 +41,19 @@ def returned(entry: Entry, sources: Sources, *, unseen: AbstractSet[str] = froze
     assert facts is not None
     postings = [posting_of(line, entry.subject) for line in shape.listed(facts, "postings")]
     rests = [cannot(entry.where, "rests_withheld")]
-    if entry.kind == "money.penalty":
+    before = sources.pledged.copy()
+    if entry.kind == "money.strike":
+        for number in shape.numbers(facts, "struck"):
+            sources.pledged.subtract(sources.moved.pop(number, {}))
+    elif entry.kind == "money.penalty":
         fen = sum(one.fen for one in postings)
         yield from rests if "contract" in unseen else _penalty(entry, fen, sources.contract)
     elif sources.pledged or "given_back" in facts:
         yield from rests if unseen - WITHIN else _shares(entry, postings, sources)
     if entry.kind == "money.contribute":
         sources.pledged[shape.number(facts, "number", 1)] += sum(one.fen for one in postings)
+    if postings and entry.kind in ("money.contribute", "money.reclaim"):
+        sources.moved[postings[0].number] = {n: fen - before[n] for n, fen in sources.pledged.items()}
     if entry.kind == "money.contract":
         sources.contract = facts
     for one in postings:

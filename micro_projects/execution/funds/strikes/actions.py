@@ -1,0 +1,127 @@
+"""An entry that was wrong is never edited: finance says why, a second person confirms, new postings take it back."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from itertools import groupby
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters import actions as inbox
+from micro_projects.community.people import actions as accounts
+from micro_projects.community.people import queries as people
+from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.execution.funds.actions import Move, post
+from micro_projects.execution.funds.models import Strike
+from micro_projects.execution.funds.rules import REASON_NEEDED
+from micro_projects.execution.funds.strikes import queries, rules
+from micro_projects.execution.funds.strikes.queries import Typed
+from micro_projects.execution.payments import advance_actions
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.web.access import permit
+from micro_projects.web.sentence import say
+
+STRUCK = {
+    "contribute": N_("项目%(code)s登记到账的出资%(amount)s（第%(number)d号分录）记错了，已冲销。"),
+    "reclaim": N_(
+        "项目%(code)s登记收回的预付款%(amount)s（第%(number)d号分录）记错了，已冲销，承接单位仍要退回。"
+    ),
+    "return": N_("%(code)s周期交还财政的%(amount)s（第%(number)d号分录）来自一笔记错的登记，一并冲销。"),
+    "top_up": N_("%(code)s周期的追加拨款%(amount)s（第%(number)d号分录）记错了，已冲销。"),
+}
+TO_CONFIRM = N_("财务说%(code)s登记到账的%(amount)s记错了，提出冲销。请对照银行流水，确认或者退回。")
+CONFIRMED = N_("%(code)s登记到账的%(amount)s已经冲销。确实到账的钱，请照凭据重新登记。")
+DECLINED = N_("您提出的冲销被退回，%(code)s登记到账的%(amount)s照旧有效。")
+
+
+def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) -> None:
+    """Finance says that the entry beginning with a posting was wrong, and why. Nothing moves yet."""
+    permit(by, "funds.propose_strike", cycle.place_id, cycle.path)
+    typed = queries.one(cycle.id, number)
+    require(typed.open is None, rules.OPEN, number=number)
+    if refused := queries.obstacle(cycle, typed):
+        raise refused
+    require(reason.strip(), REASON_NEEDED)
+    first = typed.first.posting
+    repaid = (
+        advance_actions.paid_back(first.subject_id, first.at, typed.amount)
+        if first.act == "reclaim"
+        else None
+    )
+    db.session.add(
+        Strike(
+            cycle_id=cycle.id,
+            number=number,
+            last_number=typed.parts[-1].posting.number,
+            amount=typed.amount,
+            contract_id=repaid.id if repaid else None,
+            reason=reason.strip(),
+            proposed_by=by.id,
+            proposed_at=now,
+            decided_by=None,
+            decided_at=None,
+            confirmed=None,
+            decided_reason=None,
+        )
+    )
+    db.session.flush()
+    journal.write(by, "funds.propose_strike", cycle.ref, now, posting=number, fen=typed.amount.fen)
+    asked = ("district",) if first.act == "top_up" else ("finance", "officer")
+    others = {one.person_id for one in people.holders(cycle.path, now, asked)}
+    _tell(by, others, TO_CONFIRM, cycle, typed, now)
+
+
+def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
+    """Each posting of the entry is posted the other way; an advance that was said to be back is owed again."""
+    permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
+    typed = queries.one(cycle.id, number)
+    made = found(typed.open, rules.NOT_OPEN)
+    require(queries.may_confirm(by, cycle, typed), rules.OTHER_PERSON)
+    accounts.require_own_hand(by, now)
+    if refused := queries.obstacle(cycle, typed):
+        raise refused
+    made.decided_by, made.decided_at, made.confirmed = by.id, now, True
+    db.session.flush()
+    _post(by, made, typed, now)
+    if made.contract_id is not None:
+        advance_actions.owe_again(made.contract_id, now)
+    _tell(by, {made.proposed_by}, CONFIRMED, cycle, typed, now)
+
+
+def _post(by: Actor, made: Strike, typed: Typed, now: datetime) -> None:
+    """What was handed on first: only then is it in the pool again."""
+    names = people.names([made.proposed_by, by.id])
+    acts = [(act, list(parts)) for act, parts in groupby(typed.parts, lambda part: part.posting.act)]
+    for act, parts in reversed(acts):
+        subject, numbers = parts[0].subject, [part.posting.number for part in parts]
+        moves = [Move(part.receives, part.gives, part.posting.amount, part.posting.id) for part in parts]
+        amount = Money.sum(move.amount for move in moves)
+        facts = {
+            "confirmed_by": person(names.get(by.id, "")),
+            "proposed_by": person(names.get(made.proposed_by, "")),
+            "reason": said(made.reason),
+            "struck": numbers,
+        }
+        words = say(STRUCK[act], code=subject.code, amount=amount, number=numbers[0])
+        post(by, "strike", subject, moves, words, now, facts=facts)
+
+
+def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) -> None:
+    """The entry stands; whoever proposed to strike it may say so too."""
+    permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
+    typed = queries.one(cycle.id, number)
+    made = found(typed.open, rules.NOT_OPEN)
+    require(reason.strip(), REASON_NEEDED)
+    made.decided_by, made.decided_at, made.confirmed, made.decided_reason = by.id, now, False, reason.strip()
+    db.session.flush()
+    journal.write(by, "funds.decline_strike", cycle.ref, now, posting=number)
+    _tell(by, {made.proposed_by}, DECLINED, cycle, typed, now)
+
+
+def _tell(by: Actor, whom: set[int], text: str, cycle: Cycle, typed: Typed, now: datetime) -> None:
+    page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.year}/money/strikes/{typed.first.posting.number}"
+    words = say(text, code=typed.first.subject.code, amount=typed.amount)
+    inbox.send(whom - {by.id}, words, page, now, at_once=text == TO_CONFIRM)

@@ -1,0 +1,89 @@
+"""Counter-entries: who said that an entry was wrong, and who confirmed it. Only a confirmed one has postings."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import CheckConstraint, ForeignKey, Index, text
+from sqlalchemy.orm import Mapped, mapped_column
+
+from micro_projects.extensions import Base, guard, never_deleted
+from micro_projects.kernel.money import Money
+
+
+class Strike(Base):
+    """The counter-entry (冲销) of one entry. Each of its postings has the one it takes back as its voucher."""
+
+    __tablename__ = "strike"
+    __table_args__ = (
+        CheckConstraint("amount > 0", name="amount"),
+        CheckConstraint("reason <> ''", name="reason"),
+        CheckConstraint("decided_by <> proposed_by OR NOT confirmed", name="two_people"),
+        CheckConstraint(
+            "(decided_at IS NULL) = (confirmed IS NULL) AND (decided_at IS NULL) = (decided_by IS NULL)",
+            name="decided",
+        ),
+        Index("ix_strike_cycle_id_number", "cycle_id", "number"),
+        Index(
+            "uq_strike_once",
+            "cycle_id",
+            "number",
+            unique=True,
+            sqlite_where=text("confirmed IS NULL OR confirmed"),
+            postgresql_where=text("confirmed IS NULL OR confirmed"),
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"))
+    number: Mapped[int]
+    """Of the entry's first posting."""
+    last_number: Mapped[int]
+    amount: Mapped[Money]
+    """What was recorded as having come in."""
+    contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"), index=True)
+    """Whose advance it was, of a repayment."""
+    reason: Mapped[str]
+    proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    proposed_at: Mapped[datetime]
+    decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    decided_at: Mapped[datetime | None]
+    confirmed: Mapped[bool | None]
+    """Not confirmed, the entry stands."""
+    decided_reason: Mapped[str | None]
+
+
+def unstruck(move: str) -> str:
+    """For guards: no counter-entry took back the posting of the pledge's movement of that name."""
+    return (
+        "NOT EXISTS (SELECT 1 FROM posting q "  # noqa: S608  # nosec B608 - ours
+        "JOIN posting k ON k.act = 'strike' AND k.voucher_id = q.id "
+        f"WHERE q.act = {move}.act AND q.voucher_id = {move}.id)"
+    )
+
+
+never_deleted("strike")
+guard("strike_starts", "strike", when="INSERT", sqlite_if="NEW.decided_at IS NOT NULL")
+guard(
+    "strike_fixed",
+    "strike",
+    when="UPDATE",
+    sqlite_if=(
+        "OLD.decided_at IS NOT NULL OR NEW.cycle_id <> OLD.cycle_id OR NEW.number <> OLD.number "
+        "OR NEW.last_number <> OLD.last_number OR NEW.amount <> OLD.amount OR NEW.reason <> OLD.reason "
+        "OR NEW.proposed_by <> OLD.proposed_by"
+    ),
+)
+# A counter-entry is its posting the other way round, whole, carried by two people; never of what the bank shows.
+guard(
+    "posting_struck",
+    "posting",
+    when="INSERT",
+    sqlite_if=(
+        "NEW.act = 'strike' AND NOT EXISTS (SELECT 1 FROM posting p JOIN strike s ON s.cycle_id = p.cycle_id "
+        "AND p.number BETWEEN s.number AND s.last_number WHERE p.id = NEW.voucher_id AND s.confirmed "
+        "AND p.act IN ('contribute', 'reclaim', 'return', 'top_up') AND p.subject_id = NEW.subject_id "
+        "AND p.amount = NEW.amount AND p.debit_id = NEW.credit_id AND p.credit_id = NEW.debit_id "
+        "AND NOT EXISTS (SELECT 1 FROM bank_match m WHERE m.posting_id = p.id AND m.undone_at IS NULL))"
+    ),
+)

@@ -1,0 +1,156 @@
+"""Reading what was typed as having come in, and what keeps it from being struck."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from sqlalchemy import Select, and_, func, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles.models import Cycle
+from micro_projects.execution.bank.models import OrderedPayment
+from micro_projects.execution.bank.queries import SHOWN
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds.freezes import queries as freezes
+from micro_projects.execution.funds.freezes.rules import FROZEN
+from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeMove, Posting, Strike, TopUp
+from micro_projects.execution.funds.strikes import rules
+from micro_projects.execution.funds.strikes.standing_queries import stands
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused, found
+from micro_projects.statements import another
+from micro_projects.web.access import may
+
+
+class Part(NamedTuple):
+    """One posting of an entry."""
+
+    posting: Posting
+    gives: str
+    receives: str
+    shown: bool
+    """Whether a line of the bank shows it."""
+    subject: SubjectRow
+    title: str | None
+    """Its project's."""
+    pledge: int | None
+    """The number of the agreement whose money it moves."""
+    paper: str | None
+    """The bank's number of a contribution; the document of a further grant."""
+
+
+class Typed(NamedTuple):
+    """An entry by which finance said that money came in: its postings, and its counter-entries, oldest first."""
+
+    parts: list[Part]
+    """Of a repayment also the contributors' shares, and what was handed on since the cycle was over."""
+    strikes: list[Strike]
+
+    @property
+    def first(self) -> Part:
+        """The posting by whose number it is quoted."""
+        return self.parts[0]
+
+    @property
+    def amount(self) -> Money:
+        """What came in."""
+        return Money.sum(part.posting.amount for part in self.parts if part.posting.act != "return")
+
+    @property
+    def open(self) -> Strike | None:
+        """The counter-entry that waits for a second person."""
+        return next((one for one in self.strikes if one.decided_at is None), None)
+
+    @property
+    def is_struck(self) -> bool:
+        """Whether it was taken back."""
+        return any(one.confirmed for one in self.strikes)
+
+
+def of_cycle(cycle_id: int) -> Sequence[Typed]:
+    """A cycle's contributions, repayments and further grants, oldest first: two statements."""
+    made: dict[int, Typed] = {}
+    last: Typed | None = None
+    for part in map(Part._make, db.session.execute(_parts(cycle_id))):
+        if (part.posting.act, part.receives) in rules.TYPED:
+            last = made[part.posting.number] = Typed([part], [])
+        elif last is not None and _follows(part, last):
+            last.parts.append(part)
+    for strike in db.session.scalars(select(Strike).where(Strike.cycle_id == cycle_id).order_by(Strike.id)):
+        made[strike.number].strikes.append(strike)
+    return list(made.values())
+
+
+def _follows(part: Part, typed: Typed) -> bool:
+    """Whether a posting was written by the same act as a repayment."""
+    first, before, this = typed.first.posting, typed.parts[-1].posting, part.posting
+    next_ = before.act == "reclaim" and (this.number, this.at) == (before.number + 1, before.at)
+    return next_ and (this.act == "reclaim" or (part.gives, this.amount) == ("pool", first.amount))
+
+
+def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
+    debit, credit = another(LedgerAccount, "debit"), another(LedgerAccount, "credit")
+    paper = func.coalesce(TopUp.document, PledgeMove.reference)
+    acts = [*(act for act, _ in rules.TYPED), "return"]
+    return (
+        select(Posting, credit.kind, debit.kind, SHOWN, SubjectRow, Project.title, Pledge.number, paper)
+        .join(debit, debit.id == Posting.debit_id)
+        .join(credit, credit.id == Posting.credit_id)
+        .join(SubjectRow, SubjectRow.id == Posting.subject_id)
+        .outerjoin(Project, Project.id == Posting.subject_id)
+        .outerjoin(PledgeMove, and_(PledgeMove.id == Posting.voucher_id, PledgeMove.act == Posting.act))
+        .outerjoin(Pledge, Pledge.id == PledgeMove.pledge_id)
+        .outerjoin(TopUp, and_(TopUp.id == Posting.voucher_id, Posting.act == "top_up"))
+        .where(Posting.cycle_id == cycle_id, Posting.act.in_(acts))
+        .order_by(Posting.number)
+    )
+
+
+def one(cycle_id: int, number: int) -> Typed:
+    """The entry that begins with that posting; refused (404) when there is none."""
+    return found(
+        next((t for t in of_cycle(cycle_id) if t.first.posting.number == number), None), rules.NO_ENTRY
+    )
+
+
+def may_confirm(by: Actor | None, cycle: Cycle, typed: Typed) -> bool:
+    """Another person than who proposed it; of a further grant the other office, as when it came in."""
+    if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
+        return False
+    office = typed.first.posting.act != "top_up" or by.holds(frozenset({"district"}), cycle.path)
+    return office and by.id != typed.open.proposed_by
+
+
+def obstacle(cycle: Cycle, typed: Typed) -> Refused | None:
+    """Why an entry cannot be struck now."""
+    first = typed.first.posting
+    if typed.is_struck:
+        return Refused(rules.STRUCK)
+    if any(part.shown for part in typed.parts):
+        return Refused(rules.SHOWN)
+    if frozen := freezes.over(first.subject_id, cycle.id):
+        return Refused(FROZEN, document=frozen[0].document)
+    if first.act == "contribute":
+        return Refused(rules.SHARED) if _is_shared(first) else None
+    if _is_ordered([part.posting.voucher_id for part in typed.parts if part.pledge]):
+        return Refused(rules.ORDERED)
+    if cycle.state == "ended":
+        return None if typed.parts[-1].posting.act == "return" else Refused(rules.CLOSED)
+    pool = ledger.balance(cycle.id, "pool")
+    return Refused(rules.SPENT, balance=pool) if pool < first.amount else None
+
+
+def _is_shared(posting: Posting) -> bool:
+    later = select(Posting.id).where(Posting.subject_id == posting.subject_id, Posting.id > posting.id)
+    return db.session.scalar(later.where(Posting.act.in_(rules.SHARING), stands()).limit(1)) is not None
+
+
+def _is_ordered(refund_ids: Sequence[int | None]) -> bool:
+    query = select(OrderedPayment.id).where(
+        OrderedPayment.refund_id.in_(refund_ids), OrderedPayment.dropped_at.is_(None)
+    )
+    return bool(refund_ids) and db.session.scalar(query.limit(1)) is not None

@@ -1,0 +1,49 @@
+"""A counter-entry (冲销): what was typed as having come in, and did not come so, is posted the other way. Pure."""
+
+from __future__ import annotations
+
+from micro_projects.kernel.refusal import N_, Refusal
+
+TYPED = (("contribute", "committed"), ("reclaim", "pool"), ("top_up", "pool"))
+"""What can be struck: the act, and the account that receives its first posting."""
+SHARING = ("contract", "reduce", "settle", "terminate", "reclaim")
+"""Acts that bind a project's money or give it back by what each has in it."""
+
+NO_ENTRY = Refusal("no_typed_entry", N_("没有这笔可以冲销的登记。"), N_("请从资金账目页查找。"), 404)
+STRUCK = Refusal("struck_already", N_("这笔登记已经冲销。"), N_("钱确实到账的，请照银行回单重新登记。"))
+OPEN = Refusal(
+    "strike_open",
+    N_("第%(number)d号分录的冲销还在等人确认。"),
+    N_("请先在资金账目页的“记错了怎么办”里确认或者退回这笔冲销。"),
+)
+NOT_OPEN = Refusal("no_strike_open", N_("这笔登记没有等人确认的冲销。"), N_("请刷新页面，看现在的进展。"))
+OTHER_PERSON = Refusal(
+    "strike_other_person",
+    N_("冲销要由另一个人确认；追加拨款的冲销要由区专员确认。"),
+    N_("可以确认的同事已经收到来信。"),
+)
+SHOWN = Refusal(
+    "shown_by_bank",
+    N_("银行流水里有这笔钱，不能冲销。"),
+    N_("流水对错了的，请先在对账单里撤销那一行的核对。"),
+)
+ORDERED = Refusal(
+    "share_ordered",
+    N_("这笔钱里退给出资人的部分已经列入付款单，不能冲销。"),
+    N_("付款单还没有交给银行的，请先作废付款单。"),
+)
+SHARED = Refusal(
+    "contribution_shared",
+    N_("这笔出资已经用于签合同，或者已经按它算过退款，不能冲销。"),
+    N_("差额留在银行核对的差异里，公开可见；请和出资人按协议结清。"),
+)
+SPENT = Refusal(
+    "entry_spent",
+    N_("这笔钱已经安排出去，资金池里只有%(balance)s，不能冲销。"),
+    N_("资金池里的钱够了以后再冲销；在这以前，差额留在银行核对的差异里，公开可见。"),
+)
+CLOSED = Refusal(
+    "entry_closed",
+    N_("这笔钱已经算进年度决算，结转或者退回了财政，不能冲销。"),
+    N_("差额留在银行核对的差异里，公开可见；请和区财政结清。"),
+)

@@ -1,0 +1,42 @@
+"""What no counter-entry took back: conditions for whoever reads the ledger."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from sqlalchemy import ColumnElement, exists, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.funds.models import Posting, Strike
+from micro_projects.extensions import db
+from micro_projects.statements import another
+
+
+def stands() -> ColumnElement[bool]:
+    """Of a `Posting` in a query: it is neither struck nor a counter-entry."""
+    counter = another(Posting, "counter")
+    struck = exists().where(counter.act == "strike", counter.voucher_id == Posting.id)
+    return (Posting.act != "strike") & ~struck.correlate_except(counter)
+
+
+def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
+    """Of a voucher in a query, a pledge's movement or a further grant: its posting is not struck."""
+    posted, counter = another(Posting, "posted"), another(Posting, "counter")
+    struck = exists().where(
+        posted.act == act,
+        posted.voucher_id == voucher_id,
+        counter.act == "strike",
+        counter.voucher_id == posted.id,
+    )
+    return ~struck.correlate_except(posted, counter)
+
+
+def doubted(project: SubjectRow) -> int | None:
+    """The number of a posting of a contribution to a project whose counter-entry waits to be confirmed."""
+    query = select(Strike.number).join(
+        Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number)
+    )
+    query = query.where(Strike.cycle_id == project.cycle_id, Strike.decided_at.is_(None))
+    return db.session.scalar(
+        query.where(Posting.subject_id == project.id, Posting.act == "contribute").limit(1)
+    )

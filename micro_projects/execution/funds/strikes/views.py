@@ -1,0 +1,138 @@
+"""What was typed as having come in, for everybody; and its counter-entry, proposed and confirmed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from typing import Any
+
+from flask import render_template, request, url_for
+from flask_babel import gettext as _
+
+from micro_projects.community.places import queries as places
+from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.models import Cycle
+from micro_projects.execution.funds.answering import answer, trail
+from micro_projects.execution.funds.blueprint import bp
+from micro_projects.execution.funds.forms import WhyStrike
+from micro_projects.execution.funds.rules import ACT_WORDS
+from micro_projects.execution.funds.strikes import actions, queries, rules
+from micro_projects.kernel.refusal import require
+from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.acting import me, me_or_none
+from micro_projects.web.forms import Form
+from micro_projects.web.refusals import lines
+from micro_projects.web.unchanged import require_unchanged, shows
+
+
+@bp.get("/c/<place>/<int:year>/money/strikes")
+@allow("funds.read")
+def strikes(place: str, year: int) -> Any:
+    """What can be struck and what was, newest first; of one project."""
+    community, cycle = places.place(place), cycles.cycle(place, year)
+    about = request.args.get("project", "")
+    return render_template(
+        "execution/funds/strikes.html",
+        trail=trail(community, year),
+        of={"place": place, "year": year},
+        entries=[one for one in queries.of_cycle(cycle.id) if about in ("", one.first.subject.code)][::-1],
+        acts=ACT_WORDS,
+    )
+
+
+@bp.get("/c/<place>/<int:year>/money/strikes/<int:number>")
+@allow("funds.read")
+def strike(place: str, year: int, number: int) -> Any:
+    """One entry: whether it stands, and who can do what about it."""
+    cycle, who = cycles.cycle(place, year), me_or_none()
+    typed = queries.one(cycle.id, number)
+    decides = may(who, "funds.confirm_strike", cycle.place_id, cycle.path)
+    return render_template(
+        "execution/funds/strike.html",
+        trail=_trail(place, year),
+        of={"place": place, "year": year, "number": number},
+        typed=typed,
+        obstacle=lines(queries.obstacle(cycle, typed)) if decides and not typed.is_struck else (),
+        proposes=may(who, "funds.propose_strike", cycle.place_id, cycle.path),
+        confirms=queries.may_confirm(who, cycle, typed),
+        decides=decides,
+        acts=ACT_WORDS,
+    )
+
+
+def _trail(place: str, year: int) -> list[tuple[str, str]]:
+    here = (_("记错了怎么办"), url_for("funds.strikes", place=place, year=year))
+    return [*trail(places.place(place), year), here]
+
+
+def _answer(
+    place: str,
+    year: int,
+    number: int,
+    act: str,
+    form: Form,
+    do: Callable[[Cycle, datetime], Any],
+    **words: Any,
+) -> Any:
+    """The act is about the counter-entry that the page showed, and no later one."""
+    cycle = cycles.cycle(place, year)
+    require(may(me(), act, cycle.place_id, cycle.path), NOT_ALLOWED)
+    typed = queries.one(cycle.id, number)
+    require(typed.open or act == "funds.propose_strike", rules.NOT_OPEN)
+    shows(len(typed.strikes))
+
+    def as_shown(now: datetime) -> None:
+        require_unchanged(len(queries.one(cycle.id, number).strikes))
+        do(cycle, now)
+
+    return answer(
+        form,
+        as_shown,
+        url_for("funds.strike", place=place, year=year, number=number),
+        template="execution/funds/strike_form.html",
+        trail=_trail(place, year),
+        typed=typed,
+        acts=ACT_WORDS,
+        **words,
+    )
+
+
+@bp.route("/c/<place>/<int:year>/money/strikes/<int:number>/new", methods=["GET", "POST"])
+@allow("funds.propose_strike")
+def propose_strike(place: str, year: int, number: int) -> Any:
+    """Say that it was wrong."""
+    form = WhyStrike()
+    return _answer(
+        *(place, year, number, "funds.propose_strike", form),
+        lambda cycle, now: actions.propose(me(), cycle, number, form.reason.data or "", now),
+        title=_("冲销第%(n)d号分录", n=number),
+        lede=_("另一个人确认以后，整笔反向记账，并且公开；原来的分录留着。确实到账的钱再重新登记。"),
+        label=_("提出冲销"),
+    )
+
+
+@bp.route("/c/<place>/<int:year>/money/strikes/<int:number>/confirm", methods=["GET", "POST"])
+@allow("funds.confirm_strike")
+def confirm_strike(place: str, year: int, number: int) -> Any:
+    """A second person found it wrong too."""
+    return _answer(
+        *(place, year, number, "funds.confirm_strike", Form()),
+        lambda cycle, now: actions.confirm(me(), cycle, number, now),
+        title=_("确认冲销第%(n)d号分录", n=number),
+        lede=_("请对照银行流水和凭据。确认以后，整笔反向记账，连同理由公开。"),
+        label=_("确实记错了，确认冲销"),
+    )
+
+
+@bp.route("/c/<place>/<int:year>/money/strikes/<int:number>/decline", methods=["GET", "POST"])
+@allow("funds.confirm_strike")
+def decline_strike(place: str, year: int, number: int) -> Any:
+    """It stands."""
+    form = WhyStrike()
+    return _answer(
+        *(place, year, number, "funds.confirm_strike", form),
+        lambda cycle, now: actions.decline(me(), cycle, number, form.reason.data or "", now),
+        title=_("不冲销第%(n)d号分录", n=number),
+        lede=_("这笔登记照旧有效，账目不变。"),
+        label=_("退回，不冲销"),
+    )

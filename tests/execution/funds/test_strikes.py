@@ -1,0 +1,276 @@
+"""What was recorded wrongly as having come in is taken back by a public counter-entry of two people, never edited."""
+
+from __future__ import annotations
+
+import json
+from datetime import timedelta
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from execution.bank import test_refunds
+from execution.funds.test_pledges import agreed, arrived
+from execution.funds.test_top_up import DOCUMENT, confirm, pool, recorded
+from execution.projects.test_advance_back import ended, findings, finished, spent, verifies
+
+from makers.bank import Bank, Entry, csv_of
+from makers.project_pages import ProjectPages
+from makers.visits import Visits
+from micro_projects.disclosure.open_data import producing
+from micro_projects.execution.bank import queries as bank_queries
+from micro_projects.execution.bank.differences.queries import comparison
+from micro_projects.execution.bank.orders import actions as order_actions
+from micro_projects.execution.bank.statements import match_actions
+from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.bank.vouchers import queries as vouchers
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds.statement import closing_queries
+from micro_projects.execution.funds.statement.adding_up import Statement, add_up
+from micro_projects.execution.funds.strikes import queries
+from micro_projects.execution.project import queries as projects
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
+from support import published_schemas as schemas
+from support.plain_sql import refused
+
+if TYPE_CHECKING:
+    from flask import Flask
+
+    from micro_projects.demo.founding import Founded
+    from micro_projects.kernel.clock import ManualClock
+
+pytestmark = pytest.mark.founded
+MONEY, WHY = "/c/FT-LH/2026/money", "多打了一个零"
+
+
+@pytest.fixture
+def bank(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Bank:
+    made = Bank(inside, clock, founded)
+    made.begin()
+    made.oversee(monkeypatch)
+    return made
+
+
+def newest(bank: Bank) -> int:
+    db.session.rollback()
+    return queries.of_cycle(bank.cycle_id)[-1].first.posting.number
+
+
+def press(bank: Bank, who: str, step: str, status: int = 200) -> str:
+    """On the newest entry."""
+    typed = {} if step == "confirm" else {"reason": WHY}
+    return (
+        Visits(bank.app, bank.clock)
+        .presses(who, f"{MONEY}/strikes/{newest(bank)}/{step}", step, status, **typed)
+        .text
+    )
+
+
+def read(bank: Bank, who: str, path: str) -> str:
+    return Visits(bank.app, bank.clock).opens(who, path).text
+
+
+def struck(bank: Bank, second: str = "officer") -> None:
+    press(bank, "finance", "new")
+    assert "已冲销" in press(bank, second, "confirm")
+    db.session.rollback()
+
+
+def statement(bank: Bank) -> Statement:
+    return add_up(closing_queries.moved(bank.cycle_id))
+
+
+def unshown(bank: Bank) -> list[tuple[str, Money]]:
+    return [(one.act, one.amount) for one in comparison(bank.cycle).not_in_bank]
+
+
+def open_data(bank: Bank) -> dict[str, Any]:
+    files = producing.files_of_project(bank.code)
+    assert schemas.faults("release-package-schema.json", json.loads(files["ocds-releases.json"])) == []
+    (record,) = json.loads(files["ocds-records.json"])["records"]
+    return {**json.loads(files["projects.json"])["rows"][0], **record["compiledRelease"]}
+
+
+@pytest.mark.each_database
+def test_a_contribution_with_a_zero_too_many_is_struck_and_recorded_anew(bank: Bank, tmp_path: Path) -> None:
+    bank.born().registered().procuring().quoted(contractor1=16_000)
+    arrived(bank, agreed(bank, 20_000), 20_000)
+    bank.pass_days(35)
+    press(bank, "finance", "new")
+    assert "提出冲销" in read(bank, "officer", "/letters")
+    assert "另一个人确认" in press(bank, "finance", "confirm", 409)
+    assert WHY in press(bank, "officer", "confirm")
+    assert "已经冲销" in press(bank, "finance", "new", 409)
+    assert "已冲销" in read(bank, "", f"{MONEY}/strikes?project={bank.code}")
+    assert bank_queries.to_order(bank.place.path) == []
+    assert [act for act, _ in unshown(bank)] == ["open"]
+
+    arrived(bank, 1, 2_000)
+    bank.awarded().contracted()
+    assert [one.amount for one in bank_queries.to_order(bank.place.path)] == [Money.yuan(400)]
+    made = statement(bank)
+    assert (made.came_in()[1:], made.given_back()) == ([("contribute", "contributed", 200_000)], 40_000)
+    assert [(one.others, one.back) for one in made.projects] == [(200_000, 400_000)]
+    assert "¥20,000.00" not in read(bank, "", f"/projects/{bank.code}/account")
+    told = open_data(bank)
+    assert (told["contributed_cny"], told["planning"]["budget"]["amount"]["amount"]) == ("2000.00", 20_000)
+    assert findings() == []
+    verifies(bank, tmp_path)
+
+
+def test_an_agreement_of_which_nothing_stands_can_fall_or_have_the_same_sum_again(bank: Bank) -> None:
+    bank.born()
+    first, second = agreed(bank, 500), agreed(bank, 500, "莲花商会")
+    for number in (first, second):
+        arrived(bank, number, 500)
+        struck(bank)
+    arrived(bank, second, 500)
+    assert "已撤销" in ProjectPages(bank).press("worker1", f"/sources/{first}/end", reason="记到别人名下了")
+    assert ledger.balance(bank.project.id, "contributed") == Money.yuan(-500)
+
+
+def test_no_contract_is_signed_on_doubted_money_and_none_is_struck_from_under_one(bank: Bank) -> None:
+    bank.born().registered().procuring().quoted().awarded()
+    arrived(bank, agreed(bank, 500), 500)
+    press(bank, "finance", "new")
+    with pytest.raises(Refused, match="strike_open"):
+        bank.contracted()
+    assert "没有冲销的理由" in press(bank, "officer", "decline")
+    bank.contracted()
+    page = read(bank, "finance", f"{MONEY}/strikes/{newest(bank)}")
+    assert ("已经用于签合同" in page, "记错了，提出冲销" in page) == (True, False)
+    press(bank, "finance", "new", 409)
+
+
+def test_what_the_bank_shows_is_not_struck(bank: Bank) -> None:
+    bank.born().with_account()
+    arrived(bank, agreed(bank, 500), 500)
+    press(bank, "finance", "new")
+    bank.imported(csv_of([Entry(bank.today(), Money.yuan(500), "莲花药店")], Money.yuan(9_000)))
+    with act() as now:
+        (row,) = statement_queries.undecided_of([bank.account.id])
+        key = f"{bank.cycle.code}:{queries.of_cycle(bank.cycle_id)[0].first.posting.number}"
+        match_actions.settle(bank.as_("finance"), bank.place, bank.account, row.line, key, "出资", now)
+    assert "银行流水里有这笔钱" in press(bank, "officer", "confirm", 409)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("how", ["replaced", "terminated"])
+def test_an_advance_that_did_not_come_back_is_owed_again(bank: Bank, how: str, tmp_path: Path) -> None:
+    """The firm owes ¥2,800, of which a tenth is a pharmacy's."""
+    pages = ProjectPages(bank)
+    bank.born().registered()
+    arrived(bank, agreed(bank, 2_000), 2_000)
+    bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
+    bank.paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
+    if how == "replaced":
+        bank.replaced()
+    else:
+        bank.terminating()
+        pages.press("officer", "/terminate")
+
+    def books() -> list[Any]:
+        db.session.rollback()
+        made, waits = statement(bank), [(one.what, one.due_at) for one in projects.waits(bank.project.id)]
+        ordered = [one.amount for one in bank_queries.to_order(bank.place.path)]
+        sums = [made.balances, made.projects, made.came_in(), made.given_back(), open_data(bank)["paid_cny"]]
+        return [*sums, waits, ordered, unshown(bank)]
+
+    before, since = books(), bank.now
+    pages.press("finance", "/reclaim")
+    bank.clock.forward(timedelta(hours=1))
+    struck(bank)
+    assert books() == before
+    assert "仍要退回" in pages.letters("contractor1")
+    bank.pass_days(1)
+    pages.press("finance", "/reclaim")
+    bank.pass_days(1)
+    booked = [one.paid for one in vouchers.paid(bank.place.path, since, bank.now) if "收回" in one.text]
+    assert booked == [Money.yuan(yuan) for yuan in (-2_800, 2_800, -2_800)]
+    assert open_data(bank)["paid_cny"] == "4110.00"
+    assert findings() == []
+    verifies(bank, tmp_path)
+
+
+def test_a_repayment_is_not_struck_while_a_contributors_share_of_it_is_ordered(bank: Bank) -> None:
+    bank.born().registered()
+    arrived(bank, agreed(bank, 2_000), 2_000)
+    bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
+    bank.paid("advance", 4_000).replaced().with_account()
+    ProjectPages(bank).press("finance", "/reclaim")
+    test_refunds.enter(bank)
+    test_refunds.confirm(bank)
+    with act() as now:
+        share = bank_queries.to_order(bank.place.path)[-1]
+        order_actions.make_order(bank.as_("finance"), bank.place, [share.code], now)
+    assert "已经列入付款单" in press(bank, "finance", "new", 409)
+
+
+def test_a_repayment_struck_after_the_final_account_is_not_taken_off_its_cost_twice(bank: Bank) -> None:
+    pages = ProjectPages(bank)
+    ended(bank, pages, "replaced", 4_000)
+    pages.press("finance", "/reclaim")
+    pages.next_firm("contractor1", 9_000)
+    finished(bank)
+    before = spent(bank)
+    struck(bank)
+    assert (spent(bank), "reclaim" in pages.waits(), findings()) == (before, True, [])
+
+
+@pytest.mark.parametrize("late", [True, False])
+def test_after_the_years_end_only_what_was_recorded_since_is_struck(
+    bank: Bank, late: bool, tmp_path: Path
+) -> None:
+    pages = ProjectPages(bank)
+    ended(bank, pages, "terminated", 4_000)
+    if not late:
+        pages.press("finance", "/reclaim")
+    for _ in range(3):
+        bank.pass_days(150)
+    assert bank.cycle.state == "ended"
+    if not late:
+        assert "年度决算" in press(bank, "finance", "new", 409)
+        return
+    before = statement(bank).balances
+    pages.press("finance", "/reclaim")
+    struck(bank)
+    assert (statement(bank).balances, findings()) == (before, [])
+    verifies(bank, tmp_path)
+
+
+def test_a_further_grant_is_struck_by_both_offices(bank: Bank, tmp_path: Path) -> None:
+    before = pool(bank)
+    confirm(bank, recorded(bank))
+    press(bank, "finance", "new")
+    assert "区专员确认" in press(bank, "officer", "confirm", 409)
+    press(bank, "district", "confirm")
+    assert (pool(bank), [one[0] for one in statement(bank).came_in()]) == (before, ["open"])
+    assert DOCUMENT not in read(bank, "", MONEY)
+    assert "已经冲销" in read(bank, "", f"{MONEY}/top-ups/1")
+    confirm(bank, recorded(bank, document=f"{DOCUMENT}（更正）"))
+    assert findings() == []
+    verifies(bank, tmp_path)
+
+
+@pytest.mark.each_database
+def test_the_database_takes_only_a_whole_counter_entry_of_two_people(bank: Bank) -> None:
+    confirm(bank, recorded(bank))
+    back = (
+        "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, voucher_id, at) SELECT "
+        "cycle_id, number + 9, credit_id, debit_id, amount - :less, 'strike', subject_id, id, at FROM posting "
+        "WHERE act = 'top_up'"
+    )
+    press(bank, "finance", "new")
+    refused("posting_struck", back, less=0)
+    alone = "UPDATE strike SET confirmed = TRUE, decided_by = proposed_by, decided_at = proposed_at"
+    refused("two_people", alone)
+    refused("strike_fixed", "UPDATE strike SET last_number = last_number + 1")
+    press(bank, "district", "confirm")
+    refused("posting_struck", back, less=1)
+    refused("uq_posting|UNIQUE", back, less=0)
+    columns = (
+        "cycle_id, last_number, amount, reason, proposed_by, proposed_at, decided_by, decided_at, confirmed"
+    )
+    refused("strike_starts", f"INSERT INTO strike (number, {columns}) SELECT 1, {columns} FROM strike")
