@@ -181,7 +181,8 @@ def _proposing(window: Window, pack: Posted | None, now: datetime) -> Standing:
     if now < starts:
         return Standing(BEFORE, "soon", starts)
     if ends is None or now < ends:
-        return Standing(PROPOSE, "proposing", ends)
+        held = pack is not None and pack.open_objections  # a letter found late
+        return Standing(PROPOSE, "held") if held else Standing(PROPOSE, "proposing", ends)
     return Standing(PROPOSE, "screening")
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from sqlalchemy import ColumnElement, Select, exists, func, select
 
@@ -13,6 +13,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.rules import LEAST_LEFT, days_late
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.log.queries import holding
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
@@ -32,40 +33,54 @@ def pack_passed() -> ColumnElement[bool]:
 
 
 def _untouched() -> ColumnElement[bool]:
-    """Once a proposal is in or D1 is posted, people were told dates that follow from the window's end: it stands."""
+    """That no resident's proposal is in."""
     submitted = exists().where(
         ProposalCount.cycle_id == Phase.cycle_id,
         ProposalCount.in_state.not_in(_NOT_BY_RESIDENTS),
         ProposalCount.proposals > 0,
     )
+    return ~submitted.correlate(Phase)
+
+
+def _before_d1() -> ColumnElement[bool]:
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1").correlate(Cycle)
-    return ~submitted.correlate(Phase) & (Cycle.state == "open") & ~disclosed
+    return (Cycle.state == "open") & ~disclosed
 
 
-def _running_out(now: Moment) -> Select[Phase, datetime | None]:
-    """Windows of which little is left while their gate is shut, and when that opens at the earliest."""
+def _shut() -> ColumnElement[bool]:
+    """That the gate has not opened yet, or that a letter found late shut it again before the window's end."""
+    too_late = exists().where(Objection.notice_id == Notice.id, _PACK, Objection.entered_at >= Phase.ends_at)
+    again = holding("C1", Cycle.id) & ~too_late.correlate(Cycle, Phase)
+    return (_untouched() & ~pack_passed()) | again
+
+
+def _running_out(now: Moment) -> Select[Phase, datetime | None, bool]:
+    """Windows of which little is left while their gate is shut, its earliest opening, whether it opened before."""
     opens = select(func.max(Notice.gate_confirmed_at)).where(_PACK).correlate(Cycle).scalar_subquery()
     return (
-        select(Phase, opens)
+        select(Phase, opens, pack_passed())
         .join(Cycle, Cycle.id == Phase.cycle_id)
         .where(Phase.name == "proposing", Phase.starts_at <= now)
-        .where(Phase.ends_at < now + LEAST_LEFT, _untouched(), ~pack_passed())
+        .where(Phase.ends_at < now + LEAST_LEFT, _before_d1(), _shut())
     )
 
 
 def running_out(now: datetime) -> Iterator[Due]:
     """Due before the window's end, so before whatever follows from that end."""
-    for window, opens in db.session.execute(_running_out(now)):
+    for window, opens, _again in db.session.execute(_running_out(now)):
         if window.ends_at and days_late(window.starts_at, max(now, opens or now), ZONE):
             since = max(window.starts_at, window.ends_at - LEAST_LEFT)
             yield Due(f"{window.cycle_id}:{window.ends_at.isoformat()}", since)
 
 
 def postpone(due: Due, now: datetime) -> None:
-    """To the day on which the gate can open."""
+    """To the day on which the gate can open; one that was open before, until twice the least is left from that day."""
     cycle = cycles.by_id(int(due.key.partition(":")[0]))
-    for _window, opens in db.session.execute(_running_out(now).where(Cycle.id == cycle.id)).all():
-        cycle_actions.postpone(CLOCK_ACTOR, cycle, max(now, opens or now), now)
+    for window, opens, again in db.session.execute(_running_out(now).where(Cycle.id == cycle.id)).all():
+        begins = max(now, opens or now)
+        if again and window.ends_at:
+            begins -= max(window.ends_at - window.starts_at - 2 * LEAST_LEFT, timedelta())
+        cycle_actions.postpone(CLOCK_ACTOR, cycle, begins, now)
 
 
 def gate_opened(cycle_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
@@ -74,7 +89,9 @@ def gate_opened(cycle_id: int, notice_kind: str, by: Actor, now: datetime) -> No
     shortened = (
         select(Cycle)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
-        .where(Cycle.id == cycle_id, objected | (Phase.ends_at < now + LEAST_LEFT), _untouched())
+        .where(
+            Cycle.id == cycle_id, objected | (Phase.ends_at < now + LEAST_LEFT), _untouched(), _before_d1()
+        )
     )
     if notice_kind == "C1" and (cycle := db.session.scalar(shortened)):
         cycle_actions.postpone(by, cycle, now, now)

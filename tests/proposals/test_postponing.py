@@ -8,7 +8,8 @@ import pytest
 from sqlalchemy import select
 
 from makers import cycles as cycle_makers
-from makers.proposals import TEXT, Story
+from makers.objecting import Objecting, newest
+from makers.proposals import OTHER, TEXT, Story
 from makers.visits import Visits
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.journal.checks import transitions
@@ -135,4 +136,32 @@ def test_the_dates_stand_where_a_week_is_left_and_nobody_objected(year: Story) -
     year.begin()
     assert (window(year).starts_at, window(year).ends_at, moves(year)) == (began, began + PLANNED, 0)
     year.pass_days(30)
+    assert moves(year) == 0
+
+
+@pytest.mark.parametrize(("one_is_in", "outcome"), [(False, "rejected"), (True, "rejected"), (True, "fact")])
+def test_a_letter_found_late_leaves_a_week_to_propose(year: Story, one_is_in: bool, outcome: str) -> None:
+    year.begin()
+    first = year.submitted(OTHER, "resident02") if one_is_in else None
+    draft, visits = year.draft(who="resident03"), Objecting(year)
+    at = visits.takes_up(visits.letter(newest(year.cycle, "C1"), "procedure"))
+    year.pass_days(10)
+    assert "现在可以提出来" not in visits.sees("", "/c/FT-LH/2026")
+    assert "对规则包的异议办结以前不能提案" in visits.sees("", "/log/QH/entries")
+    visits.decides(at, outcome)
+    while db.session.scalar(select(notices.holding("C1", year.cycle_id))):
+        year.pass_days(1)
+    assert window(year).ends_at - year.now >= timedelta(days=7)
+    assert (draft.state, year.submitted().state) == ("draft", "submitted")
+    assert first is None or first.state == "submitted"
+    ends = window(year).ends_at
+    year.pass_days(7)
+    assert window(year).ends_at == ends
+
+
+def test_one_found_after_the_windows_end_does_not_open_it_again(year: Story) -> None:
+    year.begin().seconded()
+    year.pass_days(8)
+    Objecting(year).letter(newest(year.cycle, "C1"), "procedure")
+    year.pass_days(1)
     assert moves(year) == 0

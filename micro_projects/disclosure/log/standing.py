@@ -19,6 +19,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.own_parts import person
 from micro_projects.disclosure.log.disclosing import disclose, disclose_about, has_log
+from micro_projects.disclosure.log.queries import open_objections
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
@@ -32,6 +33,9 @@ ENDED = N_("%(place)s：自%(until)s起，%(name)s不再担任%(role)s。")
 PASSWORD = N_("%(place)s：管理员重设了%(name)s的登录密码，%(until)s前不能经手付款。")
 POSTPONED = N_(
     "规则包公示结束以后才能提案，%(year)d年的提案征集和以后各阶段顺延%(days)d天：征集到%(ends)s为止。"
+)
+POSTPONED_HELD = N_(
+    "对规则包的异议办结以前不能提案，%(year)d年的提案征集和以后各阶段顺延%(days)d天：征集到%(ends)s为止。"
 )
 CYCLE_ENDED = N_("%(year)d年民生微实事周期结束：全部提案和项目都已了结，剩余资金退回财政。")
 CYCLE_ENDED_CARRYING = N_(
@@ -177,7 +181,12 @@ def cycle_postponed(cycle: Cycle, days: int, now: datetime) -> None:
     disclose_about(
         cycle,
         "cycle.postponed",
-        say(POSTPONED, year=cycle.year, days=days, ends=ends),
+        say(
+            POSTPONED_HELD if open_objections(cycle.id, "C1") else POSTPONED,
+            year=cycle.year,
+            days=days,
+            ends=ends,
+        ),
         at=now,
         facts={"cycle": cycle.code, "days": days, "phases": phases_of(cycle)},
     )
