@@ -49,7 +49,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         return []
     rows = db.session.execute(*_waiting(actor)).all()
     if not rows:
-        return _appeals(actor)
+        return _appeals(actor, now)
     working_days = calendar()
     own_too = {"advanced", "deliberating"}
     lacking = _lacking(
@@ -59,7 +59,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             if (p.state == "advanced" and paths) or (p.state in own_too and p.author_id == actor.person_id)
         ]
     )
-    items: list[DeskItem] = _appeals(actor)
+    items: list[DeskItem] = _appeals(actor, now)
     for proposal, cycle, screening, rerun, appeal, ends_at in rows:
         moved_away = proposal.state == "draft" and actor.roll_entry(proposal.place_id) is None
         if proposal.author_id == actor.person_id and not moved_away:
@@ -143,8 +143,8 @@ def _lacking(waiting: Sequence[tuple[Proposal, Cycle]]) -> dict[int, DeskItem]:
     return items
 
 
-def _appeals(actor: Actor) -> list[DeskItem]:
-    """Appeals the council has to decide, for its convener."""
+def _appeals(actor: Actor, now: datetime) -> list[DeskItem]:
+    """Appeals the council has to decide, for its convener: none while the sub-district has its time for it."""
     paths = [h.path for h in actor.holdings if h.role == "moderator"]
     if not paths:
         return []
@@ -155,6 +155,7 @@ def _appeals(actor: Actor) -> list[DeskItem]:
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(ScreeningAppeal.decided_at.is_(None), Proposal.state == "screened_out", below)
+        .where(func.coalesce(due_queries.office_limit(), now) <= now)
         .order_by(ScreeningAppeal.at)
         .limit(MOST)
     )

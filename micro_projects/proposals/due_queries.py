@@ -28,6 +28,7 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import told_in_full
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
 from micro_projects.proposals.listing.models import ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
@@ -105,6 +106,18 @@ def appeals() -> list[Waiting]:
         .order_by(ScreeningAppeal.at, Proposal.id)
     )
     return [Waiting(*row) for row in db.session.execute(query)]
+
+
+def office_limit() -> ScalarSelect[datetime | None]:
+    """By when the sub-district is to decide a `Proposal`'s appeal in the council's place; NULL unless it lies there."""
+    query: Select[datetime | None] = calls("with_office", "proposal", "proposal.readmit", Proposal.id)
+    return query.scalar_subquery()
+
+
+def with_office(ids: Collection[int]) -> dict[int, datetime]:
+    """The same of those among these whose appeal does."""
+    query = select(Proposal.id, office_limit()).where(Proposal.id.in_(ids))
+    return {one: until for one, until in db.session.execute(query) if until} if ids else {}
 
 
 def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:

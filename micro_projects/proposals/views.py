@@ -15,7 +15,7 @@ from micro_projects.disclosure.objections import holds
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import line
-from micro_projects.proposals import late
+from micro_projects.proposals import due_queries, late
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
@@ -154,6 +154,7 @@ def proposal(code: str) -> Any:
         again=late.again(p, sheet.cycle.year, at) if open_acts.own and showing.unsent(sheet, at) else None,
         life=life,
         appeal_until=queries.appeal_until(p) if sheet.appeal else None,
+        office_until=due_queries.with_office([p.id]).get(p.id) if sheet.appeal else None,
         at=at,
         parts=calls.emit("proposal_parts", "proposal", p, actor, at),
         point=point,

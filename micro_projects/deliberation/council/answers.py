@@ -19,6 +19,7 @@ from micro_projects.deliberation.council.minutes import actions as minutes_actio
 from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import vote_effects
+from micro_projects.deliberation.council.motions.queries import select_with_office
 from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
@@ -119,6 +120,7 @@ ANSWERS = {
     ("panel_members", "place"): panel_members,
     ("being_voted_on", "proposal"): being_voted_on,
     ("decided_in_office", "proposal"): decided_in_office,
+    ("with_office", "proposal"): select_with_office,
     ("minuted_elsewhere", "proposal"): minuted_elsewhere,
     ("objection_upheld", "session"): objection_upheld,
     ("desk", "council"): desk,

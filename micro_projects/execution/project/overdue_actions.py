@@ -8,6 +8,8 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
+from micro_projects.deliberation.council.motions.queries import select_with_office
+from micro_projects.deliberation.council.sessions.models import Motion
 from micro_projects.disclosure.objections.rules import OPEN
 from micro_projects.execution import clock_queries
 from micro_projects.execution.funds.freezes import queries as freeze_queries
@@ -60,6 +62,8 @@ HELD = {
 """Steps that others can hold, and the rule pack's days for them once they are free."""
 BEHIND = {"contract": "E1", "settle": "E3"}
 """Those that a letter found late still holds, and behind which notice."""
+MOTIONS = {"vary_council": "project.vary", "terminate_council": "project.terminate"}
+"""Steps of the council, and the purpose of the motion that takes each."""
 
 
 def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
@@ -98,6 +102,8 @@ def move_limits(by: Actor, project: Project, now: datetime) -> None:
 
 def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
     """Who is kept from their step has no limit, then the whole time from when that ends."""
+    if wait.what in MOTIONS:
+        return _follow_motion(by, project, wait, now)
     if wait.what not in HELD:
         return False
     ends = _holds_ended(project, wait)
@@ -118,6 +124,17 @@ def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
     wait.due_at = later
     journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
     return True
+
+
+def _follow_motion(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
+    """What the council had to pass on waits for the sub-district, until the day that was disclosed for it."""
+    passed_on = select_with_office(MOTIONS[wait.what], project.id).where(Motion.state_since >= wait.since)
+    until = db.session.scalar(passed_on) if wait.holder == "council" else None
+    if until is None:
+        return False
+    moved, wait.holder, wait.due_at = until != wait.due_at, "officer", until
+    journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=until.isoformat())
+    return moved
 
 
 def _holds_ended(project: Project, wait: Wait) -> list[datetime] | None:

@@ -10,6 +10,7 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import letters, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
@@ -18,6 +19,9 @@ from micro_projects.web.sentence import say
 LATE = N_(
     "逾期公开：提案%(code)s《%(title)s》对初审的申诉应在%(until)s前由居民议事会决定，尚未决定；"
     "下一次会议必须先议这一件。"
+)
+LATE_IN_OFFICE = N_(
+    "逾期公开：提案%(code)s《%(title)s》对初审的申诉应在%(until)s前由街道代议事会决定，尚未决定。"
 )
 
 
@@ -31,19 +35,22 @@ def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> Non
 
 
 def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
-    """The council has not decided in time: disclosed with who holds it; the author is told. The clock."""
+    """It was not decided in time: disclosed with who holds it; the author is told. The clock."""
     permit(by, "proposal.note_overdue", proposal.place_id, proposal.path)
     _require_open(proposal)
     require(now >= until, rules.NOT_YET_OVERDUE, until=until)
     journal.write(by, "proposal.overdue", proposal.ref, now, step="appeal", until=until.isoformat())
-    told = [h.person_id for h in people.holders(proposal.path, now, ("moderator", "officer"))]
+    passed_on = bool(due_queries.with_office([proposal.id]))
+    words, holder = (LATE_IN_OFFICE, "officer") if passed_on else (LATE, "council")
+    offices = ("moderator", "officer", "district") if passed_on else ("moderator", "officer")
+    told = [h.person_id for h in people.holders(proposal.path, now, offices)]
     letters.send([proposal.author_id, *told], letters.APPEAL_LATE, proposal, now, until=until)
     disclose_about(
         proposal,
         "proposal.overdue",
-        say(LATE, code=proposal.code, title=proposal.title, until=until),
+        say(words, code=proposal.code, title=proposal.title, until=until),
         at=now,
-        facts={"proposal": proposal.code, "step": "appeal", "until": until.isoformat(), "held_by": "council"},
+        facts={"proposal": proposal.code, "step": "appeal", "until": until.isoformat(), "held_by": holder},
     )
 
 

@@ -24,22 +24,25 @@ def near(now: datetime) -> Iterator[Due]:
     """Appeals whose time will soon be over."""
     waiting = due_queries.appeals()
     done, working_days = (queries.done_keys(REMIND), calendar()) if waiting else (set(), None)
+    passed_on = due_queries.with_office([one.id for one in waiting])
     for one in waiting:
         assert working_days is not None
         days = max(one.cycle.pack.appeal_council_days - REMIND_DAYS, 1)
         at = add_working_days(one.since, days, working_days)
-        if at <= now < _until(one) and str(one.id) not in done:
+        if at <= now < _until(one) and str(one.id) not in done and one.id not in passed_on:
             yield Due(str(one.id), at)
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Appeals the council has not decided in time; each said once."""
+    """Appeals not decided in time; said once of the council, and once of the sub-district where they went there."""
     waiting = due_queries.appeals()
     done = queries.done_keys(OVERDUE) if waiting else set()
+    passed_on = due_queries.with_office([one.id for one in waiting])
     for one in waiting:
-        until = _until(one)
-        if until <= now and str(one.id) not in done:
-            yield Due(str(one.id), until)
+        key = f"{one.id}:office" if one.id in passed_on else str(one.id)
+        until = passed_on.get(one.id) or _until(one)
+        if until <= now and key not in done:
+            yield Due(key, until)
 
 
 def _until(one: due_queries.Waiting) -> datetime:
@@ -57,7 +60,9 @@ def remind(due: Due, now: datetime) -> None:
 
 def note(due: Due, now: datetime) -> None:
     """Disclose one."""
-    appeal_actions.note_overdue(CLOCK_ACTOR, queries.by_id(int(due.key)), due.due_at, now)
+    proposal_id, _, office = due.key.partition(":")
+    require_due(bool(office) == bool(due_queries.with_office([int(proposal_id)])))
+    appeal_actions.note_overdue(CLOCK_ACTOR, queries.by_id(int(proposal_id)), due.due_at, now)
 
 
 JOBS = (

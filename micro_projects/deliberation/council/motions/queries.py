@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
 from micro_projects.extensions import db
@@ -27,3 +27,16 @@ def decided_in_office(purpose: str, subject_ids: Sequence[int], since: datetime)
     rows = db.session.execute(query).all()
     by_office = {subject for subject, state in rows if state in ("granted", "denied")}
     return len(by_office - {subject for subject, state in rows if state in ("carried", "lost")})
+
+
+def select_with_office(purpose: str, subject_id: object) -> Select[datetime | None]:
+    """By when the sub-district is to decide a motion about a subject that lies with it, the latest first."""
+    return (
+        select(Motion.due_at)
+        .join(AgendaItem, AgendaItem.id == Motion.item_id)
+        .where(AgendaItem.subject_id == subject_id, AgendaItem.purpose == purpose)
+        .where(Motion.state == "to_office", Motion.kind == "main")
+        .order_by(Motion.due_at.desc())
+        .limit(1)
+        .correlate_except(Motion, AgendaItem)
+    )
