@@ -150,7 +150,7 @@ def _holds_ended(project: Project, wait: Wait) -> list[datetime] | None:
 
 
 def _is_stopped(project: Project, wait: Wait) -> bool:
-    """Frozen money stops each of them, a hold a payment and what waits for it, a proposed end the contract."""
+    """Frozen money stops each of them, a hold a payment, a payment what waits for it, a proposed end the contract."""
     assert project.cycle_id is not None
     if freeze_queries.over(project.id, project.cycle_id):
         return True
@@ -158,8 +158,9 @@ def _is_stopped(project: Project, wait: Wait) -> bool:
         return bool(parties.holds(project))
     if wait.what == "terminate_officer":  # no payment is the officer's to finish, held or not
         return bool(queries.open_payments(project.id))
-    if wait.what == "settle":
-        return bool(parties.holds(project) and queries.open_payments(project.id))
+    if wait.what == "settle":  # one that is checked and not held is finance's own to finish
+        unchecked = any(one.what == "verify_payment" for one in queries.waits(project.id))
+        return unchecked or bool(parties.holds(project) and queries.open_payments(project.id))
     ending = queries.termination(project.id) if wait.what == "contract" else None
     return ending is not None and ending.closed_at is None
 
