@@ -57,7 +57,8 @@ from micro_projects.proposals.proposal.author_queries import select_written
 from micro_projects.statements import built_once, in_or_below, starts_with
 from micro_projects.web import acting
 
-OFFICES = frozenset({"worker", "officer", "finance"})
+OFFICES = frozenset({"worker", "officer", "finance", "district"})
+OF_ACCOUNT = ("answer_account", "decide_account")
 
 
 class Row(NamedTuple):
@@ -144,8 +145,15 @@ def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
 
 
 def _turn_of(role: str) -> ColumnElement[bool]:
-    """What waits for an office; that money came back is confirmed by finance or by an officer."""
-    own = Wait.holder == role
+    """What waits for an office; that money came back is confirmed by finance or by an officer.
+
+    A disputed account is every free officer's, and the district's too once it is late.
+    """
+    own, account = Wait.holder == role, Wait.what.in_(OF_ACCOUNT)
+    if role == "district":
+        return account & (own | Wait.overdue_at.is_not(None))
+    if role == "officer":
+        own |= account
     return or_(own, Wait.what == "confirm_reversal") if role in ("finance", "officer") else own
 
 

@@ -82,6 +82,7 @@ HOLDERS = {
     "supervisor": N_("居民监督员"),
     "worker": N_("社区工作者"),
     "officer": N_("街道专员"),
+    "district": N_("区专员"),
     "finance": N_("财务"),
     "council": N_("居民议事会"),
     "residents": N_("居民"),

@@ -154,6 +154,12 @@ def meet_all(project: Project, now: datetime) -> None:
     db.session.execute(update(Wait).where(*open_).values(met_at=now))
 
 
+def hand_to(project: Project, what: str, holder: str) -> None:
+    """Another office has it from now on, with the same limit."""
+    open_ = (Wait.project_id == project.id, Wait.what == what, Wait.met_at.is_(None))
+    db.session.execute(update(Wait).where(*open_).values(holder=holder))
+
+
 def pause(project: Project) -> None:
     """Work stands still: what is asked of the contractor has no limit until it goes on."""
     db.session.execute(

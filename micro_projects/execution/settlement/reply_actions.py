@@ -234,6 +234,7 @@ def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None
     for role in ("officer", "district"):
         if free := free_of(project, draft, (h.person_id for h in held if h.role == role)):
             told, letter = free, ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED
+            waiting.hand_to(project, rules.TURNS[draft.state][0], role)
             break
     inbox.send(told, say(letter, title=project.title, at=draft.due_at), _url(project), now)
 

@@ -16,12 +16,13 @@ from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
+from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as log
 from micro_projects.execution import desk_queries
 from micro_projects.execution.acceptance import impression_actions
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.models import BidderTie
+from micro_projects.execution.project.models import BidderTie, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
@@ -73,7 +74,17 @@ def test_the_district_is_asked_where_every_officer_took_part(works: Works, pages
     disputed(works, pages)
     insisted(pages, "officer2")
     assert asked(pages, "officer2") == (False, False, False)
-    assert asked(pages, "district") == (False, True, True)
+    assert asked(pages, "district") == (True, True, True)
+    assert "区专员：裁定决算的分歧" in pages.read("")
+    works.pass_days(30)
+    assert "裁定决算的分歧：由区专员办理" in pages.read("")
+
+
+def test_the_district_finds_on_its_desk_what_officers_let_lie(works: Works, pages: ProjectPages) -> None:
+    disputed(works, pages)
+    assert desk_queries.waiting_for(works.as_("district")) == []
+    works.pass_days(30)
+    assert [row.what for row in desk_queries.waiting_for(works.as_("district"))] == ["answer_account"]
 
 
 def test_who_is_tied_to_the_firm_neither_answers_nor_decides(works: Works, pages: ProjectPages) -> None:
@@ -83,7 +94,7 @@ def test_who_is_tied_to_the_firm_neither_answers_nor_decides(works: Works, pages
     insisted(pages, "officer")
     pages.press("officer2", "/account/decide", 403, how="decision", text="少算了")
     assert asked(pages, "officer2") == (False, False, False)
-    assert asked(pages, "district") == (False, True, True)
+    assert asked(pages, "district") == (True, True, True)
 
 
 def test_where_nobody_may_decide_another_officer_is_asked_for(works: Works, pages: ProjectPages) -> None:
@@ -242,6 +253,21 @@ def test_finance_is_not_late_while_the_account_is_disputed(works: Works, pages: 
     pages.press("officer", "/account/answer", work="没有少算")
     works.pass_days(90)
     assert is_late()
+
+
+def test_nor_while_a_payment_waits_to_be_checked(works: Works, pages: ProjectPages) -> None:
+    def wait() -> Wait:
+        db.session.rollback()
+        return next(one for one in queries.waits(works.project.id) if one.what == "settle")
+
+    works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1)
+    works.accepted().pass_days(14)
+    request = queries.payment(works.project.id, works.requested("milestone", 7_000, 2))
+    works.pass_days(45)
+    assert (wait().due_at, wait().overdue_at) == (None, None)
+    with act() as now:
+        payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
+    assert wait().due_at == places.due_after(works.now, works.cycle.pack.settle_days)
 
 
 def test_the_limit_that_pages_show_is_the_one_that_holds(works: Works, pages: ProjectPages) -> None:
