@@ -19,6 +19,7 @@ from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.desk import desk
 from micro_projects.execution.ending import termination_actions
+from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import queries as procurement_queries
@@ -35,6 +36,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals.proposal.life import ANSWERS_NOW
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web import acting
 from micro_projects.web.sentence import AgendaDue, Sentence, say
 
 
@@ -76,8 +78,16 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
 
 
 def waits_for(subject_id: int, notice: Any) -> bool:
-    """Whether a step waits for that notice: of a terminated project only a firm's suspension does."""
-    return notice.kind == "E7" or queries.by_id(subject_id).state != "terminated"
+    """Whether a step waits for that notice: of a terminated project only a firm's suspension does.
+
+    None waits for that of an award that fell, or that falls now because its firm is suspended.
+    """
+    if notice.kind != "E7" and queries.by_id(subject_id).state == "terminated":
+        return False
+    if notice.kind != "E1":
+        return True
+    made = queries.award(subject_id)
+    return made is not None and firm_queries.suspended_until(made.contractor_id, acting.now()) is None
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:

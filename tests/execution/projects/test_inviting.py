@@ -8,9 +8,12 @@ import pytest
 
 from makers.visits import Visits
 from makers.warranty import finished, firm, given_to, left_unmended, under_mending
+from micro_projects.disclosure.log import queries as log
+from micro_projects.disclosure.log.rules import ONLY_OVER
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.ending import termination_actions
-from micro_projects.execution.procurement import keys
+from micro_projects.execution.procurement import award_actions, keys
+from micro_projects.execution.procurement.rules import FIRM_SUSPENDED
 from micro_projects.execution.project import queries
 from micro_projects.web.acting import act
 
@@ -73,6 +76,7 @@ def test_the_award_of_a_firm_suspended_before_it_signs_falls(
     assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
     assert "被暂停承接，取消中选" in pages.read("", "/procurement")
     assert "在签合同前被暂停承接" in pages.letters("contractor1")
+    assert ("不因此进入下一步" in Visits(works.app, works.clock).sees("", f"/notices/{new}-E1")) is on_notice
     works.awarded("contractor3").contracted()
     assert queries.contracts(works.project.id)[0].contractor_id == firm(works, 3).id
 
@@ -89,3 +93,13 @@ def test_an_invitation_ends_with_its_project_and_so_does_its_key(works: Works, p
     assert "正在邀请报价" not in page
     assert "提交密封报价" not in page
     assert keys.pairs().empty()
+
+
+def test_the_notice_of_an_award_that_fell_lets_nothing_go_on(works: Works) -> None:
+    works.born().registered().procuring().quoted()
+    with act() as now:
+        made = award_actions.award(works.as_("officer"), works.project, firm(works, 1).id, "报价合理", now)
+        award_actions.cancel_award(works.as_("officer"), works.project, made, FIRM_SUSPENDED, now)
+    works.pass_days(14)
+    said = [one.sentence for one in log.entries_of(works.project.ref) if one.kind == "notice.released"]
+    assert said == [ONLY_OVER]
