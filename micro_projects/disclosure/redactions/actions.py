@@ -16,7 +16,7 @@ from micro_projects.community.letters.actions import send
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Log, LogEntry
-from micro_projects.disclosure.redactions import queries, rules
+from micro_projects.disclosure.redactions import overdue, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
 from micro_projects.disclosure.sheets import actions as sheet_actions
 from micro_projects.extensions import db
@@ -178,6 +178,8 @@ def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
     )
     journal.write(by, "redaction.appeal", _ref(row), now, code=row.code)
     _disclose(row, "redaction.appealed", say(APPEALED, code=row.code), now, {"redaction": row.code})
+    if not overdue.deciders(row, now):
+        overdue.ask_for_another(row, overdue.due_of(queries.open_appeals(row.id)[0]), now)
 
 
 def reveal(by: Actor, row: Redaction, now: datetime) -> None:

@@ -14,7 +14,7 @@ from micro_projects.community.letters.actions import send
 from micro_projects.community.people.queries import holders
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import disclose
-from micro_projects.disclosure.redactions import rules
+from micro_projects.disclosure.redactions import queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -28,6 +28,10 @@ LATE = N_(
     "对遮盖%(code)s的申诉到%(due)s逾期没有裁决；由街道、区里没有参与的专员裁决，在此之前原文封存，不销毁。"
 )
 DECIDE = N_("对遮盖%(code)s的申诉到%(due)s逾期没有裁决，已经公开；请尽快裁决。")
+NOBODY = N_(
+    "对遮盖%(code)s的申诉到%(due)s没有裁决：街道、区里的专员都要回避，要等管理员再登记一位；在此之前原文封存，不销毁。"
+)
+ANOTHER = N_("对遮盖%(code)s的申诉要在%(due)s前裁决，街道和区里的专员都要回避：请管理员再登记一位专员。")
 
 
 def due_of(appeal: RedactionAppeal) -> datetime:
@@ -59,16 +63,28 @@ def late(now: datetime) -> Sequence[Late]:
     return [one for one in found if one.due_at <= now]
 
 
+def deciders(row: Redaction, now: datetime) -> set[int]:
+    """The officers of either office who took no part."""
+    held = {one.person_id for one in holders(row.path, now, tuple(rules.OFFICES))}
+    return held - {row.requested_by, row.confirmed_by, *(one.person_id for one in queries.appeals(row.id))}
+
+
+def ask_for_another(row: Redaction, due: datetime, now: datetime) -> None:
+    """Nobody may decide: both offices and the administrator hear it."""
+    told = {one.person_id for one in holders(row.path, now, (*rules.OFFICES, "admin"))}
+    send(told, say(ANOTHER, code=row.code, due=due), f"/redactions/{row.code}", now, at_once=True)
+
+
 def note(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
     """The clock: disclosed with who holds it; everybody who may decide it is told."""
     row = db.session.get_one(Redaction, appeal.redaction_id)
     permit(by, "redaction.escalate", row.place_id, row.path)
     due = due_of(appeal)
     require(appeal.decided_at is None and due <= now, rules.NOT_LATE)
-    offices = tuple(rules.OFFICES)
+    offices, people = tuple(rules.OFFICES), deciders(row, now)
     disclose(
         "redaction.appeal_overdue",
-        say(LATE, code=row.code, due=due),
+        say(LATE if people else NOBODY, code=row.code, due=due),
         place_id=row.place_id,
         path=row.path,
         at=now,
@@ -76,5 +92,7 @@ def note(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
         reason_code=row.ground,
     )
     journal.write(by, "redaction.escalate", Subject("redaction", row.id), now, code=row.code)
-    people = {one.person_id for one in holders(row.path, now, offices)} - {row.requested_by, row.confirmed_by}
+    if not people:
+        ask_for_another(row, due, now)
+        return
     send(people, say(DECIDE, code=row.code, due=due), f"/redactions/{row.code}", now, at_once=True)

@@ -12,6 +12,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
+from makers.objecting import Objecting
 from micro_projects import keeping, schema, serving
 from micro_projects.app import create_app
 from micro_projects.community.letters.models import Letter
@@ -420,6 +421,19 @@ def test_an_appeal_nobody_decides_is_overdue_publicly(story, client):
     assert not told & {story.by("officer").id, story.by("district").id, story.by("resident01").id}
     assert "已经逾期" in client.get(f"/redactions/{code}").text
     assert story.row(code).state == "hidden"
+
+
+def test_where_every_officer_took_part_another_is_asked_for_and_none_is_blamed(story):
+    code, visits = story.ask(), Objecting(story)
+    story.confirm(code)
+    with act() as now:
+        actions.appeal(story.by("officer2"), queries.case(code).redaction, "应当公开。", now)
+    assert visits.sees("admin", "/letters").count("请管理员再登记一位") == 1
+    story.clock.move_to(redaction_overdue.due_of(queries.appeals(story.row(code).id)[0]))
+    story.tick()
+    assert "街道、区里的专员都要回避" in visits.sees("", "/log/QH/entries")
+    assert visits.sees("admin", "/letters").count("请管理员再登记一位") == 2
+    assert "请尽快裁决" not in visits.sees("officer2", "/letters")
 
 
 def test_a_line_cut_within_a_character_stops_nothing_and_spoils_no_other(story):
