@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 import sqlalchemy as sa
 
 from makers.proposals import Story
+from makers.visits import Visits
+from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure.log import queries as log
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.periods import uptime_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
@@ -18,6 +24,7 @@ from micro_projects.proposals.proposal import letters, queries
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import appeal_actions
 from micro_projects.web.acting import act
+from micro_projects.web.show import moment
 from support.client import Client
 
 pytestmark = pytest.mark.founded
@@ -86,3 +93,20 @@ def test_only_the_clock_notes_it(story: Story) -> None:
             with pytest.raises(Refused) as caught, act() as now:
                 do(story.as_(who), proposal, now, now)
             assert caught.value.refusal.code == "not_allowed"
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("down", "named"), [(timedelta(days=3), True), (timedelta(minutes=10), False)])
+def test_who_is_called_late_after_an_outage_has_it_named(story: Story, down: timedelta, named: bool) -> None:
+    proposal = story.seconded()
+    until = places.due_after(story.now, story.cycle.pack.screening_days)
+    for at in (until - down / 2, until + down / 2):
+        story.clock.move_to(at)
+        with act() as now:
+            uptime_actions.beat(CLOCK_ACTOR, True, now)
+    tick(story.app)
+    [entry] = [one for one in log.entries_of(proposal.ref) if one.kind == "proposal.overdue"]
+    visits = Visits(story.app, story.clock)
+    said = visits.sees("", f"/disclosures/QH/{entry.index}")
+    assert "由街道专员办结，尚未办结" in said
+    assert (f"系统从{moment(until - down / 2)}到{moment(until + down / 2)}打不开" in said) is named

@@ -22,6 +22,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.disclosure.log.run import Run
+from micro_projects.disclosure.periods import lateness
+from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.calls import calls
@@ -92,6 +94,8 @@ def disclose(
     part ``text``; it names no natural person but officials and council members.
     """
     disclosure_kinds[kind]  # a kind that no package lists is a mistake of the program
+    if kind.endswith(lateness.KINDS):
+        sentence = lateness.with_outage(sentence, _outage_before(at))
     one = preview.WouldPublish(
         kind,
         sentence,
@@ -133,6 +137,13 @@ def _place_code(place_id: int) -> str:
     if place_id not in known:
         known[place_id] = db.session.scalars(*_code_of(place_id)).one()
     return known[place_id]
+
+
+def _outage_before(at: datetime) -> Outage | None:
+    known = run.outages if (run := _run.get()) is not None else {}
+    if at not in known:
+        known[at] = lateness.outage_before(at)
+    return known[at]
 
 
 @built_once

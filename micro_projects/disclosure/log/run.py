@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from datetime import datetime
 from typing import Any
 
 from sqlalchemy.orm import attributes
 
 from micro_projects import bulk
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
+from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle
 
@@ -29,6 +31,8 @@ class Run:
         self.log_id, self.size, self._stored = log_id, size, stored
         self.places: dict[int, str] = {}
         """The codes of the places that its entries named."""
+        self.outages: dict[datetime, Outage | None] = {}
+        """The outage that its entries of an instant name, where they call somebody late."""
         self._entries: list[Mapping[str, Any]] = []
         self._nodes: dict[tuple[int, int], bytes] = {}
         self._parts: list[tuple[Any, ...]] = []

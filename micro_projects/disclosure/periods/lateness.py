@@ -1,0 +1,37 @@
+"""An outage does not lengthen an office's limit; whatever calls somebody late after one names it."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from sqlalchemy import or_, select
+
+from micro_projects.disclosure.periods import rules
+from micro_projects.disclosure.periods.uptime_models import Outage
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.sentence import Sentence, say
+
+KINDS = ("overdue", "_late")
+"""How the kinds of disclosure end that call somebody late."""
+AFTER = N_("%(late)s（期限届满前后，系统从%(since)s到%(until)s打不开。）")
+DURING = N_("%(late)s（期限届满前后，系统从%(since)s起打不开。）")
+
+
+def outage_before(now: datetime) -> Outage | None:
+    """The longest outage that took as much of the day before `now` as counts on a notice's last day."""
+    since = now - timedelta(days=1)
+    recent = db.session.scalars(select(Outage).where(or_(Outage.ends_at > since, Outage.ends_at.is_(None))))
+    taken = {one: rules.taken(one.starts_at, one.ends_at or now, since, now) for one in recent}
+    outage = max(taken, key=taken.__getitem__, default=None)
+    return outage if outage and taken[outage] >= rules.COUNTS_ON_LAST_DAY else None
+
+
+def with_outage(late: Sentence, outage: Outage | None) -> Sentence:
+    """What calls somebody late, naming that outage."""
+    if outage is None:
+        return late
+    began = {"moment": outage.starts_at.isoformat()}
+    if outage.ends_at is None:
+        return say(DURING, late=late, since=began)
+    return say(AFTER, late=late, since=began, until={"moment": outage.ends_at.isoformat()})
