@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 import pytest
 from flask import Flask
@@ -16,6 +16,7 @@ from micro_projects.founding import checks
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -62,3 +63,19 @@ def test_only_who_administers_the_district_is_asked(
         admin, person = founded.actor("admin", at), founded.actor("resident01", at).id
         people_actions.give_role(admin, places.place("FT"), person, "admin", at.date(), None, at)
     assert "年的放假安排" not in Visits(inside, clock).sees("resident01", "/desk")
+
+
+def test_a_weekend_that_is_worked_shortens_no_limit_that_runs(
+    inside: Flask, founded: Founded, clock: ManualClock
+) -> None:
+    def ends(since: str, days: int) -> str:
+        return last_minute(places.due_after(datetime.fromisoformat(f"{since}T09:00+08:00"), days), lang="zh")
+
+    clock.move_to(datetime.fromisoformat("2027-01-26T08:00+08:00"))
+    other = {date(2027, 1, 31): True, date(2027, 2, 5): False, date(2027, 2, 8): False}
+    with act() as at:
+        lines = [actions.DayLine(day, working, "春节", "a notice", False) for day, working in other.items()]
+        actions.import_calendar(CLOCK_ACTOR, lines, at)
+    assert ends("2027-01-25", 5) == "2027年2月1日 周一 24:00"
+    assert ends("2027-01-25", 10) == "2027年2月9日 周二 24:00"
+    assert ends("2027-01-26", 4) == "2027年1月31日 周日 24:00"

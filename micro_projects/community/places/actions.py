@@ -55,7 +55,7 @@ def add_place(
 def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> CalendarVersion:
     """A new edition: the given days over those of the edition before, year by year.
 
-    Running notices keep their period: it is never shortened (calendar_rules.never_shorter).
+    Running notices keep their period, and no limit that runs is shortened (calendar_rules.add_working_days).
     """
     version = CalendarVersion(made_at=now, zone=str(ZONE))
     lines = list(days)

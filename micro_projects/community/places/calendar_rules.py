@@ -32,6 +32,8 @@ class Calendar:
     provisional: frozenset[int]
     zone: ZoneInfo
     version: str
+    replaced: tuple[datetime, Calendar] | None = None
+    """When it took the place of the edition before, and that edition."""
 
     def is_working_day(self, day: date) -> bool:
         """Whether `day` is worked: make-up days (调休) are, holidays are not."""
@@ -108,10 +110,14 @@ def add_working_days(instant: datetime, n: int, calendar: Calendar) -> datetime:
     """A deadline: 24:00 local of the `n`-th working day after the day of `instant`; 0 is that day itself.
 
     ValueError for a naive instant or a negative `n`. `Calendar.provisional_between` tells whether it is firm.
+    One that began under an earlier edition ends no sooner than it did by that.
     """
     if n < 0:
         raise ValueError("a deadline lies ahead; take_working_days looks back")
-    return _midnight_after(_nth_working_day(_local_day(instant, calendar), n, calendar), calendar)
+    ends = _midnight_after(_nth_working_day(_local_day(instant, calendar), n, calendar), calendar)
+    if calendar.replaced and instant < calendar.replaced[0]:
+        return max(ends, add_working_days(instant, n, calendar.replaced[1]))
+    return ends
 
 
 def take_working_days(instant: datetime, n: int, calendar: Calendar) -> datetime:

@@ -187,12 +187,15 @@ def _edition(database: str, version: int) -> Calendar:
     edition = db.session.get_one(CalendarVersion, version)
     years = db.session.scalars(select(CalendarYear).where(CalendarYear.version_id == version)).all()
     days = db.session.scalars(select(CalendarDay).where(CalendarDay.version_id == version)).all()
+    earlier = select(func.max(CalendarVersion.id)).where(CalendarVersion.id < version)
+    before = db.session.scalar(earlier) if version > 1 else None
     return Calendar(
         days={d.on: d.working for d in days},
         years=frozenset(y.year for y in years),
         provisional=frozenset(y.year for y in years if y.provisional),
         zone=ZoneInfo(edition.zone),
         version=str(version),
+        replaced=(edition.made_at, _edition(database, before)) if before else None,
     )
 
 
