@@ -193,9 +193,13 @@ class OpenCycle(Form):
     submit = SubmitField(_l("启动周期，公布规则"))
 
 
+LEAD = timedelta(days=14)
+"""How long after it is planned a cycle usually asks for ideas, at the soonest."""
+
+
 def starting(year: int, today: date, pack: Pack | None = None) -> dict[str, Any]:
     """What the form holds before anybody typed: last year's pack, else the default; dates a year usually has."""
-    first = max(today + timedelta(days=14), date(year, 1, 1))
+    first = max(today + LEAD, date(year, 1, 1))
     days = [first + timedelta(days=n) for n in (0, 29, 44, 86, 120)]
     names = ("proposing_from", "proposing_to", "deliberating_from", "voting_from", "executing_from")
     return {"year": year, **dict(zip(names, days, strict=True)), **dict(_typed(pack or Pack()))}

@@ -12,7 +12,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import actions, pack_rules, pack_table, planning, queries
 from micro_projects.cycles.blueprint import bp
-from micro_projects.cycles.forms import OpenCycle, PlanCycle, starting
+from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, starting
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, now
@@ -28,7 +28,7 @@ room = bp
 @bp.get("/c/<place>/cycles/new")
 @allow("cycle.plan")
 def plan(place: str) -> Any:
-    """The form for the first year from this one on that has no cycle: last year's rules, else the default."""
+    """The form for the first year to propose in that has no cycle: last year's rules, else the default."""
     community = places.community(place)
     require(may(me(), "cycle.plan", community.id, community.path), NOT_ALLOWED)
     return _form(_begun(community), community)
@@ -38,7 +38,7 @@ def _begun(community: Place) -> PlanCycle:
     """The form with what it begins with (what the council refused, else last year's), and over that what was typed."""
     today = now().astimezone(ZONE).date()
     taken = {c.year for c in queries.of_place(community.id) if c.state != "dropped"}
-    year = next(one for one in count(today.year) if one not in taken)
+    year = next(one for one in count((today + LEAD).year) if one not in taken)
     last = queries.find(community.code, year) or queries.before(community.id, year)
     return PlanCycle(data=starting(year, today, last.pack if last else None))
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import pytest
 from flask import Flask
@@ -135,3 +135,11 @@ def test_a_matter_becomes_a_proposal_of_the_year_that_asks_for_them(
 def test_the_plan_is_offered_for_a_year_that_has_none(story: Story) -> None:
     opened_early(story)
     assert Objecting(story).opens("moderator", "/c/FT-LH/cycles/new").form("new").values["year"] == "2028"
+
+
+def test_and_at_the_years_end_for_that_in_which_its_dates_lie(inside, clock, founded) -> None:
+    clock.move_to(datetime.fromisoformat("2026-12-29T09:00+08:00"))
+    typed = (
+        Objecting(Story(inside, clock, founded)).opens("moderator", "/c/FT-LH/cycles/new").form("new").values
+    )
+    assert (typed["year"], typed["proposing_from"]) == ("2027", "2027-01-12")
