@@ -124,7 +124,7 @@ KINDS = (
     DisclosureKind(
         "round.adopted",
         N_("结果确认"),
-        N_("议事会确认结果时公开。"),
+        N_("议事会确认结果、逐项表决完毕，或者街道代为确认、决定时公开。"),
         "round.adopt",
     ),
     DisclosureKind(
