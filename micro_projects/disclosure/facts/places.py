@@ -96,7 +96,7 @@ LABELS_AT: Mapping[str, Mapping[str, str]] = ending_labels.AT | {
 }
 """Labels other than the usual one (`labels.LABELS`)."""
 
-ENDS = frozenset("appeal_until closes closes_at due_at ended_at ends_at until".split())
+ENDS = frozenset("appeal_until closes closes_at due_at ended_at ends_at reply_until until".split())
 """Instants that are the end of a time: midnight is 24:00 of the last day."""
 SHARES = frozenset(
     (

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime, time
+from datetime import date, datetime, time, timedelta
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
@@ -88,7 +88,7 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
         place=place.name,
         partner=partner.code,
         start=partner.from_on.isoformat(),
-        end=partner.until_on.isoformat(),
+        end=(partner.until_on - timedelta(days=1)).isoformat(),
     )
     facts = {
         "partner": partner.code,

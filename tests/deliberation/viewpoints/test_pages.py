@@ -257,3 +257,11 @@ def test_who_opened_it_is_promised_no_result_where_too_few_took_part(talk: Talk)
     letters = Person(talk.app, "moderator").open("/letters").text
     assert "不公开统计" in letters
     assert "可以看结果了" not in letters
+
+
+def test_the_list_names_the_same_last_day_after_the_end(talk: Talk, client: Client) -> None:
+    sign_in(client, "moderator")
+    form = {"question": "楼顶要不要种菜？", "closes_on": "2026-03-20", "seeds": "种\n不种\n先试试"}
+    client.post("/c/FT-LH/conversations/new", data=form)
+    talk.pass_time(days=30)
+    assert "3月20日 周五 24:00" in client.get("/c/FT-LH/conversations").text

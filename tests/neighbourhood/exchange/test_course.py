@@ -379,3 +379,9 @@ def test_a_worker_who_is_not_on_the_roll_is_led_to_the_counter(visits: Visits) -
     pages = [visits.opens(who, "/c/FT-LH/exchange").html for who in ("worker1", "resident05", "")]
     assert ['href="/c/FT-LH/needs/new"' in page for page in pages] == [False, True, True]
     assert ['href="/c/FT-LH/counter"' in page for page in pages] == [True, False, False]
+
+
+def test_an_agreement_is_said_to_last_until_its_last_day(visits: Visits) -> None:
+    last = visits.clock.now().date() + timedelta(days=99)
+    assert f"到{last.year}年{last.month}月{last.day}日为止" in visits.sees("", partner(visits, end=100))
+    assert f"到{last.isoformat()}为止" in visits.sees("", "/log/QH/entries")
