@@ -195,7 +195,7 @@ def _supplements(
             [one.ref for one in some],
             _why(why, some),
             now,
-            facts={"supplement": why, "correction": correction, "proposals": told},
+            facts={"supplement": why, "correction": correction and said(correction), "proposals": told},
             supersedes=before or queries.first_notice(cycle.id, kind),
             reason_code=why,
         )

@@ -87,6 +87,7 @@ def corrected(subject: Subject, kind: str, before: Notice) -> dict:
     facts = page_queries.facts_of(page_queries.parts(entry))
     assert facts is not None
     assert facts["correction"] == ANSWER
+    assert ANSWER.encode() in [part.body for part in page_queries.parts(entry).values()]  # withheld alone
     return facts
 
 
