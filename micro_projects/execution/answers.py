@@ -246,7 +246,7 @@ ANSWERS = {
     ("describe", "project"): describe,
     ("interested", "project"): interested,
     ("firms", "project"): firms,
-    ("file_speaker", "project"): asked_queries.file_speaker,
+    ("owns_file", "project"): asked_queries.owns_file,
     ("site", "project"): site,
     ("waits_for", "project"): waits_for,
     ("motion_amounts", "project.vary"): vary_amounts,

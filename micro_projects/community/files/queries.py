@@ -52,15 +52,13 @@ def _with_only_for(token: str) -> Executable:
 
 
 def _may_open(by: Actor, row: File) -> bool:
-    """One's own is also what a worker put there on one's behalf; a firm's is its speaker's, whoever put it there."""
+    """What it belongs to says whose it is (call ``owns_file``), whoever put it there; else it is the uploader's."""
     if by.holds(rules.READERS, row.path):
         return True
-    for kind in calls.kinds("file_speaker"):
-        if (speaker := calls("file_speaker", kind, row)) is not None:
-            return speaker == by.person_id and "contractor" in by.roles
-    if row.by_id == by.person_id and not _of_former_office(by, row):
-        return True
-    return any(calls("owns_file", kind, by.person_id, row.id) for kind in calls.kinds("owns_file"))
+    for kind in calls.kinds("owns_file"):
+        if (owns := calls("owns_file", kind, by, row)) is not None:
+            return bool(owns)
+    return row.by_id == by.person_id and not _of_former_office(by, row)
 
 
 def _of_former_office(by: Actor, row: File) -> bool:

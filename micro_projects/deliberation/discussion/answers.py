@@ -73,6 +73,7 @@ ANSWERS = {
     ("said", "question"): question_queries.said,
     ("file_only_for", "comment"): partial(photo_queries.only_for, "comment"),
     ("file_only_for", "question"): partial(photo_queries.only_for, "question"),
+    ("owns_file", "comment"): photo_queries.is_authors,
     ("photo_of", "comment"): partial(photo_queries.of, "comment"),
     ("photo_of", "question"): partial(photo_queries.of, "question"),
     ("desk", "deliberation"): desk_queries.desk,

@@ -40,6 +40,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.rules import ASKS
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
 from micro_projects.proposals.proposal.models import ProposalVersion
@@ -124,8 +125,8 @@ def firms(project_id: int) -> set[str]:
     return set(db.session.scalars(union(awarded, signed)))
 
 
-def file_speaker(file: File) -> int | None:
-    """Who speaks now for the firm whose invoice or evidence a file is; None of any other."""
+def owns_file(by: Actor, file: File) -> bool | None:
+    """Whether somebody speaks now for the firm whose invoice or evidence a file is; None of any other."""
     invoice = (
         select(Contractor.person_id)
         .join(PaymentRequest, PaymentRequest.invoice_issuer == Contractor.credit_code)
@@ -138,7 +139,8 @@ def file_speaker(file: File) -> int | None:
         .join(EvidenceFile, EvidenceFile.milestone_id == Milestone.id)
         .where(EvidenceFile.file_id == file.id)
     )
-    return db.session.scalar(union(invoice, evidence))
+    speaker = db.session.scalar(union(invoice, evidence))
+    return None if speaker is None else speaker == by.person_id and "contractor" in by.roles
 
 
 def location(proposal_id: int, version: int) -> str:

@@ -9,6 +9,7 @@ from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.files.models import File
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.photos.models import ProposalPhoto
 from micro_projects.proposals.proposal.models import Proposal
 
@@ -24,11 +25,10 @@ def of(proposal_id: int) -> Sequence[tuple[int, File]]:
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
-def is_authors(person_id: int | None, file_id: int) -> bool:
-    """Whether a file is a picture beside a proposal of theirs, whoever put it there."""
-    query = select(Proposal.id).join(ProposalPhoto, ProposalPhoto.proposal_id == Proposal.id)
-    query = query.where(ProposalPhoto.file_id == file_id, Proposal.author_id == person_id)
-    return db.session.scalar(query) is not None
+def is_authors(by: Actor, file: File) -> bool | None:
+    """Whether a picture stands beside a proposal of theirs; None of any other file (call ``owns_file``)."""
+    beside = (ProposalPhoto.proposal_id == Proposal.id, ProposalPhoto.file_id == file.id)
+    return db.session.scalar(select(Proposal.author_id == by.person_id).where(*beside))
 
 
 def only_for() -> ScalarSelect[int]:

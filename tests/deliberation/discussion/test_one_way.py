@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import timedelta
 from io import BytesIO
 
 import pytest
@@ -18,6 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.web.acting import act
 from support.client import Client
 from support.founded import PASSWORD
+from support.terms import leaves, takes_office
 
 pytestmark = pytest.mark.founded
 
@@ -95,3 +97,19 @@ def test_a_photo_is_shown_for_as_long_as_the_words_are(story: Story, client: Cli
     assert client.get(f"/files/{db.session.scalars(sa.select(File.token)).one()}/480").status_code == 404
     sign_in(client, "resident05")
     assert client.get(url).status_code == 200
+
+
+@pytest.mark.each_database
+def test_the_photo_beside_ones_words_stays_ones_own_after_an_office(story: Story, client: Client) -> None:
+    here = f"/proposals/{story.deliberating().code}"
+    takes_office(story.founded, "resident05", "worker", "FT-LH")
+    sign_in(client, "resident05")
+    sent = {"stance": "improve", "text": "路牙子破在这里。", "photo": (BytesIO(picture()), "IMG_1.jpg")}
+    assert client.post(f"{here}/comments", data=sent).status_code == 303
+    address = f"/files/{db.session.scalars(sa.select(File.token)).one()}/960"
+    story.clock.forward(timedelta(days=1))
+    leaves(story.founded, "resident05", "worker")
+    story.clock.forward(timedelta(days=1))
+    for login, status in (("resident05", 200), ("resident06", 404)):
+        sign_in(client, login)
+        assert client.get(address).status_code == status

@@ -7,9 +7,11 @@ from collections.abc import Sequence
 from sqlalchemy import ColumnElement, and_, or_, select
 
 from micro_projects.community.files.models import File
+from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.conduct.queries import author_if_hidden
 from micro_projects.deliberation.discussion.photos.models import SaidPhoto
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
 
 
 def beside(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple[str, int], File]:
@@ -24,6 +26,13 @@ def of(kind: str, said_id: int) -> File | None:
     """The photo of one comment or question (call ``photo_of``)."""
     query = select(File).join(SaidPhoto, SaidPhoto.file_id == File.id)
     return db.session.scalar(query.where(SaidPhoto.kind == kind, SaidPhoto.said_id == said_id))
+
+
+def is_authors(by: Actor, file: File) -> bool | None:
+    """Whether a photo stands beside a comment or question of theirs; None of any other file (call ``owns_file``)."""
+    beside = (SaidPhoto.kind == Contribution.kind, SaidPhoto.said_id == Contribution.said_id)
+    query = select(Contribution.author_id == by.person_id).where(*beside, SaidPhoto.file_id == file.id)
+    return db.session.scalar(query)
 
 
 def only_for(kind: str) -> ColumnElement[int]:
