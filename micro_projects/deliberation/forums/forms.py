@@ -114,7 +114,7 @@ class NameNumber(Form):
 
     source = StringField(
         _l("号码从哪里来"),
-        [required(), at_most(120)],
+        [required(), at_most(120), public],
         description=_l("例如：某一期尚未开奖的彩票；或在居委会当众掷六次骰子。"),
     )
     due_at = DateTimeLocalField(_l("号码什么时候产生"), [required()], format=MOMENT)

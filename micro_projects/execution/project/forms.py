@@ -112,7 +112,7 @@ class Quote(Form):
     )
     text = TextAreaField(
         _l("包含什么"),
-        [at_most(MOST_TEXT)],
+        [at_most(MOST_TEXT), public],
         description=_l("材料、人工、运输、质保各包不包；开启后和金额一起公开，供大家比较。"),
     )
 
@@ -189,7 +189,7 @@ class EvidenceForm(Form):
     file = EvidenceField(_l("照片或文件"), [required()])
     alt = StringField(
         _l("说明"),
-        [required(), at_most(200)],
+        [required(), at_most(200), public],
         description=_l("一句话写出照片拍的是什么，或者这是什么文件。会公开。"),
     )
     spot = BooleanField(

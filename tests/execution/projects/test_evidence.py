@@ -55,6 +55,7 @@ def test_evidence_is_gathered_and_handed_in_together(works: Works, client: Clien
     works.to_execution()
     people, base = People(client), f"/projects/{works.code}/milestones/1"
     people.as_("contractor1").get(f"{base}/deliver")
+    assert "手机号码" in people.post(f"{base}/files", 422, file=(BytesIO(PDF), "a.pdf"), alt="找13800138000")
     add(people, base, "扶手", photo(taken="2026:04:03 14:02:11", spot=True), spot="y")
     add(people, base, "路面", photo(60, spot=True))
     add(people, base, "多余的", photo(90))

@@ -54,6 +54,7 @@ def test_a_firm_registers_quotes_replaces_and_withdraws(works: Works, client: Cl
     post(client, "/contractor", credit_code=credit(1), **firm)
     assert "孟晓棠" in page(client, "/contractor")
     assert "请填写这一项" in post(client, f"{base}/quote", 422, amount="9000")
+    assert "手机号码" in post(client, f"{base}/quote", 422, amount="9000", days="20", text="找13800138000")
     post(client, f"{base}/quote", 200, amount="9000", days="20", text="含安装")
     quoted = page(client, f"{base}/quote")
     assert "已经收下的报价" in quoted
