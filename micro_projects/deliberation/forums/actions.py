@@ -15,9 +15,9 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
-from micro_projects.deliberation.forums import letters, queries, refusals, rules
+from micro_projects.deliberation.forums import letters, queries, refusals, rules, telling
 from micro_projects.deliberation.forums.models import Forum, ForumPart, ForumParticipant
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -186,15 +186,14 @@ def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
         "feedback_days": forum.feedback_days,
         "forum": forum.code,
         "forum_form": forum.form,
-        "invited": [{"reason": said(why), "guest": person(who)} for who, why in plan.invited],
         "online": forum.online,
-        "hosts": [{"name": person(name), "part": part} for part, name in plan.parts],
         "places": forum.places,
         "procedure": forum.method,
         "responsible": forum.responsible,
         "starts_at": forum.starts_at.isoformat(),
         "topic": forum.topic,
         "venue": forum.venue,
+        **telling.called(plan.parts, plan.invited),
     }
     sentence = Sentence(CALLED, {"forum": forum.code, "at": starts, "venue": forum.venue})
     disclose_of(forum, "forum.called", sentence, now, facts)
@@ -250,10 +249,7 @@ def _over(by: Actor, forum: Forum, now: datetime) -> None:
             "came": came,
             "due_at": until.isoformat(),
             "forum": forum.code,
-            "points_made": [
-                {"name": person(p.name), "number": p.number, "text": said(p.text), "voice": p.voice}
-                for p in points
-            ],
+            "points_made": telling.made(points),
             "responsible": forum.responsible,
         },
     )

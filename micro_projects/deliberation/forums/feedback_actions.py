@@ -8,9 +8,8 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
-from micro_projects.deliberation.forums import actions, letters, queries, refusals, rules
+from micro_projects.deliberation.forums import actions, letters, queries, refusals, rules, telling
 from micro_projects.deliberation.forums.models import Forum, ForumPoint
-from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -79,15 +78,7 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
         now,
         {
             "forum": forum.code,
-            "points_answered": [
-                {
-                    "reason": said(p.why),
-                    "became_of_it": p.outcome,
-                    "number": p.number,
-                    "text": said(p.text),
-                }
-                for p in points
-            ],
+            "points_answered": telling.answered(points, telling.withheld(forum)),
             "responsible": forum.responsible,
         },
     )

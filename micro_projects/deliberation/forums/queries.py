@@ -22,7 +22,9 @@ from micro_projects.deliberation.forums.models import (
 from micro_projects.deliberation.forums.refusals import NO_FORUM
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.disclosure.log.population import waiting_code
+from micro_projects.disclosure.redactions.queries import select_withheld_of
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import another, built_once, starts_with
@@ -32,6 +34,7 @@ NEAR = 1000
 """Among the first so many of a lot, somebody to ask next is nearly always found."""
 
 
+@unpacks_until("about_title")
 class Page(NamedTuple):
     """A forum with its place, the proposal it is about and its lot."""
 
@@ -40,13 +43,15 @@ class Page(NamedTuple):
     lot: Lot | None
     about_code: str | None
     about_title: str | None
+    has_withheld: bool = False
 
 
 def page(code: str) -> Page:
     """The forum of that code with what its page shows: one statement; refused (404) when there is none."""
     subject = another(SubjectRow, "subject")
+    withheld = select_withheld_of(Forum.KIND, Forum.id).exists()
     query = (
-        _joined(select(Forum, Place, Lot, subject.code, Proposal.title).select_from(Forum))
+        _joined(select(Forum, Place, Lot, subject.code, Proposal.title, withheld).select_from(Forum))
         .join(Place, Place.id == SubjectRow.place_id)
         .outerjoin(Lot, Lot.id == Forum.lot_id)
         .outerjoin(subject, subject.id == Forum.about_id)

@@ -116,6 +116,17 @@ def withheld_in(place_id: int, kinds: Sequence[str]) -> list[tuple[Any, str]]:
     return [(json.loads(body or b"{}"), name) for body, name in db.session.execute(query)]
 
 
+def select_withheld_of(subject_kind: str, subject_id: Any) -> Select[str, str]:
+    """The entry's kind and the name of each part withheld of a subject; its id may be a column."""
+    of_entry_ = and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
+    return (
+        select(LogEntry.kind, ContentPart.name)
+        .join(ContentPart, of_entry_)
+        .where(LogEntry.subject_kind == subject_kind, LogEntry.subject_id == subject_id)
+        .where(ContentPart.body.is_(None))
+    )
+
+
 def without_facts(place_id: int, kinds: Sequence[str]) -> Sequence[Notice]:
     """A place's notices, disclosed as one of these kinds, whose facts are withheld."""
     query = (
