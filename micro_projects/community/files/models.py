@@ -48,6 +48,13 @@ class File(Base):
     """What a photo shows, in words; a document's title."""
     public: Mapped[bool]
     uploaded_at: Mapped[datetime]
+    sealed_alt: Mapped[str | None]
+    """Only of a withheld file: what `alt` said; empty once that and the bytes are destroyed."""
+
+    @property
+    def is_withheld(self) -> bool:
+        """Whether a redaction has taken it from everybody."""
+        return self.sealed_alt is not None
 
     @property
     def is_photo(self) -> bool:

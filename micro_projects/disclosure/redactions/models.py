@@ -62,6 +62,8 @@ class Redaction(HasState, Base):
     again_at: Mapped[datetime | None]
     """When it was carried out again, because an older back-up that still had the bytes was restored; who asked and
     confirmed may not be known to that back-up."""
+    files: Mapped[str] = mapped_column(server_default="")
+    """Tokens of the public photos and documents that it names beside or instead of parts, parted by spaces."""
 
 
 class RedactionPart(Base):
@@ -126,7 +128,8 @@ guard(
     sqlite_if=(
         'NEW.log_id <> OLD.log_id OR NEW."index" <> OLD."index" OR NEW.ground <> OLD.ground '
         "OR NEW.reference <> OLD.reference OR NEW.requested_by <> OLD.requested_by OR NEW.office <> OLD.office "
-        "OR NEW.confirmed_by <> OLD.confirmed_by OR NEW.appeal_until < OLD.appeal_until"
+        "OR NEW.confirmed_by <> OLD.confirmed_by OR NEW.appeal_until < OLD.appeal_until "
+        "OR NEW.files <> OLD.files"
     ),
 )
 # What is sealed is what was taken out, and goes only as a whole.
