@@ -31,7 +31,7 @@ def pages(inside, clock) -> Visits:
 def held(hall: Hall, **more) -> None:
     hall.call(**more)
     hall.begin()
-    for text, name in (("先清三号楼。", ""), ("五楼老张有病，东西多。", "李秀英")):
+    for text, name in (("先清三号楼。", ""), ("五楼老张有病，东西多。", "欧阳阿姨")):
         done(feedback_actions.note, hall.as_("worker1"), hall.forum, text, "resident", name)
     done(actions.hold, hall.as_("worker1"), hall.forum)
 
@@ -68,7 +68,7 @@ def test_nor_does_where_the_number_of_the_draw_comes_from(hall: Hall, pages: Vis
 @pytest.mark.each_database
 def test_what_was_withheld_leaves_the_page_and_is_not_told_again(hall: Hall, pages: Visits) -> None:
     held(hall, chosen="invited", invited=[("王阿婆", "独居，住502"), ("物业公司", "管电梯的")])
-    gone = ("周记录", "王阿婆", "独居，住502", "五楼老张有病，东西多。", "李秀英", "老张下周住院。")
+    gone = ("周记录", "王阿婆", "独居，住502", "五楼老张有病，东西多。", "欧阳阿姨", "老张下周住院。")
     withhold(hall, "forum.called", *gone)
     withhold(hall, "forum.held", *gone)
     answers = {1: ("taken_up", "本月清完。"), 2: ("not", "老张下周住院。")}
