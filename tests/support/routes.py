@@ -61,6 +61,7 @@ _OTHERS = {
     "width": "SELECT 640",
     "year": "SELECT max(year) FROM cycle",
     "files.token": "SELECT token FROM file WHERE public ORDER BY id DESC LIMIT 1",
+    "notices.withhold_file": "SELECT token FROM file WHERE public ORDER BY id DESC LIMIT 1",
     "voting.serial": "SELECT serial FROM paper_settlement {last}",
     "voting.token": "SELECT token FROM booth_shift {last}",
     "council.given": "SELECT 'aaaaaaaaaaaaaaaa'",

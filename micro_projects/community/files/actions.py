@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from datetime import datetime
 
-from micro_projects.community.files import queries, rules
+from micro_projects.community.files import queries, rules, storage
 from micro_projects.community.files.models import File
 from micro_projects.community.files.preparing import Prepared, discard, prepare, taken
 from micro_projects.community.journal import actions as journal
-from micro_projects.extensions import db
+from micro_projects.extensions import db, once_written
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
@@ -54,3 +55,26 @@ def keep(
     sha256 = prepared.sha256.hex()
     journal.write(by, "files.keep", ref, now, place=place_id, file=row.id, sha256=sha256, public=public)
     return row
+
+
+def seal(row: File) -> None:
+    """Nobody gets it any more, nor its words; the caller's act decided that."""
+    if not row.is_withheld:
+        row.sealed_alt, row.alt = row.alt, rules.WITHHELD_ALT
+
+
+def unseal(row: File) -> None:
+    """It is public again, as it was."""
+    if row.sealed_alt:
+        row.alt, row.sealed_alt = row.sealed_alt, None
+
+
+def destroy(row: File) -> None:
+    """The words of a sealed file go now, its bytes after the act; what stays of those, the sweep removes."""
+    row.sealed_alt, token = "", row.token
+
+    def remove() -> None:
+        with suppress(OSError):
+            storage.discard(token)
+
+    once_written(remove)

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from base64 import b64encode
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import Executable, func, null, select
+from sqlalchemy import ColumnElement, Executable, func, null, select
 from sqlalchemy.orm import load_only
 
 from micro_projects.community.files import rules, storage
@@ -19,6 +20,8 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import found, require
 from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
+
+_HAS_BYTES = File.sealed_alt.is_distinct_from("")
 
 
 def file(token: str) -> File:
@@ -47,8 +50,17 @@ def openable(token: str, by: Actor | None) -> File:
 
 @built_once
 def _with_only_for(token: str) -> Executable:
-    answers = [calls("file_only_for", kind) for kind in calls.kinds("file_only_for")]
-    return select(File, func.coalesce(*answers, null())).where(File.token == token)
+    return select(File, _only_for()).where(File.token == token)
+
+
+def _only_for() -> ColumnElement[int]:
+    return func.coalesce(*(calls("file_only_for", kind) for kind in calls.kinds("file_only_for")), null())
+
+
+def open_to_all(*which: ColumnElement[bool]) -> Sequence[File]:
+    """Those of some files that everybody can open now, newest first."""
+    query = select(File).where(*which, File.public, File.sealed_alt.is_(None), _only_for().is_(None))
+    return db.session.scalars(query.order_by(File.id.desc())).all()
 
 
 def _may_open(by: Actor, row: File) -> bool:
@@ -95,6 +107,14 @@ def body(row: File) -> bytes:
     return storage.read(row.token, part_name(row))
 
 
+def within_page(row: File) -> str:
+    """What has no address for who looks on record stands in that one answer; empty when its bytes are gone."""
+    try:
+        return f"data:{row.media};base64,{b64encode(body(row)).decode()}"
+    except FileNotFoundError:
+        return ""
+
+
 def part_name(row: File, width: int | None = None) -> str:
     """The name of its part in the storage."""
     return str(width or rules.WIDTHS[-1]) if row.is_photo else "document"
@@ -125,14 +145,13 @@ def left_over(before: float) -> list[str]:
 
 
 def without_row(names: Sequence[str]) -> list[str]:
-    """Those of them that no row names."""
+    """Those of them that no row names, or only as destroyed."""
     some = (names[start : start + 500] for start in range(0, len(names), 500))
-    named = {
-        token for part in some for token in db.session.scalars(select(File.token).where(File.token.in_(part)))
-    }
+    kept = select(File.token).where(_HAS_BYTES)
+    named = {token for part in some for token in db.session.scalars(kept.where(File.token.in_(part)))}
     return [name for name in names if name not in named]
 
 
 def lost() -> set[str]:
-    """Tokens of rows whose bytes are gone."""
-    return set(db.session.scalars(select(File.token))) - set(storage.tokens())
+    """Tokens of rows whose bytes are gone, and were not destroyed on purpose."""
+    return set(db.session.scalars(select(File.token).where(_HAS_BYTES))) - set(storage.tokens())

@@ -9,6 +9,7 @@ MOST_PIXELS = {"JPEG": 52_000_000, "PNG": 25_000_000, "WEBP": 25_000_000, "HEIF"
 """A phone's largest photo has 50 million; a JPEG is read at a smaller scale, the others only whole."""
 WIDTHS = (480, 960, 1920)
 ALT_CHARACTERS = 200
+WITHHELD_ALT = "（已遮盖）"  # zh only
 
 READERS = frozenset({"worker", "officer", "district", "finance", "affairs", "moderator", "committee"})
 """Roles that open what is not public in their place. No contractor (others' quotations), no administrator;
@@ -70,6 +71,7 @@ NOT_THE_SAME = Refusal(
     N_("原来的文件没有改动。请检查两边的存储，再复制一次。"),
 )
 NO_FILE = Refusal("no_file", N_("没有这个文件，或者它不对外公开。"), N_("请从刊登它的页面重新打开。"), 404)
+WITHHELD = Refusal("file_withheld", N_("这个文件已经依法遮盖。"), N_("理由和申诉的办法，请看遮盖记录。"), 410)
 
 _HEIC_BRANDS = (b"heic", b"heix", b"heim", b"heis", b"hevc", b"hevx", b"mif1", b"msf1")
 _ACTIVE = (b"/JavaScript", b"/Launch", b"/EmbeddedFile", b"/RichMedia")

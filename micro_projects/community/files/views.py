@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import Response, request, send_file
+from flask import Response, redirect, request, send_file, url_for
 
 from micro_projects.community.files import queries, rules, storage
 from micro_projects.community.files.blueprint import bp
@@ -14,17 +14,17 @@ from micro_projects.web.access import allow
 from micro_projects.web.acting import me_or_none
 
 POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
-FOR_EVER, BRIEFLY = "public, max-age=31536000, immutable", "private, max-age=600"
-"""A photo may be hidden or taken away: no cache on the way keeps it, a browser for ten minutes."""
+BRIEFLY = "private, max-age=600"
+"""A file may be hidden, withheld or taken away: no cache on the way keeps it, a browser for ten minutes."""
 
 
 @bp.get("/files/<token>/<int:width>")
 @allow("files.read")
 def photo(token: str, width: int) -> Any:
-    """A photo in one of its widths."""
+    """A photo in one of its widths; for a withheld one, on whatever page it stood, a picture that says so."""
     row = queries.openable(token, me_or_none())
     require(row.is_photo and width in rules.WIDTHS, rules.NO_FILE)
-    return sent(row, width)
+    return redirect(url_for("static", filename="img/withheld.svg")) if row.is_withheld else sent(row, width)
 
 
 @bp.get("/files/<token>/document")
@@ -38,12 +38,12 @@ def document(token: str) -> Any:
 
 def sent(row: File, width: int | None = None) -> Response:
     """The bytes under a policy that lets nothing in them act."""
+    require(not row.is_withheld, rules.WITHHELD)
     response = _unless_kept(row, queries.part_name(row, width))
     response.headers["Content-Security-Policy"] = POLICY
     response.headers["X-Content-Type-Options"] = "nosniff"
     response.headers["Cross-Origin-Resource-Policy"] = "same-origin"
-    lasting = BRIEFLY if row.is_photo else FOR_EVER
-    response.headers["Cache-Control"] = lasting if row.public else "private, no-store"
+    response.headers["Cache-Control"] = BRIEFLY if row.public else "private, no-store"
     return response
 
 

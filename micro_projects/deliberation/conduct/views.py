@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from base64 import b64encode
 from collections.abc import Callable
 from datetime import datetime
 from functools import partial
@@ -11,7 +10,6 @@ from typing import Any
 from flask import jsonify, make_response, render_template, url_for
 
 from micro_projects.community.files import queries as files
-from micro_projects.community.files.models import File
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import public_queries, rules
 from micro_projects.deliberation.conduct import review_actions as actions
@@ -114,7 +112,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     return render_template(
         "deliberation/review.html",
         photo=photo,
-        within_page=_within_page(photo) if photo and words is not None else "",
+        within_page=files.within_page(photo) if photo and words is not None and not photo.is_withheld else "",
         review=review,
         said=said,
         earlier=queries.earlier(review, said) if author or works else [],
@@ -144,14 +142,6 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
         extra=list(extra),
         told=next(iter(forms), ""),
     )
-
-
-def _within_page(photo: File) -> str:
-    """A hidden photo has no address for who looks on record: it stands in that one answer."""
-    try:
-        return f"data:{photo.media};base64,{b64encode(files.body(photo)).decode()}"
-    except FileNotFoundError:
-        return ""
 
 
 def _decided(actor: Actor | None, decisions: dict[bool, WordsDecision]) -> bool:

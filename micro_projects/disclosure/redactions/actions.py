@@ -2,6 +2,7 @@
 
 At once nobody sees it any more: the part's bytes and salt leave the disclosure and lie sealed until the time for
 appeals is over; then the clock destroys them. The entry, its leaf and every other part stay provable.
+A public photo or document goes the same way; the log never held more of it than a hash.
 """
 
 from __future__ import annotations
@@ -11,6 +12,7 @@ from datetime import datetime
 
 from sqlalchemy import update
 
+from micro_projects.community.files import actions as file_actions
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import send
 from micro_projects.community.places import queries as places
@@ -40,7 +42,7 @@ def request(
     reference: str,
     now: datetime,
 ) -> Redaction:
-    """One office asks that parts of a disclosure be withheld. Nothing is hidden yet, and nothing public."""
+    """One office asks that parts of a disclosure, or files (`rules.FILE`), be withheld. Nothing is hidden or public."""
     permit(by, "redaction.request", entry.place_id, entry.path)
     require(rules.may_be_withheld(entry.kind), rules.NOT_THIS)
     require(ground in rules.GROUNDS, rules.NO_GROUND)
@@ -48,7 +50,9 @@ def request(
     require(names, rules.NO_PARTS)
     require(queries.waiting(entry.log_id, entry.index) is None, rules.ASKED_ALREADY)
     content = queries.content(entry.log_id, entry.index)
-    require(all(n in content and content[n].body is not None for n in names), rules.NOT_THERE)
+    tokens, parts = rules.tokens(names), sorted({n for n in names if not n.startswith(rules.FILE)})
+    require(all(n in content and content[n].body is not None for n in parts), rules.NOT_THERE)
+    require({file.token for file in queries.files_beside(entry, tokens)} >= set(tokens), rules.NOT_THERE)
     row = Redaction(
         code=f"{log.code}-{entry.index}-R{queries.next_number(entry.log_id, entry.index)}",
         log_id=entry.log_id,
@@ -66,14 +70,15 @@ def request(
         appeal_until=None,
         due_at=None,
         again_at=None,
+        files=" ".join(tokens),
         state=rules.MACHINE.start,
         state_since=now,
     )
     db.session.add(row)
     db.session.flush()
-    for name in sorted(set(names)):
+    for name in parts:
         db.session.add(named(row, name))
-    journal.write(by, "redaction.request", _ref(row), now, code=row.code, parts=sorted(set(names)))
+    journal.write(by, "redaction.request", _ref(row), now, code=row.code, parts=parts)
     return row
 
 
@@ -94,6 +99,8 @@ def confirm(by: Actor, row: Redaction, log: Log, now: datetime) -> LogEntry:
     """A second person of the other office confirms: from now on nobody sees it, and a redaction entry says so."""
     permit(by, "redaction.confirm", row.place_id, row.path)
     require(queries.may_confirm(row, by), rules.OTHER_OFFICE)
+    rules.MACHINE.target(row.state, "confirm")
+    require(not any(file.is_withheld for file in queries.files(row)), rules.FILE_WITHHELD)
     roles = queries.offices_of(by, row.path)
     row.confirmed_office = next(role for role in rules.OFFICES if role in roles and role != row.office)
     row.confirmed_by, row.confirmed_at = by.id, now
@@ -117,6 +124,8 @@ def hide(row: Redaction) -> None:
             entry = db.session.get_one(LogEntry, (row.log_id, row.index))
             sealed.sentence_facts = entry.sentence_facts
             _set_sentence(row, "")
+    for file in queries.files(row):
+        file_actions.seal(file)
     db.session.flush()
     calls.emit("withheld", "disclosure", row.log_id, row.index)
 
@@ -124,11 +133,12 @@ def hide(row: Redaction) -> None:
 def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
     """The entry that says which parts were withheld, on what ground, by which two offices."""
     names = [part.name for part in queries.parts(row.id)]
+    hashes = [file.sha256.hex() for file in queries.files(row)]
     words = say(
-        HIDDEN[row.ground],
+        (FILES_HIDDEN if hashes else HIDDEN)[row.ground],
         log=log.code,
         index=row.index,
-        count=len(names),
+        count=len(names) + len(hashes),
         reference=row.reference,
         until=row.appeal_until,
     )
@@ -146,6 +156,7 @@ def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
             "parts": names,
             "redaction": row.code,
             "reference": row.reference,
+            **({"documents": hashes} if hashes else {}),
         },
     )
 
@@ -214,6 +225,8 @@ def _restore(row: Redaction) -> None:
         if sealed.name == TEXT:
             _set_sentence(row, sealed.sentence_facts)
         content[sealed.name].salt, content[sealed.name].body = sealed.salt, sealed.body
+    for file in queries.files(row):
+        file_actions.unseal(file)
     db.session.flush()
     calls.emit("withheld", "disclosure", row.log_id, row.index)
 
@@ -227,8 +240,11 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
     for sealed in queries.seals(row.log_id, row.index, names):
         sealed.salt = sealed.body = None
         sealed.sentence_facts = ""
-    sheet_actions.destroy(row.log_id, row.index)  # they show all of it
-    words = say(DESTROYED, code=row.code, count=len(names))
+    if names:
+        sheet_actions.destroy(row.log_id, row.index)  # they show all of it
+    for file in (files := queries.files(row)):
+        file_actions.destroy(file)
+    words = say(FILES_DESTROYED if files else DESTROYED, code=row.code, count=len(names) + len(files))
     _disclose(row, "redaction.destroyed", words, now, {"parts": names, "redaction": row.code})
 
 
@@ -279,8 +295,20 @@ HIDDEN = {
         "公开日志%(log)s第%(index)d条有%(count)d个部分按人民法院%(reference)s遮盖；由一个部门提出、另一个部门确认。%(until)s前任何人都可以申诉。"
     ),
 }
+FILES_HIDDEN = {
+    "personal": N_(
+        "与公开日志%(log)s第%(index)d条有关的%(count)d项内容（含照片或文件）含个人信息，已依%(reference)s遮盖；由一个部门提出、另一个部门确认。%(until)s前任何人都可以申诉。"
+    ),
+    "statute": N_(
+        "与公开日志%(log)s第%(index)d条有关的%(count)d项内容（含照片或文件）违反%(reference)s，已遮盖；由一个部门提出、另一个部门确认。%(until)s前任何人都可以申诉。"
+    ),
+    "court": N_(
+        "与公开日志%(log)s第%(index)d条有关的%(count)d项内容（含照片或文件）按人民法院%(reference)s遮盖；由一个部门提出、另一个部门确认。%(until)s前任何人都可以申诉。"
+    ),
+}
 DECLINED = N_("您提出的遮盖%(code)s没有得到确认，内容照常公开。")
 APPEALED = N_("收到对遮盖%(code)s的申诉；裁决以前，原文封存，不销毁。")
 UPHELD = N_("对遮盖%(code)s的申诉成立，遮盖的部分已经恢复公开。")
 REJECTED = N_("对遮盖%(code)s的申诉不成立，遮盖的部分不恢复。")
 DESTROYED = N_("遮盖%(code)s的申诉期已过，%(count)d个部分的原文已经销毁；其余部分照常可以核对。")
+FILES_DESTROYED = N_("遮盖%(code)s的申诉期已过，%(count)d项内容（含照片或文件）已经销毁；日志照常可以核对。")

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from sqlalchemy import and_, exists, or_, select
 
+from micro_projects.community.files.models import File
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.redactions.models import Redaction, RedactionPart
 from micro_projects.extensions import db
@@ -55,4 +56,15 @@ def disclosed() -> Iterator[Finding]:
         yield Finding(WITHHELD, f"redaction {code}: bytes said to be destroyed are still here")
 
 
-CHECKS = (withheld, disclosed)
+def files() -> Iterator[Finding]:
+    """The same of photos and documents."""
+    in_force = select(Redaction.files).where(Redaction.state.in_(("hidden", "destroyed")))
+    named = set(" ".join(db.session.scalars(in_force)).split())
+    query = select(File).where(or_(File.sealed_alt.is_not(None), File.token.in_(named)))
+    for file in db.session.scalars(query):
+        if file.is_withheld != (file.token in named):
+            what = "is gone without a redaction" if file.is_withheld else "is there in spite of a redaction"
+            yield Finding(WITHHELD, f"the file {file.token} {what}")
+
+
+CHECKS = (withheld, disclosed, files)

@@ -1,7 +1,7 @@
 """What was withheld, kept outside the database, so that an older back-up does not bring it back.
 
-``HOME/withheld.jsonl``: a line per redaction and state, only ever appended to and flushed to the disk: codes and
-names of parts, no content. A restored database that still has a part listed here has it withheld again.
+``HOME/withheld.jsonl``: a line per redaction and state, only ever appended to and flushed to the disk: codes, names
+of parts and files, no content. A restored database that still has something listed here has it withheld again.
 """
 
 from __future__ import annotations
@@ -73,7 +73,7 @@ def keep(home: Path, row: Redaction) -> None:
         os.fsync(file.fileno())
 
 
-_PLAIN = ("ground", "reference", "office", "confirmed_office", "requested_by", "confirmed_by")
+_PLAIN = ("ground", "reference", "office", "confirmed_office", "requested_by", "confirmed_by", "files")
 _INSTANTS = ("requested_at", "confirmed_at", "appeal_until", "due_at")
 
 
@@ -143,6 +143,7 @@ def _made(line: Line, entry: LogEntry, now: datetime) -> Redaction:
         requested_by=_known(line["requested_by"]),
         requested_at=_at(line["requested_at"]) or now,
         again_at=now,
+        files=line.get("files", ""),
         state=rules.MACHINE.start,
         state_since=now,
     )

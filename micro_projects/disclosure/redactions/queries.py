@@ -9,10 +9,13 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, ScalarSelect, Select, String, and_, cast, exists, or_, select
 
+from micro_projects.community.files.models import File
+from micro_projects.community.files.queries import open_to_all
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
 from micro_projects.disclosure.log.rules import NO_ENTRY
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
-from micro_projects.disclosure.redactions.rules import NO_REDACTION, OFFICES, SHOWN_STATES, other
+from micro_projects.disclosure.redactions.rules import NEVER, NO_REDACTION, OFFICES, SHOWN_STATES, other
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
@@ -50,6 +53,38 @@ def parts(redaction_id: int) -> Sequence[RedactionPart]:
     """The parts a redaction names, by name."""
     query = select(RedactionPart).where(RedactionPart.redaction_id == redaction_id)
     return db.session.scalars(query.order_by(RedactionPart.name)).all()
+
+
+def files(row: Redaction) -> Sequence[File]:
+    """The photos and documents a redaction names."""
+    query = select(File).where(File.token.in_(row.files.split())).order_by(File.id)
+    return db.session.scalars(query).all() if row.files else []
+
+
+def files_beside(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
+    """What can be withheld with an entry: the public files of its subject, and those named of its place."""
+    subject = select(SubjectRow.id).where(
+        SubjectRow.id == one.subject_id, SubjectRow.kind == one.subject_kind
+    )
+    those = or_(File.subject_id == subject.scalar_subquery(), File.token.in_(tokens))
+    return open_to_all(those, File.place_id == one.place_id)
+
+
+def entry_beside(file: File) -> tuple[str, int]:
+    """Log and index of the entry that came with a file, else the last before it: of its subject, else of its cycle."""
+    subject = found(db.session.get(SubjectRow, file.subject_id or 0), NO_ENTRY)
+    query = select(Log.code, LogEntry.index).join(Log, Log.id == LogEntry.log_id)
+    query = query.where(
+        LogEntry.place_id == file.place_id, *(~LogEntry.kind.startswith(one) for one in NEVER)
+    )
+    later = LogEntry.issued_at > file.uploaded_at
+    query = query.order_by(later, LogEntry.log_id.desc(), LogEntry.index.desc()).limit(1)
+    near = (
+        db.session.execute(query.where(LogEntry.subject_kind == kind, LogEntry.subject_id == id_)).first()
+        for kind, id_ in ((subject.kind, subject.id), ("cycle", subject.cycle_id))
+    )
+    log, index = found(next(filter(None, near), None), NO_ENTRY)
+    return log, index
 
 
 def seals(log_id: int, index: int, names: Sequence[str]) -> Sequence[RedactionPart]:

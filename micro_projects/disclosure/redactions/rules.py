@@ -35,6 +35,8 @@ STATES = {
     "restored": N_("申诉成立，已恢复"),
     "destroyed": N_("已遮盖，原文已销毁"),
 }
+FILE = "file:"
+"""Among the names of parts, before its token: a photo or document."""
 APPEAL_DAYS = 10
 """Working days in which anybody may appeal; then the bytes are destroyed. Our default."""
 
@@ -68,6 +70,11 @@ NOT_THERE = Refusal(
     "part_not_there",
     N_("您选的部分不存在，或者已经遮盖。"),
     N_("请刷新页面，重新选择。"),
+)
+FILE_WITHHELD = Refusal(
+    "file_withheld_already",
+    N_("其中有照片或文件已经由另一件请求遮盖了。"),
+    N_("请退回这一件；还有别的要遮盖的，请重新提出。"),
 )
 ASKED_ALREADY = Refusal(
     "asked_already",
@@ -103,6 +110,11 @@ APPEAL_OPEN = Refusal(
 def may_be_withheld(kind: str) -> bool:
     """Whether parts of a disclosure of this kind can be withheld at all."""
     return not kind.startswith(NEVER)
+
+
+def tokens(names: Iterable[str]) -> list[str]:
+    """The files among what is to be withheld."""
+    return sorted({name.removeprefix(FILE) for name in names if name.startswith(FILE)})
 
 
 def office(roles: Collection[str]) -> str:

@@ -9,6 +9,8 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
+from micro_projects.community.files import queries as files
+from micro_projects.community.files.models import File
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.facts.part_words import in_order, part_name
 from micro_projects.disclosure.log.models import LogEntry
@@ -23,6 +25,7 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, me_or_none, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.refusals import lines
+from micro_projects.web.show import moment
 from micro_projects.web.unchanged import require_unchanged, shows
 
 EXCERPT = 60
@@ -58,6 +61,8 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
         "disclosure/redaction.html",
         **case._asdict(),
         named=queries.parts(row.id),
+        files=queries.files(row),
+        within_page=files.within_page,
         content=queries.content(row.log_id, row.index) if works and row.state == "requested" else {},
         sentence=showing.sentence(case.entry),
         appeals=appeals,
@@ -79,6 +84,23 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
 
 
 # -- asking ----------------------------------------------------------------------------------------------
+
+
+@bp.app_template_global()
+def may_withhold_file(file: File) -> bool:
+    """For the link under a photo."""
+    there = file.public and not file.is_withheld
+    return there and may(me_or_none(), "redaction.request", file.place_id, file.path)
+
+
+@bp.get("/files/<token>/withhold")
+@allow("redaction.request")
+def withhold_file(token: str) -> Any:
+    """From a photo to the form of the entry nearest to it."""
+    file = files.openable(token, me())
+    require(may(me(), "redaction.request", file.place_id, file.path), NOT_ALLOWED)
+    log, index = queries.entry_beside(file)
+    return redirect(url_for("notices.withhold_form", log=log, index=index, part=rules.FILE + token))
 
 
 @bp.get("/disclosures/<log>/<int:index>/withhold")
@@ -111,6 +133,10 @@ def _offered(form: Withhold, entry: LogEntry) -> Withhold:
         for name, part in sorted(content.items(), key=lambda one: in_order(one[0]))
         if part.body is not None
     ]
+    for file in queries.files_beside(entry, rules.tokens(form.parts.data or ())):
+        what = _("照片") if file.is_photo else file.suffix.upper()
+        label = _("%(what)s：%(alt)s（%(at)s）", what=what, alt=file.alt, at=moment(file.uploaded_at))
+        form.parts.choices.append(SelectChoice(rules.FILE + file.token, label))
     return form
 
 

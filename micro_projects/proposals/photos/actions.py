@@ -57,5 +57,6 @@ def copies(by: Actor, proposal: Proposal) -> list[tuple[Prepared, str]]:
     made = []
     for _number, file in queries.of(proposal.id):
         with suppress(FileNotFoundError):  # a lost picture holds no proposal back
-            made.append((prepare_copy(file), file.alt))
+            if not file.is_withheld:
+                made.append((prepare_copy(file), file.alt))
     return made

@@ -1,0 +1,187 @@
+"""A public photo or document is withheld as a part is: by two offices, everywhere at once, appealable, then gone."""
+
+from __future__ import annotations
+
+import html
+import io
+import re
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import select
+
+from makers.oversight import Watched
+from makers.pictures import PDF, picture
+from makers.proposals import Story
+from makers.visits import Visits
+from micro_projects import keeping, schema
+from micro_projects.app import create_app
+from micro_projects.community.files import actions as files
+from micro_projects.community.files import checks as file_checks
+from micro_projects.community.files import queries as file_queries
+from micro_projects.community.files import storage
+from micro_projects.community.files.models import File
+from micro_projects.community.places import queries as places
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.redactions import checks, queries
+from micro_projects.disclosure.sheets import making as sheets
+from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.extensions import db
+from micro_projects.proposals.photos import actions as photos
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import run
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+ALT, NOTICE = "502室的王阿婆站在旁边", "/notices/FT-LH-2026-C1"
+WHY = {"ground": "personal", "reference": "第四十七条"}
+
+
+@pytest.fixture
+def works(inside, clock, founded) -> Watched:
+    made = Watched(inside, clock, founded)
+    made.begin()
+    return made
+
+
+@pytest.fixture
+def pages(inside, clock) -> Visits:
+    return Visits(inside, clock)
+
+
+def token() -> str:
+    db.session.rollback()
+    return db.session.scalars(select(File.token).where(File.alt == ALT)).one()
+
+
+def hung(works: Watched, pages: Visits) -> str:
+    sign_due(works.app)
+    sheets.make_due(works.app)
+    photo = (io.BytesIO(picture()), "b.jpg")
+    pages.sends("worker1", f"{NOTICE}/report", board="公告栏", photo=photo, photo_alt=ALT)
+    return token()
+
+
+def ask(pages: Visits, where: str) -> str:
+    """From the link under the photo, on which it is ticked already."""
+    (link,) = re.findall(r'href="(/files/[^"]+/withhold)"', pages.browser("officer").get(where).text)
+    form = pages.browser("officer").get(html.unescape(link)).location
+    assert ALT in pages.sees("officer", form)
+    return pages.presses("officer", form, "/withhold", **WHY).path
+
+
+def is_shown(pages: Visits, name: str, who: str = "") -> bool:
+    answer = pages.browser(who).get(f"/files/{name}/960", follow_redirects=True)
+    assert answer.status_code == 200
+    answer.close()
+    return answer.mimetype == "image/jpeg"
+
+
+def findings() -> list[object]:
+    db.session.rollback()
+    return [one for check in (*checks.CHECKS, file_checks.stored, file_checks.whole) for one in check()]
+
+
+@pytest.mark.each_database
+def test_a_findings_photo_goes_alone_and_the_bundle_verifies(works: Watched, pages: Visits, tmp_path) -> None:
+    who = works.drawn().seated()[0]
+    sent = {"severity": "defect", "text": "螺丝松了", "photo": (io.BytesIO(picture()), "a.jpg"), "alt": ALT}
+    finding, name = pages.sends(who, f"/findings/new/project/{works.project.code}", **sent), token()
+    assert "/withhold" not in pages.browser(who).get(finding).text
+    pages.sees("worker1", f"/files/{name}/withhold", 403)
+    case = ask(pages, finding)
+    assert queries.case(case.rpartition("/")[2]).entry.kind == "finding.raised"
+    assert f"/files/{name}/" in pages.browser("district").get(case).text
+    assert is_shown(pages, name)
+    pages.sends("district", f"{case}/confirm")
+    assert not any(is_shown(pages, name, one) for one in ("", who, "officer"))
+    page = pages.browser("").get(finding).text
+    assert ("螺丝松了" in page, ALT in page) == (True, False)
+    assert ALT not in pages.browser("").get(case).text
+    told = notices.entries_of(works.project.ref)[-1]
+    assert "1项内容（含照片或文件）" in pages.sees("", f"/disclosures/QH/{told.index}")
+    assert (findings(), name in set(storage.tokens())) == ([], True)
+
+    works.pass_days(20)
+    assert (findings(), name in set(storage.tokens())) == ([], False)
+    assert (file_queries.file(name).sealed_alt, is_shown(pages, name)) == ("", False)
+    assert file_queries.without_row([name]) == [name]  # swept, should a back-up bring the bytes back
+    assert "已经销毁" in pages.sees("", case)
+    said = io.StringIO()
+    (tmp_path / "year.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    assert run([str(tmp_path / "year.zip")], said, said) == 0, said.getvalue()
+
+
+def test_a_boards_photo_comes_back_on_appeal(works: Watched, pages: Visits) -> None:
+    name = hung(works, pages)
+    case = ask(pages, NOTICE)
+    pages.sends("district", f"{case}/confirm")
+    assert ALT not in pages.browser("").get(NOTICE).text
+    pages.sends("resident01", f"{case}/appeal", text="看不清人脸。")
+    assert "data:image/jpeg" not in pages.browser("officer2").get(case).text
+    assert "data:image/jpeg" in pages.sends("officer2", f"{case}/reveal", 200)
+    pages.sends("officer2", f"{case}/decide", upheld="yes")
+    assert is_shown(pages, name)
+    assert ALT in pages.browser("").get(NOTICE).text
+    assert findings() == []
+
+
+def test_it_is_withheld_once_and_takes_no_sheet_along(works: Watched, pages: Visits) -> None:
+    name = hung(works, pages)
+    form = f"/disclosures/QH/{notices.notice('FT-LH-2026-C1').log_index}/withhold"
+    first, second = pages.sends("officer", form, parts=f"file:{name}", **WHY), ask(pages, NOTICE)
+    pages.sends("district", f"{first}/confirm")
+    pages.sends("district", f"{second}/confirm", 409)
+    works.pass_days(20)
+    assert pages.browser("").get(f"{NOTICE}.pdf").status_code == 200
+
+
+def test_a_document_too_but_nothing_that_is_not_public_or_of_another_place(works, pages: Visits) -> None:
+    entry = notices.entry_of(notices.notice("FT-LH-2026-C1"))
+    here, above = works.founded.place(), places.place("FT")
+    kept = []
+    for place, public in ((here, True), (here, False), (above, True)):
+        ready = files.prepare(io.BytesIO(PDF))
+        with act() as now:
+            row = files.keep(works.as_("officer"), ready, None, place.id, place.path, ALT, now, public=public)
+            kept.append(row.token)
+    form, address = f"/disclosures/QH/{entry.index}/withhold", f"/files/{kept[0]}/document"
+    for other in kept[1:]:
+        pages.sends("officer", form, 422, parts=f"file:{other}", **WHY)
+    with pages.browser("").get(address) as answer:
+        assert answer.headers["Cache-Control"] == "private, max-age=600"
+    case = pages.sends("officer", form, parts=f"file:{kept[0]}", **WHY)
+    pages.sends("district", f"{case}/confirm")
+    assert "已经依法遮盖" in pages.sees("", address, 410)
+    pages.sends("resident01", f"{case}/appeal", text="应当公开。")
+    assert "data:application/pdf" in pages.sends("officer2", f"{case}/reveal", 200)
+
+
+def test_a_proposals_photo_is_not_carried_on(inside, clock, founded, pages: Visits) -> None:
+    story = Story(inside, clock, founded).begin()
+    proposal, ready = story.submitted(), files.prepare(io.BytesIO(picture()))
+    with act() as now:
+        photos.add_photo(story.as_("resident01"), proposal, ready, ALT, now)
+    name = token()
+    pages.sends("district", ask(pages, f"/proposals/{proposal.code}") + "/confirm")
+    assert not is_shown(pages, name)
+    assert photos.copies(story.as_("resident01"), proposal) == []
+
+
+def test_an_older_backup_does_not_bring_it_back(
+    works, pages, clock, tmp_path, databases, monkeypatch
+) -> None:
+    monkeypatch.setattr(schema, "is_newest", lambda engine: True)  # made from the models, without a mark
+    name = hung(works, pages)
+    sign_due(works.app)
+    keeping.back_up(works.app, tmp_path / "copy")
+    pages.sends("district", ask(pages, NOTICE) + "/confirm")
+    pages.days(0)
+    db.session.remove()
+    settings = replace(works.app.extensions["settings"], database_url=databases.bare("sqlite"))
+    elsewhere = create_app(settings, clock)
+    with elsewhere.app_context():
+        keeping.restore(elsewhere, tmp_path / "copy")
+        assert file_queries.file(name).is_withheld
+        db.session.remove()
+        db.engine.dispose()
