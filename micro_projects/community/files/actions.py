@@ -71,7 +71,7 @@ def unseal(row: File) -> None:
 
 def destroy(row: File) -> None:
     """The words of a sealed file go now, its bytes after the act; what stays of those, the sweep removes."""
-    row.sealed_alt, token = "", row.token
+    row.alt, row.sealed_alt, token = rules.DESTROYED_ALT, "", row.token
 
     def remove() -> None:
         with suppress(OSError):

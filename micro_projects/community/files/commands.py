@@ -27,8 +27,6 @@ def copy(source: str, target: str) -> None:
     if fault := here.fault() or there.fault():
         raise WrongSetting(fault)
     named = queries.named()
-    destroyed = set(queries.without_row([one.token for one in named]))
-    named = [one for one in named if one.token not in destroyed]
     copied = copying.copy(here, there)
     click.echo(f"{copied.files} files in {copied.parts} parts, {copied.size} bytes: the same on both sides")
     copying.check_named(named, there)

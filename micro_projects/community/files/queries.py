@@ -21,7 +21,8 @@ from micro_projects.kernel.refusal import found, require
 from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
-_HAS_BYTES = File.sealed_alt.is_distinct_from("")
+_EXPECTED = File.alt != rules.DESTROYED_ALT
+"""That a file was not destroyed, by a column which the back-up before an upgrade finds too."""
 
 
 def file(token: str) -> File:
@@ -130,7 +131,8 @@ class Named(NamedTuple):
 
 def named() -> list[Named]:
     """Every file that the database names; by columns that it has before an upgrade too, for its back-up."""
-    rows = db.session.scalars(select(File).options(load_only(File.token, File.media, File.sha256)))
+    query = select(File).options(load_only(File.token, File.media, File.sha256))
+    rows = db.session.scalars(query.where(_EXPECTED))
     return [Named(row.token, part_name(row), row.sha256) for row in rows]
 
 
@@ -147,11 +149,11 @@ def left_over(before: float) -> list[str]:
 def without_row(names: Sequence[str]) -> list[str]:
     """Those of them that no row names, or only as destroyed."""
     some = (names[start : start + 500] for start in range(0, len(names), 500))
-    kept = select(File.token).where(_HAS_BYTES)
+    kept = select(File.token).where(File.sealed_alt.is_distinct_from(""))
     named = {token for part in some for token in db.session.scalars(kept.where(File.token.in_(part)))}
     return [name for name in names if name not in named]
 
 
 def lost() -> set[str]:
     """Tokens of rows whose bytes are gone, and were not destroyed on purpose."""
-    return set(db.session.scalars(select(File.token).where(_HAS_BYTES))) - set(storage.tokens())
+    return set(db.session.scalars(select(File.token).where(_EXPECTED))) - set(storage.tokens())

@@ -9,7 +9,7 @@ MOST_PIXELS = {"JPEG": 52_000_000, "PNG": 25_000_000, "WEBP": 25_000_000, "HEIF"
 """A phone's largest photo has 50 million; a JPEG is read at a smaller scale, the others only whole."""
 WIDTHS = (480, 960, 1920)
 ALT_CHARACTERS = 200
-WITHHELD_ALT = "（已遮盖）"  # zh only
+WITHHELD_ALT, DESTROYED_ALT = "（已遮盖）", "（已遮盖，已销毁）"  # zh only
 
 READERS = frozenset({"worker", "officer", "district", "finance", "affairs", "moderator", "committee"})
 """Roles that open what is not public in their place. No contractor (others' quotations), no administrator;

@@ -16,6 +16,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.forms import Form
 from support.founded import PASSWORD
+from support.statements import counted
 from support.terms import leaves
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
@@ -127,6 +128,13 @@ def test_bytes_without_a_row_are_found(keep):
     left = prepare(BytesIO(PDF))
     assert queries.unnamed() == {left.token}
     assert queries.lost() == set()
+
+
+def test_the_back_up_before_an_upgrade_asks_no_newer_column(keep):
+    token = keep()
+    with counted() as seen:
+        assert (queries.lost(), [one.token for one in queries.named()]) == (set(), [token])
+    assert "sealed_alt" not in str(seen)
 
 
 class Report(Form):

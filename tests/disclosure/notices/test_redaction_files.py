@@ -105,6 +105,7 @@ def test_a_findings_photo_goes_alone_and_the_bundle_verifies(works: Watched, pag
     works.pass_days(20)
     assert (findings(), name in set(storage.tokens())) == ([], False)
     assert (file_queries.file(name).sealed_alt, is_shown(pages, name)) == ("", False)
+    assert name not in [one.token for one in file_queries.named()]
     assert file_queries.without_row([name]) == [name]  # swept, should a back-up bring the bytes back
     assert "已经销毁" in pages.sees("", case)
     said = io.StringIO()
