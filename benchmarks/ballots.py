@@ -34,7 +34,7 @@ TURNS = 3
 SECONDS = 30.0
 """Of ours and as much of the bare endpoint, in turns; another number may be given on the command line."""
 LOGINS = [*(f"resident{n:02d}" for n in range(1, 61)), *(f"council{n:02d}" for n in range(1, 5))]
-FORM = {"Content-Type": "application/x-www-form-urlencoded"}
+FORM = {"Content-Type": "application/x-www-form-urlencoded", "Accept": "text/html"}
 DURABLE = {"fsync": "on", "synchronous_commit": "on", "full_page_writes": "on", "shared_buffers": "128MB"}
 
 

@@ -80,13 +80,14 @@ def page(app: Flask, client: FlaskClient, form: str) -> list[object]:
 def casting(app: Flask, client: FlaskClient, token: str) -> list[object]:
     """One whole ballot cast again, beside bare Flask sending the same answer."""
     data = {"csrf_token": token, "choices": [f"{CYCLE}-001"]}
+    as_browser = {"Accept": "text/html"}
 
     def cast() -> object:
-        answer = client.post(CAST, data=data)
+        answer = client.post(CAST, data=data, headers=as_browser)
         assert answer.status_code == 303, answer.text
         return answer
 
-    html = client.post(CAST, data=data).text
+    html = client.post(CAST, data=data, headers=as_browser).text
     floor = bare(html)
     return _row("casting a ballot", cast, by_turns(cast, lambda: None, lambda: floor.get("/")), "")
 

@@ -2,6 +2,7 @@
 
 The POST calls `hand` and leads on to a GET of its own address, which asks `handed`. A session is signed but can be
 read, so it is encrypted there; it stands in no table, log or address. The next takes its place, signing out ends it.
+A program loads nothing again: where the first release answered it with that page, the POST still does (`by_browser`).
 """
 
 from __future__ import annotations
@@ -38,6 +39,11 @@ def handed(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
         return None
     where, since, value = json.loads(said)
     return value if where == at and (life is None or now.timestamp() - since < life.total_seconds()) else None
+
+
+def by_browser() -> bool:
+    """Whether a browser sent this form: it asks for a page by name, and for a script it names the origin."""
+    return "text/html" in request.headers.get("Accept", "") or "Origin" in request.headers
 
 
 def take_back(at: str, now: datetime) -> None:

@@ -20,12 +20,14 @@ class Client(FlaskClient):
     """Requests run outside the test's own context, carry the form's token, and answers are inspected.
 
     `form_token = False` posts without the token; `inspect = False` takes pages as they come. Where a page first
-    shows what would be published, its button is pressed; `confirms = False` stays on it.
+    shows what would be published, its button is pressed; `confirms = False` stays on it. `browser = False` posts as
+    a program does.
     """
 
     form_token = True
     inspect = True
     confirms = True
+    browser = True
 
     def open(self, *args: Any, **kwargs: Any) -> Any:
         """One request. What the test itself has read is forgotten, so that it reads what the request wrote."""
@@ -50,6 +52,8 @@ class Client(FlaskClient):
         data = kwargs.get("data")
         if self.form_token and "json" not in kwargs and (data is None or isinstance(data, dict)):
             kwargs["data"] = {"csrf_token": self._token(kwargs.get("base_url")), **(data or {})}
+        if self.browser:
+            kwargs["headers"] = {"Accept": "text/html", **dict(kwargs.get("headers") or {})}
         response = super().post(*args, **kwargs)
         if self.inspect and sent_again.is_shown(self.application, response):
             sent_again.reloaded(response, self.open)

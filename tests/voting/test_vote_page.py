@@ -137,6 +137,22 @@ def test_no_page_of_the_ballot_names_a_choice_where_it_could_be_kept(
 RECEIPT = re.compile(r'receipt-code"[^>]*>([0-9A-Z-]{29})<')
 
 
+def test_a_program_is_answered_with_the_receipt_and_a_browsers_script_is_led_on(
+    client: Client, voting: Story, sign_in: SignIn
+) -> None:
+    address, chosen = f"/rounds/{voting.round.code}/ballot", {"choices": voting.codes[0], "word": "玉兰花"}
+    sign_in("resident01")
+    client.browser = False
+    for asks in ({}, {"Accept": "*/*"}):
+        cast = client.post(address, data=chosen, headers=asks)
+        assert (cast.status_code, cast.headers["Cache-Control"]) == (200, "no-store")
+        assert "玉兰花" in cast.text
+        (code,) = RECEIPT.findall(cast.text)
+        assert RECEIPT.findall(client.get(address).text) == [code]
+    assert client.post(address, data=chosen, headers={"Accept": "*/*", "Origin": "null"}).status_code == 303
+    assert queries.turnout(voting.round.id) == {"web": 1}
+
+
 def test_the_receipt_is_that_of_the_sealed_ballot_and_reloading_shows_the_same(
     client: Client, voting: Story, sign_in: SignIn
 ) -> None:

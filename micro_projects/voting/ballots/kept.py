@@ -22,10 +22,14 @@ class Kept(NamedTuple):
     seal: str = ""
 
 
+def of(round_code: str, receipt: Receipt | None, word: str) -> Kept:
+    """What there is to show of a ballot."""
+    return Kept(round_code, receipt.code, word, receipt.seal) if receipt else Kept(round_code)
+
+
 def keep(at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime) -> str:
     """For the page at that address, instead of what was kept before; the address of this one alone."""
-    given = (receipt.code, word, receipt.seal) if receipt else ()
-    return hand(at, [round_code, *given], now)
+    return hand(at, of(round_code, receipt, word), now)
 
 
 def kept(at: str, now: datetime, life: timedelta | None = LIFE) -> Kept | None:

@@ -32,6 +32,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.voting.rounds.receipts import Receipt
 from micro_projects.web.acting import now
+from micro_projects.web.handed import by_browser
 from micro_projects.web.refusals import words
 
 
@@ -164,12 +165,15 @@ def not_cast(round_: Round, form: BallotForm, way: Way, refused: Refused) -> Res
 
 
 def cast(round_: Round, way: Way, receipt: Receipt | None, word: str, at: datetime) -> Response:
-    """The answer to casting: on to the page that says so, whose receipt is in the voter's session alone."""
-    return unkept(redirect(kept.keep(way.cast, round_.code, receipt, word, at), 303))
+    """The answer to casting: the page that says so. A browser is led on to it, the receipt in its session alone."""
+    to = kept.keep(way.cast, round_.code, receipt, word, at)
+    if by_browser():
+        return unkept(redirect(to, 303))
+    return was_cast(round_, way, kept.of(round_.code, receipt, word))
 
 
 def lead_on(code: str, to: str, receipt: Receipt | None, word: str, at: datetime) -> Response:
-    """The same for an account, whose one address `to` shows its latest ballot; the round of that `code` is not read."""
+    """The same for an account's browser: one address, `to`, shows its latest ballot; the round is not read."""
     kept.keep(to, code, receipt, word, at)
     return unkept(redirect(to, 303))
 

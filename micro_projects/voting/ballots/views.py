@@ -22,6 +22,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, now
+from micro_projects.web.handed import by_browser
 from micro_projects.web.together import together
 
 
@@ -64,7 +65,10 @@ def _taken(code: str, sent: Sent, by: Actor, epoch: int | None = None) -> Respon
     receipt, at = together(
         actions.Sent(by, code, sent.ballot, word, sent.page.sheet, epoch), actions.cast_all
     )
-    return ballot_pages.lead_on(code, url_for("voting.cast", code=code), receipt, word, at)
+    if by_browser():
+        return ballot_pages.lead_on(code, url_for("voting.cast", code=code), receipt, word, at)
+    round_ = queries.round_or_404(code)
+    return ballot_pages.cast(round_, _addresses(round_), receipt, word, at)
 
 
 def _taken_at_once(code: str) -> Response | None:

@@ -28,7 +28,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import act, me, now
 from micro_projects.web.answering import handle_form
-from micro_projects.web.handed import hand, handed
+from micro_projects.web.handed import by_browser, hand, handed
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.show import ZONE
@@ -145,7 +145,9 @@ def check_in(code: str, number: int) -> Any:
 
     def show(given: CheckedIn) -> Response:
         theirs = hand(here, [given.code, given.expires_at.isoformat()], now())
-        return ballot_pages.unkept(redirect(theirs, 303))
+        if by_browser():
+            return ballot_pages.unkept(redirect(theirs, 303))
+        return _shift(round_, shift, FindVoter(formdata=None), None, given)
 
     return handle_form(
         None,

@@ -152,3 +152,13 @@ def test_setting_it_up_ends_the_sign_ins_by_password_alone(app, client, founded,
         "/account/two-step", data={"secret": secret, "code": code_of(secret, clock), "password": PASSWORD}
     )
     assert (other.get("/people").status_code, client.get("/people").status_code) == (302, 200)
+
+
+def test_a_program_is_answered_with_the_spare_codes(client, clock, founded):
+    sign_in(client, "finance")
+    client.browser = False
+    secret = rules.fresh_secret()
+    data = {"secret": secret, "code": code_of(secret, clock), "password": PASSWORD}
+    answer = client.post("/account/two-step", data=data)
+    assert (answer.status_code, answer.headers["Cache-Control"]) == (200, "no-store")
+    assert re.findall(r"<li>(\w{4}-\w{4})</li>", answer.text)

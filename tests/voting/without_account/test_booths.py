@@ -408,3 +408,18 @@ def test_the_database_itself_refuses(voting: Story, shift: BoothShift) -> None:
     assert caught.value.refusal is code_rules.USED
     count = db.session.scalar(select(func.count()).where(JournalEntry.act == "ballot.cast_by_code"))
     assert count == 1
+
+
+def test_a_program_is_answered_with_the_code_and_the_receipt(
+    client: Client, voting: Story, shift: BoothShift, sign_in: Callable[[str], None]
+) -> None:
+    sign_in("worker1")
+    client.browser = False
+    entry = db.session.get_one(RollEntry, entry_of(voting, "resident01")).code
+    given = client.post(f"/rounds/{voting.round.code}/booths/{shift.number}/check-in", data={"entry": entry})
+    assert (given.status_code, given.headers["Cache-Control"]) == (200, "no-store")
+    (code,) = re.findall(r"big-code[^>]*>([0-9A-Z-]+)<", given.text)
+    client.post("/sign-out")
+    typed(client, shift, code)
+    answer = client.post(f"/booth/{shift.token}/cast", data={"choices": voting.codes[0]})
+    assert (answer.status_code, "您的回执码" in answer.text) == (200, True)

@@ -210,6 +210,15 @@ def test_somebody_at_the_counter_is_found_by_document_or_household(
 # -- voting ----------------------------------------------------------------------------------------------
 
 
+def test_a_program_is_answered_with_the_receipt(client: Client, voting: Story, letter: str) -> None:
+    client.browser = False
+    typed(client, letter)
+    answer = client.post("/vote/cast", data={"choices": voting.codes[0]})
+    assert (answer.status_code, "您的回执码" in answer.text) == (200, True)
+    assert (answer.headers["Cache-Control"], answer.headers["Referrer-Policy"]) == ("no-store", "no-referrer")
+    assert client.get("/vote/ballot").status_code == 303  # the code is typed again
+
+
 def test_a_voter_casts_without_an_account_and_again_until_closing(
     client: Client, voting: Story, letter: str
 ) -> None:

@@ -23,7 +23,7 @@ from micro_projects.kernel.domain import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, counting, me, now
-from micro_projects.web.handed import hand, handed
+from micro_projects.web.handed import by_browser, hand, handed
 from micro_projects.web.refusals import lines, words
 from micro_projects.web.security import same_site
 from micro_projects.web.typesetting import drawn_secret
@@ -117,7 +117,7 @@ def two_step() -> Any:
             else:
                 login_user(SignedIn(current_user.full, account.epoch, int(at.timestamp())))
                 hand(url_for("people.spare_codes"), spare, at)
-                return redirect(url_for("people.spare_codes"), 303)
+                return redirect(url_for("people.spare_codes"), 303) if by_browser() else spare_codes()
     issuer = urlsplit(readable(current_app.extensions["settings"].base_url)).hostname or ""
     page = render_template(
         "community/people/two_step.html",

@@ -18,7 +18,7 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, counting, me, now
-from micro_projects.web.handed import hand, handed
+from micro_projects.web.handed import by_browser, hand, handed
 from micro_projects.web.refusals import lines
 
 
@@ -31,13 +31,13 @@ def give_slip(code: str, number: int) -> Any:
     motion = queries.motion(session.id, number)
     with act() as at:
         names = member_queries.names_in(session)
-        slips = [
+        given = [
             (names.get(p, ""), secret_actions.give_slip(me(), session, motion, p, at))
             for p in dict.fromkeys(people)
         ]
     here = url_for("council.slips", code=code, number=number)
-    hand(here, slips, at)
-    return _unkept(redirect(here, 303))
+    hand(here, given, at)
+    return _unkept(redirect(here, 303) if by_browser() else slips(code, number))
 
 
 @bp.get("/sessions/<code>/motions/<int:number>/slips")
