@@ -23,7 +23,7 @@ TOO_BIG = Refusal(
     N_("请拆成几个小一点的文件，分几次上传。"),
     413,
 )
-EMPTY = Refusal("empty_file", N_("文件是空的。"), N_("请核对是不是选错了文件。"), 422)
+EMPTY = Refusal("no_lines", N_("文件是空的。"), N_("请核对是不是选错了文件。"), 422)
 OTHER_KIND = Refusal(
     "not_a_table",
     N_("这是%(kind)s，不是表格，读不出来。"),

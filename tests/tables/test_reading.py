@@ -300,7 +300,7 @@ def far_away() -> bytes:
 @pytest.mark.parametrize(
     ("data", "code"),
     [
-        (b"", "empty_file"),
+        (b"", "no_lines"),
         (b"%PDF-1.7", "not_a_table"),
         (b"\xd0\xcf\x11\xe0" + bytes(508), "not_a_table"),
         (b"PK\x03\x04" + bytes(100), "not_a_table"),

@@ -98,7 +98,7 @@ def test_hostile_files_are_refused_in_bounded_memory() -> None:
     assert refused(b"PK\x03\x04 and then nothing") == "not_a_table"
     assert refused(b"\x00" * 100) == "not_csv"
     assert refused(b"x" * (paper_table.LARGEST + 1)) == "table_too_big"
-    assert refused("票号,选择\n".encode() + b"12345678,3\n" * 5001) == "too_many_rows"
+    assert refused("票号,选择\n".encode() + b"12345678,3\n" * 5001) == "table_too_big"
     with zipfile.ZipFile(io.BytesIO(good)) as packed:
         sheet = packed.read("xl/worksheets/sheet1.xml")
     sparse = (

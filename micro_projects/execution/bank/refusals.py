@@ -32,7 +32,7 @@ SAME_ACCOUNT = Refusal(
     N_("没有变化就不用办理；还没有核实的，等财务回拨电话即可。"),
 )
 NOT_WAITING = Refusal(
-    "account_not_waiting",
+    "no_such_bank_part",
     N_("现在没有等着核实的账户，可能刚刚办过了。"),
     N_("请返回并刷新页面，查看最新进展。"),
     404,

@@ -183,7 +183,10 @@ NOT_ON_PROJECT = Refusal(
 )
 ALREADY_HELD = Refusal("already_held", N_("这条发现事项已经用来暂缓过付款。"), N_("同一条只能暂缓一次。"))
 NOT_OPEN = Refusal(
-    "no_finding", N_("这条发现事项已经了结，不能再用来暂缓付款。"), N_("还有问题的，请另提一条发现事项。")
+    "no_finding",
+    N_("这条发现事项已经了结，不能再用来暂缓付款。"),
+    N_("还有问题的，请另提一条发现事项。"),
+    404,
 )
 REVIEW_FIRST = Refusal(
     "review_first",

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import date, time, timedelta
 
 from micro_projects.kernel import text
@@ -15,9 +16,9 @@ from micro_projects.kernel.csv_file import Fault, Row
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Column, Kind, Read, Table, kinds, read, read_workbook
 from micro_projects.tables.columns import Written, Wrong
+from micro_projects.tables.reading import TOO_MANY_ROWS
 from micro_projects.tables.spreadsheet import BROKEN as NOT_A_TABLE
-from micro_projects.tables.spreadsheet import MEMBERS, SMALL, UNPACKED
-from micro_projects.tables.spreadsheet import TOO_MUCH as TOO_FORMATTED
+from micro_projects.tables.spreadsheet import MEMBERS, SMALL, TOO_MUCH, UNPACKED
 from micro_projects.tables.workbook import Value
 from micro_projects.voting.paper.rules import BY_KEY, WRONG_SERIAL
 
@@ -30,6 +31,7 @@ __all__ = [
 ]  # offered here before tables were one
 
 BESIDE = SMALL
+TOO_FORMATTED = replace(TOO_MUCH, code="table_too_formatted")
 LARGEST = 2 * 1024 * 1024
 ROWS = 5000
 LONGEST = 2000
@@ -121,6 +123,7 @@ def table(data: bytes, told: Mapping[str, str] | None = None) -> Read:
     try:
         return read(read_workbook(data), BALLOTS, told)
     except Refused as refused:
+        require(refused.refusal is not TOO_MANY_ROWS, TOO_BIG)
         numbered = [name for name in refused.facts.get("headings", ()) if re.search(r"\d", name)]
         require(len(numbered) < 2, FOR_EACH)
         raise

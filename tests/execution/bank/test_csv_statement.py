@@ -159,7 +159,7 @@ def test_foreign_money_and_two_accounts_are_refused() -> None:
 @pytest.mark.parametrize(
     ("data", "code"),
     [
-        (b"", "empty_file"),
+        (b"", "no_lines"),
         (b"PK\x03\x04 a workbook", "not_a_table"),
         (b"\x00\x01\x02", "not_csv"),
         ("姓名,电话\n甲,1\n".encode(), "no_statement_headings"),
