@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -25,6 +25,8 @@ from micro_projects.web.acting import act
 if TYPE_CHECKING:
     import httpx
 
+LAST_YEAR_BEGAN, THIS_YEAR_BEGAN = timedelta(days=400), timedelta(days=33)
+"""For programs of the first release, which played the demo back from today."""
 BEGUN = "demo_begun"
 """A file in the home folder while the community is filled: half a community is begun anew, never served."""
 

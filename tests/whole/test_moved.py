@@ -74,18 +74,9 @@ for line in open(sys.argv[2]):
 """
 
 
-WITHOUT_MEANING = [
-    "audits.flag_rules.SOLVED",
-    "demo.filling.LAST_YEAR_BEGAN",
-    "demo.filling.THIS_YEAR_BEGAN",
-    "files.rules.HEIC",
-]
-"""Constants of what is so no more: the rule pack says when it is solved, the demo is a snapshot, HEIC is taken."""
-
-
 def test_every_public_name_is_still_there() -> None:
     asked = subprocess.run([sys.executable, "-c", ASK, NAMES], capture_output=True, text=True, check=True)
-    assert sorted(asked.stdout.split()) == WITHOUT_MEANING
+    assert asked.stdout.split() == []
 
 
 def test_an_older_module_is_the_same_module_and_says_where_it_went() -> None:

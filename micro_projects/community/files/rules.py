@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from micro_projects.kernel.refusal import N_, Refusal
 
 MOST_BYTES = 12 * 1024 * 1024
@@ -40,6 +42,8 @@ NOT_A_PHOTO = Refusal(
     N_("请传 JPEG、PNG、WebP 或 HEIC 照片；用手机重新拍一张再传也可以。"),
     422,
 )
+HEIC = replace(NOT_A_PHOTO, code="heic")
+"""For programs of the first release, which refused such photos."""
 NOT_A_DOCUMENT = Refusal(
     "not_a_document",
     N_("这个文件不是完整的 PDF 文档。"),
