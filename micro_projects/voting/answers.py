@@ -309,6 +309,7 @@ ANSWERS = {
     ("motion_decided", "proposal.resolve"): proposal_decided,
     ("objection_upheld", "round"): objection_upheld,
     ("resolved_hash", "proposal"): resolved_hash,
+    ("resolved_cost", "proposal"): resolved_cost,
     ("desk", "voting"): desk,
     ("desk", "voting.week"): week.desk,
     ("desk", "voting.reconcile"): reconcile_pages.desk,

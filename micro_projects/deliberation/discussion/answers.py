@@ -81,4 +81,5 @@ ANSWERS = {
 LISTENS = (
     ("minutes_stood", "session", council_actions.post_d2),
     ("proposal_parts", "proposal", part.part),
+    ("proposal_cost", "proposal", price),
 )

@@ -11,6 +11,7 @@ from micro_projects.deliberation.conduct.rules import Said
 from micro_projects.deliberation.viewpoints import desk_queries, part
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument
+from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.models import Conversation, Statement
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Described
@@ -62,6 +63,7 @@ ANSWERS = {
     ("said", "statement"): statements_said,
     ("said", "argument"): arguments_said,
     ("arguments_card", "proposal"): part.cards,
+    ("opinion_group", "place"): group_queries.people_in,
     ("desk", "viewpoints"): desk_queries.desk,
 }
 LISTENS = (("proposal_parts", "proposal", part.part),)

@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, exists
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
-from micro_projects.supervision.evaluations import actions, rules
+from micro_projects.supervision.evaluations import actions, rate_queries, rules
 from micro_projects.supervision.evaluations.desk import desk
 
 
@@ -35,6 +35,7 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
 
 ANSWERS = {
     ("lot_wanted", rules.PURPOSE): lot_wanted,
+    ("firm_solved", "contractor"): rate_queries.of_firm,
     ("desk", "evaluations"): desk,
 }
 LISTENS = (
