@@ -1,0 +1,68 @@
+"""Routes, refusals, calls and commands of the first release (3c01de6) are still there, as that release listed them."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from pathlib import Path
+
+import click
+from flask import Flask
+
+from micro_projects.commands import attach
+from micro_projects.kernel.calls import calls
+
+HERE = Path(__file__).parent
+REFUSALS = """
+import sys, warnings
+warnings.simplefilter("ignore")
+from importlib import import_module
+for line in open(sys.argv[1]):
+    module, said = line.split(": ", 1)
+    for name, was in (one.split("=") for one in said.split()):
+        refusal = getattr(import_module(f"micro_projects.{module}"), name)
+        if was != f"{refusal.code},{refusal.status}":
+            print(module, name, was, "is now", refusal.code, refusal.status)
+"""
+"""In a process of its own: an older import path changes the module that it leads to."""
+
+
+def released(what: str) -> dict[str, list[str]]:
+    """The lines of a list: ``name: word word``."""
+    lines = (HERE / f"public_{what}.txt").read_text(encoding="utf-8").splitlines()
+    return {name: words.split() for name, _, words in (line.rpartition(":") for line in lines)}
+
+
+def test_every_route_takes_its_method_under_its_name(app: Flask) -> None:
+    there = {
+        (r.rule, f"{method}={r.endpoint}") for r in app.url_map.iter_rules() for method in r.methods or ()
+    }
+    assert {(rule, one) for rule, every in released("routes").items() for one in every} - there == set()
+
+
+def test_every_refusal_has_its_code_and_status() -> None:
+    command = [sys.executable, "-c", REFUSALS, HERE / "public_refusals.txt"]
+    asked = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert asked.stdout + asked.stderr == ""
+
+
+def test_every_call_is_answered_and_every_event_heard(app: Flask) -> None:
+    there = {(f"call {name}", kind) for name, kind in calls._answers}
+    there |= {(f"event {name}", kind) for name, kind in calls._listeners}
+    assert {(name, kind) for name, kinds in released("calls").items() for kind in kinds} - there == set()
+
+
+def test_every_command_takes_its_arguments_and_flags_and_needs_no_other() -> None:
+    for name, took in released("commands").items():
+        command: click.Command = attach()
+        for word in name.split():
+            assert isinstance(command, click.Group), name
+            command = command.commands[word]
+        takes = {
+            word.upper() if isinstance(one, click.Argument) else word: one.required
+            for one in command.params
+            for word in one.opts
+        }
+        assert {word for word, needed in takes.items() if needed} <= set(took) <= set(takes), name
+        placed = [word for word in took if word.isupper()]
+        assert [word for word in takes if word.isupper()][: len(placed)] == placed, name
