@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import sqlite3
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import closing
 from datetime import datetime
 from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
@@ -24,6 +27,8 @@ from support.client import Client
 from support.founded import PASSWORD
 
 KEPT = Path(__file__).with_name("first_release.tar.xz")
+OPENED = KEPT.with_name("first_release_opened.txt")
+"""What that release itself opened of it: for whom (``-``: anybody), the address, its type, and the keys of JSON."""
 HERE = "http://127.0.0.1"
 A_KIND = 1
 """How many pages of each kind are opened."""
@@ -58,8 +63,25 @@ def migrated(environment: dict[str, str], left: datetime, monkeypatch: pytest.Mo
     assert run.exit_code == 0, run.output
 
 
+@pytest.fixture
+def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
+    """Every row of every table, by the statement that reads the columns which it had."""
+    with closing(sqlite3.connect(home / snapshot.DATABASE)) as old:
+        tables = old.execute(
+            """SELECT t.name, group_concat('"' || c.name || '"') FROM sqlite_master t, pragma_table_info(t.name) c
+            WHERE t.type = 'table' AND t.name <> 'alembic_version' GROUP BY t.name"""
+        )
+        every = [f'SELECT {columns} FROM "{table}"' for table, columns in tables]
+        return {query: Counter(old.execute(query)) for query in every}
+
+
 @pytest.mark.slow
-def test_it_is_whole_after_init_and_its_pages_open(migrated: None, app: Flask, client: Client) -> None:
+def test_it_is_whole_after_init_and_its_pages_open(
+    before: dict[str, Counter[Any]], migrated: None, home: Path, app: Flask, client: Client
+) -> None:
+    with closing(sqlite3.connect(home / snapshot.DATABASE)) as new:
+        assert len(before) > 200
+        assert [query for query, rows in before.items() if Counter(new.execute(query)) != rows] == []
     with app.app_context():
         assert [str(finding) for finding in doctor.examine(app)] == []
         gates = select(Notice.ends_at.is_not(None), NoticeSubject.gated).join(NoticeSubject)
@@ -67,6 +89,29 @@ def test_it_is_whole_after_init_and_its_pages_open(migrated: None, app: Flask, c
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
     opened = Counter(endpoint for endpoint, _ in walk(app, client))
     assert len(opened) > 60, opened
+
+
+@pytest.mark.slow
+def test_what_the_first_release_opened_opens_with_every_key(migrated: None, app: Flask) -> None:
+    clients = {"-": app.test_client()}
+    for who, path, kind, *had in map(str.split, OPENED.read_text(encoding="utf-8").splitlines()):
+        if who not in clients:
+            clients[who] = app.test_client()
+            clients[who].post("/sign-in", data={"login": who, "password": PASSWORD, "next": ""})
+        answer = clients[who].get(path)
+        assert (answer.status_code, answer.mimetype) == (200, kind), (who, path)
+        assert set(had) - set(keys(answer.json)) == set(), path
+
+
+def keys(value: Any, above: str = "") -> Iterator[str]:
+    """The way to each key, such as ``.rows[].code``."""
+    if isinstance(value, dict):
+        for key, inner in value.items():
+            yield f"{above}.{key}"
+            yield from keys(inner, f"{above}.{key}")
+    elif isinstance(value, list):
+        for inner in value:
+            yield from keys(inner, f"{above}[]")
 
 
 def walk(app: Flask, client: Client) -> Iterator[tuple[str, str]]:

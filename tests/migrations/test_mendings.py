@@ -1,0 +1,36 @@
+"""0036 builds the table of mendings anew on SQLite: its rows stay, and what was asked to be paid for them."""
+
+from __future__ import annotations
+
+import pytest
+import sqlalchemy as sa
+
+from micro_projects import migrating
+from support.old_rows import old_rows
+
+pytestmark = pytest.mark.each_database
+PAID_FOR = (
+    "SELECT m.id, m.amount, m.reason, r.amount FROM mending m JOIN payment_request r ON r.mending_id = m.id"
+)
+
+
+def test_a_mending_keeps_its_payment_and_its_guards(databases, database_kind) -> None:
+    engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
+    migrating.upgrade(engine, "0035")
+    with old_rows(engine) as rows:
+        rows.put("place", id=1, level="community", path="QH/")
+        rows.put("person", id=1)
+        for subject, kind in enumerate(("project", "proposal", "finding"), 1):
+            rows.put("subject", id=subject, kind=kind, code=kind, path="QH/")
+        rows.put("proposal", id=2, state="approved", kind="goods")
+        rows.put("project", id=1, proposal_id=2, state="closed", kind="goods")
+        rows.put("contractor", id=1)
+        rows.put("mending", id=7, defect_id=3, amount=500, reason="扶手松动")
+        asked = {"kind": "mending", "state": "requested", "invoice_number": "AB01"}
+        rows.put("payment_request", mending_id=7, amount=400, withheld=0, **asked)
+    for move, to in ((migrating.upgrade, "head"), (migrating.downgrade, "0035")):
+        move(engine, to)
+        with engine.connect() as connection:
+            assert connection.execute(sa.text(PAID_FOR)).all() == [(7, 500, "扶手松动", 400)]
+            with pytest.raises(sa.exc.DBAPIError, match="mending_no_update"):
+                connection.execute(sa.text("UPDATE mending SET amount = 1"))
