@@ -23,6 +23,7 @@ from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples.models import MarkSample
 from micro_projects.web.acting import act
 from support import voids
+from support.terms import takes_office
 from support.voting import Story
 
 
@@ -214,3 +215,19 @@ def test_a_sample_is_still_found_and_finished_after_a_void(closed: Story, client
     assert (f'href="{own}/samples/1"' in page, "再抽一次" in page) == (True, False)
     assert client.post(f"{own}/samples/1/1/no").status_code == 303
     assert client.post(f"{own}/samples/1/report").status_code == 303
+
+
+def test_an_auditor_who_works_in_the_community_has_no_hand_in_its_sample(
+    closed: Story, client: Any, sign_in: Any
+) -> None:
+    drawn(closed, 2)
+    takes_office(closed.founded, "worker1", "auditor", "FT-LH")
+    at = f"/rounds/{closed.round.code}/samples"
+    sign_in("worker1")
+    page = client.get(at).text
+    assert ("不能审计它" in page, "再抽一次" in page, "看抽到了谁" in page) == (True, False, False)
+    assert client.get(f"{at}/1").status_code == 403
+    for tail in ("", "/1/1/yes", "/1/report"):
+        assert client.post(at + tail, data={"size": "2"}).status_code == 403
+    sign_in("auditor")
+    assert client.post(f"{at}/1/1/yes").status_code == 303

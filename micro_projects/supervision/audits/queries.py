@@ -10,6 +10,7 @@ from sqlalchemy import ScalarSelect, func, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.people import independence
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
@@ -115,9 +116,7 @@ def heard_as(by: Actor, audit: Audit) -> Holding | None:
 
 def audits(by: Actor | None, audit: Audit) -> bool:
     """Whether somebody audits its place and does not handle it: nobody else reads samples and papers."""
-    if by is None or not by.holds(frozenset({"auditor"}), audit.path):
-        return False
-    return rules.independent(audit.path, [(h.role, h.path) for h in by.bound_by])
+    return independence.audits(by, audit.path)
 
 
 def samples(audit_id: int) -> Sequence[AuditSample]:

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from hashlib import sha256
 from math import comb
 
+from micro_projects.community.people.independence import HANDLES as HANDLES
+from micro_projects.community.people.independence import NOT_INDEPENDENT as NOT_INDEPENDENT
+from micro_projects.community.people.independence import independent as independent
+from micro_projects.community.people.independence import overlap as overlap
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -18,9 +22,6 @@ CONFIDENCE = 95
 """Percent, of what a sample says."""
 TOLERABLE = 5
 """Percent of exceptions that an audit should notice: the size offered finds them with `CONFIDENCE`."""
-HANDLES = frozenset("worker officer district finance moderator contractor committee admin".split())
-"""Whoever holds one of these in the place handles what is audited there."""
-
 HEARD_ARE = ("officer", "worker", "district")
 """Whoever holds one of these in the place audited, above or below it, is heard on the draft."""
 OUTCOMES = {"clean": N_("没有问题"), "exception": N_("有例外"), "unseen": N_("无法核实")}
@@ -29,12 +30,6 @@ KEPT = {"kept": N_("整改保持住了"), "relapsed": N_("问题又出现了")}
 NO_AUDIT = Refusal("no_audit", N_("没有这项审计。"), N_("请从审计列表里选择。"), 404)
 NO_SAMPLE = Refusal("no_sample", N_("没有这次抽样。"), N_("请从审计页重新打开。"), 404)
 NO_FINDING = Refusal("no_finding", N_("这条发现事项不属于这项审计。"), N_("请从审计页重新选择。"), 404)
-NOT_INDEPENDENT = Refusal(
-    "not_independent",
-    N_("您在这个地方还担任经手的角色，不能审计它。"),
-    N_("请由没有经手的审计员办理；没有别人的，请管理员再登记一位。"),
-    403,
-)
 BACKWARDS = Refusal(
     "backwards", N_("审计的期间写反了，或者写到了将来。"), N_("请核对起止日期，止日不晚于今天。"), 422
 )
@@ -107,16 +102,6 @@ def scope_ok(since: date, until: date, today: date) -> bool:
 def term_ok(ends: date, today: date) -> bool:
     """Whether an audit may run until the end of `ends`."""
     return today < ends <= today + LONGEST_TERM
-
-
-def independent(path: str, holdings: Iterable[tuple[str, str]]) -> bool:
-    """Whether who holds these (role, path of the place) may audit `path`: not what they handle, there or below."""
-    return not any(role in HANDLES and overlap(path, where) for role, where in holdings)
-
-
-def overlap(one: str, other: str) -> bool:
-    """Whether of two places one is the other, or lies in it."""
-    return one.startswith(other) or other.startswith(one)
 
 
 def of_several(path: str) -> bool:

@@ -12,6 +12,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import send
+from micro_projects.community.people import independence
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
@@ -63,6 +64,7 @@ def draw(
     `ahead`: as `marks` found them before the act.
     """
     permit(by, "sample.draw", round_.place_id, round_.path)
+    require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
     require(
         round_.state in rules.AFTER and round_.mark_root is not None and not round_.imported, rules.NOT_CLOSED
     )
@@ -119,6 +121,7 @@ def answer(by: Actor, round_: Round, given: str, now: datetime) -> None:
 def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: datetime) -> None:
     """The auditor asked at the door or by telephone."""
     permit(by, "sample.draw", round_.place_id, round_.path)
+    require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
     require(given in rules.ANSWERS, rules.UNKNOWN_ANSWER)
     sample = sample_queries.sample(round_.id, number)
     rows = {row.rank: row for row in sample_queries.asked(sample.id)}
@@ -138,6 +141,7 @@ def _record(
 def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     """Publish how many were asked, confirmed, denied, not reached; denials become a finding."""
     permit(by, "sample.draw", round_.place_id, round_.path)
+    require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
     sample = sample_queries.sample(round_.id, number)
     require(sample.reported_at is None, rules.REPORTED)
     rows = sample_queries.asked(sample.id)
@@ -169,4 +173,5 @@ _NAMES = {"yes": "confirmed", "no": "denied", "unreached": "unreached"}
 def for_auditor(by: Actor, round_: Round, number: int) -> MarkSample:
     """One sample, for who may see whom it asks."""
     permit(by, "sample.draw", round_.place_id, round_.path)
+    require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
     return sample_queries.sample(round_.id, number)

@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from wtforms import IntegerField, RadioField, SelectChoice, SubmitField
 
+from micro_projects.community.people import independence
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.blueprint import bp
@@ -53,7 +54,8 @@ def samples(code: str) -> Any:
 def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> Any:
     if round_.unit == "household":
         form.size.label.text = _("问多少户")
-    audits = may(me_or_none(), "sample.draw", round_.place_id, round_.path)
+    audits = independence.audits(me_or_none(), round_.path)
+    aside = not audits and may(me_or_none(), "sample.draw", round_.place_id, round_.path)
     page = render_template(
         "voting/sample.html",
         round=round_,
@@ -64,6 +66,7 @@ def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) ->
         refused=words(refused.refusal, refused.facts) if refused else (),
         marks=sum(queries.turnout(round_.id).values()),
         audits=audits,
+        aside=words(independence.NOT_INDEPENDENT, {}) if aside else (),
         may_draw=audits and round_.state in sample_rules.AFTER and not round_.imported,
     )
     return page, refused.refusal.status if refused else 200
