@@ -72,7 +72,7 @@ def payment_holds(project_id: int) -> list[str]:
 def payment_part(project: Project, request: PaymentRequest, by: Actor | None) -> Markup:
     """On a payment's page: what was found about it, and the way to find something."""
     raises = by is not None and (
-        by.holds(frozenset({"auditor", "affairs"}), project.path)
+        rules.office_of(by, project.path)
         or ("supervisor" in by.roles and queries.may_supervise(project.id, by.id))
     )
     rows = finding_queries.of_payment(project.id, request.number)

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.community.people import independence
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, Refusal, require
 
 SEATS = 2
 """Supervisors of one project."""
@@ -208,3 +210,17 @@ HELD_TWICE = Refusal(
 def hold_ends(answers: int) -> bool:
     """Whether the answers given end a hold by themselves."""
     return answers >= HOLDING_ANSWERS
+
+
+def office_of(by: Actor, path: str) -> str:
+    """In which office somebody raises findings in a place, if in any: as auditor not where they handle things."""
+    if independence.audits(by, path):
+        return "auditor"
+    return "affairs" if by.holds(frozenset({"affairs"}), path) else ""
+
+
+def raises_as(by: Actor, path: str) -> str:
+    """That office, else as supervisor; an auditor is none."""
+    office = office_of(by, path)
+    require(office or not by.holds(frozenset({"auditor"}), path), independence.NOT_INDEPENDENT)
+    return office or "supervisor"

@@ -16,6 +16,7 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as log
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import actions
 from micro_projects.supervision.oversight.findings import queries as findings
@@ -254,3 +255,25 @@ def test_at_the_project_s_end_affairs_are_told_of_an_answer_that_waits(
     works.pass_days(1)
     told = [visits.sees(who, "/letters").count("提出人已经卸任，请您") for who in ("affairs", other)]
     assert told == [1, 0]
+
+
+def test_an_auditor_who_handles_the_place_raises_nothing_as_auditor(works: Watched) -> None:
+    visits, at = Visits(works.drawn().app, works.clock), f"/findings/new/project/{works.code}"
+    takes_office(works.founded, "worker2", "auditor", "FT-LH")
+    assert at not in visits.opens("worker2", f"/projects/{works.code}/oversight").html
+    assert "不能审计它" in visits.sees("worker2", at, 403)
+    with pytest.raises(Refused, match="not_independent"):
+        raised_by(works, "worker2")
+    takes_office(works.founded, "worker2", "affairs", "FT-LH")
+    assert findings.finding(raised_by(works, "worker2")).raised_as == "affairs"
+
+
+def test_nor_takes_over_what_another_raised(works: Watched) -> None:
+    code, visits = raised_by(works.drawn(), "auditor"), Visits(works.app, works.clock)
+    leaves_office(works, "auditor")
+    takes_office(works.founded, "worker2", "auditor", "FT-LH")
+    works.answered(findings.finding(code))
+    visits.sends("worker2", f"/findings/{code}/review", 403, outcome="close")
+    assert code not in visits.sees("worker2", "/desk")
+    assert "提出人已经卸任，请您" in visits.sees("affairs", "/letters")
+    visits.presses("affairs", f"/findings/{code}", "/review", outcome="close")

@@ -114,10 +114,8 @@ def raise_finding(
 
 def _as(by: Actor, about: SubjectRow) -> str:
     """In which of their roles somebody raises a finding: the nearest to the subject."""
-    if by.holds(frozenset({"auditor"}), about.path):
-        return "auditor"
-    if by.holds(frozenset({"affairs"}), about.path):
-        return "affairs"
+    if (office := rules.raises_as(by, about.path)) != "supervisor":
+        return office
     require(about.kind == "project", rules.NOT_SERVING)
     require_serving(by, db.session.get_one(Project, about.id))
     return "supervisor"

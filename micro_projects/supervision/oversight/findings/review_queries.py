@@ -10,13 +10,14 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, and_, case, exists, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people.independence import HANDLES
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.execution.project.asked_queries import has_interest, standing_aside
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.statements import built_once, starts_with
+from micro_projects.statements import another, built_once, starts_with
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, Supervisor
 from micro_projects.supervision.oversight.rules import RAISED_AS, TAKE_OVER
 from micro_projects.web.show import ZONE
@@ -99,9 +100,26 @@ def _in(office: str, today: date) -> Select[int]:
             .join(Place, Place.id == RoleHolding.place_id)
             .where(RoleHolding.role == office, in_force(today), starts_with(SubjectRow.path, Place.path))
         )
+    if office == "auditor":
+        own = and_(Finding.raised_as == office, Finding.raised_by == RoleHolding.person_id)
+        query = query.where(or_(own, ~_handles(today)))
     wrote = exists().where(
         FindingAnswer.finding_id == Finding.id,
         FindingAnswer.number == Finding.answers,
         FindingAnswer.by_id == query.selected_columns[0],
     )
     return query.where(~wrote.correlate_except(FindingAnswer)).correlate(Finding, SubjectRow)
+
+
+def _handles(today: date) -> ColumnElement[bool]:
+    """That who has a `RoleHolding` also handles a finding's place: as `independence.independent`."""
+    also, where = another(RoleHolding, "also"), another(Place, "handled")
+    query = exists().where(
+        also.person_id == RoleHolding.person_id,
+        also.role.in_(sorted(HANDLES)),
+        also.from_on <= today,
+        or_(also.until_on.is_(None), also.until_on > today),
+        where.id == also.place_id,
+        or_(starts_with(SubjectRow.path, where.path), starts_with(where.path, SubjectRow.path)),
+    )
+    return query.correlate_except(also, where)

@@ -42,9 +42,10 @@ def raise_form(kind: str, code: str) -> Any:
 def _raise_form(about: SubjectRow) -> forms.Raise:
     who = me()
     permit(who, "finding.raise", about.place_id, about.path)
-    if who.holds(frozenset({"auditor"}), about.path):
+    office = rules.raises_as(who, about.path)
+    if office == "auditor":
         return forms.Raise(severities=("note", "defect", "serious"), holds=False)
-    if who.holds(frozenset({"affairs"}), about.path):
+    if office == "affairs":
         return forms.Raise(severities=("question", "note", "defect", "serious"), holds=False)
     # ticked on an older page, it is refused and not dropped
     holds = about.kind == "project" and ("hold" in request.form or _has_hold_left(about.id))

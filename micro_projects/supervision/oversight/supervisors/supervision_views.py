@@ -60,11 +60,10 @@ def _mine(about: Project, seats: Any) -> dict[str, bool]:
     """What the reader may do here: for buttons only."""
     who = me_or_none()
     serves = who is not None and any(s.person_id == who.person_id and s.state == "serving" for s in seats)
-    office = frozenset({"auditor", "affairs"})
     return {
         "serves": serves,
         "stands_aside": who is not None and serves and not queries.may_supervise(about.id, who.id),
-        "raises": serves or (who is not None and who.holds(office, about.path)),
+        "raises": serves or (who is not None and bool(rules.office_of(who, about.path))),
         "prepares": about.state not in PROJECT.finals
         and may(who, "supervision.prepare_lot", about.place_id, about.path),
         "follows": who is not None and follows(who.id, about.id),
