@@ -13,6 +13,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import send
 from micro_projects.community.people.models import RollEntry
 from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.parties import require_apart
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
@@ -45,6 +46,7 @@ def answer(by: Actor, project: Project, said: Said, now: datetime) -> None:
 def record(by: Actor, project: Project, who: str, said: Said, now: datetime) -> None:
     """A worker enters a paper slip by its number, or what a resident says at the counter."""
     permit(by, "evaluation.record", project.place_id, project.path)
+    require_apart(by, project)
     made, slip = _open(project, now), base32.plain(who)
     if base32.is_whole(slip, rules.SLIP):
         drawn = found(queries.by_slip(made.id, slip), rules.NOT_DRAWN)
@@ -57,12 +59,14 @@ def record(by: Actor, project: Project, who: str, said: Said, now: datetime) -> 
 def print_slips(by: Actor, project: Project, made: Evaluation, slips: int, now: datetime) -> None:
     """Paper slips with names on them were made: journalled, as whatever shows names."""
     permit(by, "evaluation.record", project.place_id, project.path)
+    require_apart(by, project)
     journal.write(by, "evaluation.print_slips", project.ref, now, number=made.number, slips=slips)
 
 
 def give_call(by: Actor, project: Project, now: datetime) -> EvaluationAsked:
     """Show a worker the telephone number of the next resident to call; that it was shown is journalled."""
     permit(by, "evaluation.record", project.place_id, project.path)
+    require_apart(by, project)
     made = _open(project, now)
     asked = found(queries.next_to_call(made.id, now - CALL_AGAIN), rules.NOBODY_TO_CALL)
     asked.caller_id, asked.called_at = by.id, now
@@ -78,6 +82,7 @@ def note_call(
     `rank`: whom the worker's page showed; refused when they were given somebody else since.
     """
     permit(by, "evaluation.record", project.place_id, project.path)
+    require_apart(by, project)
     made = _open(project, now)
     shown = db.session.get(EvaluationAsked, (made.id, rank)) if rank else None
     require(shown is None or not queries.has_answered(made.id, shown.entry_id), rules.ANSWERED)

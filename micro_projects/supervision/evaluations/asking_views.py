@@ -12,6 +12,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.parties import require_apart
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.supervision.evaluations import answer_actions, printing, queries, rules
@@ -31,6 +32,7 @@ def _mine(code: str) -> tuple[Project, Evaluation]:
     """The project and its newest evaluation, for who helps there; refused for others."""
     project = projects.project(code)
     permit(me(), "evaluation.record", project.place_id, project.path)
+    require_apart(me(), project)
     return project, found(queries.newest(project.id), rules.NOT_ASKING)
 
 

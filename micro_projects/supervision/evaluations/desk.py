@@ -10,6 +10,7 @@ from sqlalchemy import Executable, Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
+from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -89,4 +90,4 @@ def _to_help(actor: Actor, now: datetime) -> Sequence[Open]:
 @built_once
 def _reminded(actor: Actor, now: datetime) -> Executable:
     below = in_or_below(SubjectRow.path, actor.paths(*HELPERS))
-    return _silent(now).where(below, Evaluation.reminded_at.is_not(None))
+    return _silent(now).where(below, Evaluation.reminded_at.is_not(None), ~has_interest(actor.id))

@@ -7,6 +7,7 @@ from typing import Any
 from flask import render_template, url_for
 
 from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.asked_queries import standing_aside
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.supervision.evaluations import (
@@ -36,7 +37,8 @@ def evaluation(code: str) -> Any:
         project=project,
         courses=[showing.course(one, now()) for one in courses],
         mine=mine,
-        helps=may(by, "evaluation.record", project.place_id, project.path),
+        helps=may(by, "evaluation.record", project.place_id, project.path)
+        and me().id not in standing_aside(project.id),
     )
 
 

@@ -8,9 +8,11 @@ from typing import Any
 
 import pytest
 import sqlalchemy as sa
+from execution.projects.test_whose_turn import tied
 from sqlalchemy.exc import DBAPIError
 
 from makers.projects import Works
+from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import enrol
 from micro_projects.community.people.models import RollEntry
@@ -187,3 +189,18 @@ def test_who_left_the_roll_is_not_pressed_for_an_answer(works: Works) -> None:
     assert [one.person_id for one in queries.silent(made.id)] == [one.id for one in others]
     with act() as now:
         assert answer_actions.give_call(works.as_("worker1"), works.project, now).rank == 2
+
+
+def test_who_is_tied_to_the_firm_writes_down_nobodys_answer(works: Works) -> None:
+    tied(works.evaluating(), "worker2")
+    works.pass_days(8)
+    visits, at = Visits(works.app, works.clock), f"/projects/{works.code}/evaluation"
+    for login, helps in (("worker1", True), ("worker2", False)):
+        assert bool(desk(works.as_(login), works.now)) is helps
+        assert (f"{at}/asked" in visits.opens(login, at).html) is helps
+        visits.sees(login, f"{at}/enter", 200 if helps else 403)
+    worker, slip = works.as_("worker2"), queries.lines(queries.newest(works.project.id).id)[0].asked.slip
+    refused("has_interest", answer_actions.record, worker, works.project, slip, YES)
+    refused("has_interest", answer_actions.give_call, worker, works.project)
+    refused("has_interest", answer_actions.note_call, worker, works.project, "answered", YES)
+    visits.sends("worker2", f"{at}/slips", 403)
