@@ -27,7 +27,7 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.payments.queries import select_tied_to_payee
-from micro_projects.execution.procurement.tie_queries import mendings_barred
+from micro_projects.execution.procurement.tie_queries import found_tied, mendings_barred
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import (
     Acceptance,
@@ -140,6 +140,7 @@ def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
         select(literal("confirm_speaker"), literal(""), null(), *firm, null(), change.id)
         .join(Contractor, Contractor.id == change.contractor_id)
         .where(change.confirmed.is_(None), change.proposed_by != actor.id)
+        .where(change.new_id != actor.id, ~found_tied(actor.id))
         .where(in_or_below(change.path, actor.paths("finance")))
     )
 

@@ -8,13 +8,11 @@ from typing import Any
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as accounts
-from micro_projects.community.people import alike
 from micro_projects.community.people import queries as people
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms.models import Contractor, SpeakerChange
-from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.project import asked_queries, parties, queries, refusals
@@ -131,6 +129,7 @@ def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
     """Finance does not agree, or an officer takes it back: all stays as it was."""
     change = _open(firm, change_id)
     permit(by, "project.decline_speaker", change.place_id, change.path)
+    require(by.id == change.proposed_by or not tie_queries.is_tied(by.id, firm.id, now), NOT_APART)
     change.confirmed, change.decided_by, change.decided_at = False, by.id, now
     db.session.flush()
     journal.write(by, "project.decline_speaker", None, now, **_noted(change))
@@ -147,10 +146,7 @@ def _open(firm: Contractor, change_id: int) -> SpeakerChange:
 
 def _require_fit(by: Actor, firm: Contractor, new_id: int, now: datetime) -> None:
     """Asked at both steps, for days may lie between them."""
-    own = procurement_rules.Overseer(by.id, "", alike.marks_of([by.id])[by.id])
-    require(
-        by.id != new_id and not procurement_rules.ties(tie_queries.bidders([firm], now), [own]), NOT_APART
-    )
+    require(by.id != new_id and not tie_queries.is_tied(by.id, firm.id, now), NOT_APART)
     new = people.actor(new_id, now)
     require(new is not None and "contractor" in new.roles, NOT_A_CONTRACTOR)
     require(queries.contractor_of(new_id) is None, SPEAKS_ALREADY)

@@ -10,14 +10,15 @@ from micro_projects.community.people import queries as people
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import speaker_actions
+from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.forms import NameSpeaker
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import act, me
+from micro_projects.web.acting import act, me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
+from micro_projects.web.refusals import lines, words
 
 
 @bp.route("/contractors/<credit_code>/speaker", methods=["GET", "POST"])
@@ -29,18 +30,24 @@ def speaker(credit_code: str) -> Any:
     def page(refused: Refused | None) -> str:
         change = firm_queries.open_change(firm.id)
         elsewhere = "officer" in by.roles and not change and firm_queries.office_for(by, firm) is None
+        tied = tie_queries.is_tied(by.id, firm.id, now())
+        aside = tied or (change is not None and by.id == change.new_id)
         return render_template(
             "execution/speaker.html",
             firm=firm,
             form=form,
             change=change,
             names=people.names([firm.person_id, *([change.new_id, change.proposed_by] if change else [])]),
-            proposes="officer" in by.roles and not elsewhere,
+            proposes="officer" in by.roles and not elsewhere and not aside,
+            aside=words(speaker_actions.NOT_APART, {}) if aside else (),
             elsewhere=elsewhere,
             confirms=change
+            and not aside
             and by.id != change.proposed_by
             and may(by, "project.confirm_speaker", change.place_id, change.path),
-            declines=change and may(by, "project.decline_speaker", change.place_id, change.path),
+            declines=change
+            and (not tied or by.id == change.proposed_by)
+            and may(by, "project.decline_speaker", change.place_id, change.path),
             extra=lines(refused),
         )
 

@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
-from sqlalchemy import exists, or_, select
+from sqlalchemy import ColumnElement, exists, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import alike
@@ -19,7 +19,15 @@ from micro_projects.deliberation.council.sessions import queries as council
 from micro_projects.execution.payments.queries import tied_to_payee
 from micro_projects.execution.procurement.rules import Bidder, Overseer, Tie, ties
 from micro_projects.execution.project import parties, queries
-from micro_projects.execution.project.models import Contractor, FirmMark, PaymentRequest, Project
+from micro_projects.execution.project.models import (
+    Award,
+    BidderTie,
+    Contractor,
+    FirmMark,
+    PaymentRequest,
+    Project,
+    Quotation,
+)
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.author_queries import select_authors
 from micro_projects.web.show import ZONE
@@ -107,3 +115,23 @@ def mendings_barred(person_id: int, request_ids: Sequence[int], now: datetime) -
         if firm.id in tied
         or (in_register and person_id in barred_from(queries.by_id(request.project_id), request, now))
     }
+
+
+def found_tied(person_id: int) -> ColumnElement[bool]:
+    """That somebody speaks for the `Contractor` of a row, or was found tied to it where it won."""
+    won = exists().where(
+        Quotation.contractor_id == Contractor.id,
+        Award.quotation_id == Quotation.id,
+        BidderTie.procurement_id == Quotation.procurement_id,
+        BidderTie.contractor_id == Quotation.contractor_id,
+        BidderTie.person_id == person_id,
+    )
+    return or_(Contractor.person_id == person_id, won)
+
+
+def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
+    """Whether somebody was `found_tied` to a firm, or is tied to it as it is now: three statements."""
+    query = select(Contractor, found_tied(person_id)).where(Contractor.id == firm_id)
+    firm, was = db.session.execute(query).one()
+    own = Overseer(person_id, "", alike.marks_of([person_id])[person_id])
+    return bool(was or ties(bidders([firm], now), [own]))

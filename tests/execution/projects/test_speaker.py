@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 import sqlalchemy as sa
+from execution.projects.test_whose_turn import tied
 
 from makers.pictures import PDF, picture
 from makers.projects import SUPERVISOR, credit
@@ -18,6 +19,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.milestones import evidence_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
@@ -124,7 +126,24 @@ def test_who_is_tied_to_the_firm_does_not_confirm(works: Works, visits: Visits) 
         said = works.firm(1, owner=people.secret(works.as_("finance").id, "name"))
         firm_actions.register_contractor(works.as_("contractor1"), said, now)
     named(visits)
-    assert "您与这家单位有关联" in visits.presses("finance", PAGE, "/confirm", 403).text
+    page = visits.opens("finance", PAGE)
+    assert "您与这家单位有关联" in page.text
+    change = firm_queries.open_change(queries.contractor(credit(1)).id)
+    for step in ("confirm", "decline"):
+        assert f"{PAGE}/{step}" not in page.html
+        assert "您与这家单位有关联" in visits.sends("finance", f"{PAGE}/{step}", 403, change=change.id)
+    visits.presses("officer", PAGE, "/decline")
+
+
+@pytest.mark.each_database
+def test_nor_is_asked_who_was_found_tied_at_the_opening(works: Works, visits: Visits) -> None:
+    works.to_execution()
+    for login in ("officer2", "finance"):
+        tied(works, login)
+    assert 'name="account"' not in visits.opens("officer2", PAGE).html
+    visits.sends("officer2", PAGE, 403, account="contractor4", reason="原经办人离职")
+    named(visits)
+    assert "更换经办人" not in visits.sees("finance", "/desk")
 
 
 def test_the_firm_is_compared_anew(works: Works, visits: Visits, pages: ProjectPages) -> None:
