@@ -26,6 +26,7 @@ from micro_projects.execution.bank.statements.queries import unmatched
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.pledges.models import Pledge
+from micro_projects.execution.procurement.tie_queries import found_tied
 from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -59,22 +60,28 @@ def to_check(by: Actor) -> Sequence[ToCheck]:
 
 
 def checks(by: Actor) -> Sequence[tuple[ToCheck, bool]]:
-    """The same, each with whether another one calls back: they entered it themselves, or are an administrator."""
+    """The same, each with whether another one calls back: they entered it, are tied to it, or an administrator."""
     rows = db.session.execute(*_to_check(by))
-    return [(ToCheck(*row), who == by.id or "admin" in by.roles) for *row, who in rows]
+    return [(ToCheck(*row), bool(own) or "admin" in by.roles) for *row, own in rows]
 
 
 @built_once
 def _to_check(actor: Actor) -> Executable:
     works = select(working(in_places(actor)).c.contractor_id)
-    account = (PayeeAccount.tail, PayeeAccount.entered_at, PayeeAccount.person_id)
+    account, own = (PayeeAccount.tail, PayeeAccount.entered_at), PayeeAccount.person_id == actor.id
     firms = (
-        select(Contractor.name, Contractor.credit_code, cast(null(), Integer), *account)
+        select(
+            Contractor.name,
+            Contractor.credit_code,
+            cast(null(), Integer),
+            *account,
+            own | found_tied(actor.id),
+        )
         .join(Contractor, Contractor.id == PayeeAccount.contractor_id)
         .where(PayeeAccount.state == "entered", PayeeAccount.contractor_id.in_(works))
     )
     others = (
-        select(Pledge.name, SubjectRow.code, Pledge.number, *account)
+        select(Pledge.name, SubjectRow.code, Pledge.number, *account, own)
         .join(Pledge, Pledge.id == PayeeAccount.pledge_id)
         .join(SubjectRow, SubjectRow.id == Pledge.project_id)
         .where(PayeeAccount.state == "entered", in_places(actor))

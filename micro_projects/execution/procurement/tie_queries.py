@@ -18,7 +18,7 @@ from micro_projects.deliberation.council.recusals.interest_models import Interes
 from micro_projects.deliberation.council.sessions import queries as council
 from micro_projects.execution.payments.queries import tied_to_payee
 from micro_projects.execution.procurement.rules import Bidder, Overseer, Tie, ties
-from micro_projects.execution.project import parties, queries
+from micro_projects.execution.project import parties, queries, refusals
 from micro_projects.execution.project.models import (
     Award,
     BidderTie,
@@ -29,6 +29,7 @@ from micro_projects.execution.project.models import (
     Quotation,
 )
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal.author_queries import select_authors
 from micro_projects.web.show import ZONE
 
@@ -135,3 +136,8 @@ def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
     firm, was = db.session.execute(query).one()
     own = Overseer(person_id, "", alike.marks_of([person_id])[person_id])
     return bool(was or ties(bidders([firm], now), [own]))
+
+
+def require_untied(person_id: int, firm_id: int | None, now: datetime) -> None:
+    """Refuse who is tied to a firm: they vouch neither for its account nor for money that it paid back."""
+    require(firm_id is None or not is_tied(person_id, firm_id, now), refusals.TIED_TO_FIRM)

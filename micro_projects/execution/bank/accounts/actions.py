@@ -18,6 +18,7 @@ from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT
 from micro_projects.execution.funds.pledges.models import Pledge
+from micro_projects.execution.procurement.tie_queries import require_untied
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -110,6 +111,7 @@ def confirm_account(
     """Finance called the payee back, on a number known before, and was told the same account."""
     permit(by, "bank.check_account", whose.place_id, whose.path)
     require(by.id != account.person_id, NOT_ALLOWED)
+    require_untied(by.id, account.contractor_id, now)
     accounts.require_own_hand(by, now)
     other = refusals.HEARD_OTHER if account.contractor_id else refusals.HEARD_OTHER_REFUND
     require(seals.number_index(heard) == account.number_index, other)

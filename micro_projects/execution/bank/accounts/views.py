@@ -15,11 +15,12 @@ from micro_projects.execution.bank.answering import answer, mine
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import Account, CalledBack
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
+from micro_projects.execution.procurement.tie_queries import require_untied
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Contractor
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
-from micro_projects.web.acting import me
+from micro_projects.web.acting import me, now
 
 
 def _details(form: Account) -> Details:
@@ -66,6 +67,7 @@ def check_account(credit_code: str) -> Any:
             refused=account_queries.refused(contractor=firm.firm.id),
         )
     account = found(waiting, refusals.NOT_WAITING)
+    require_untied(me().id, firm.firm.id, now())
     known = queries.last_called(firm.firm.id)
     form = CalledBack(called=known or firm.firm.phone)
     return answer(

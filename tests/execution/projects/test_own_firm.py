@@ -1,0 +1,51 @@
+"""Who is tied to a firm vouches for nothing of it, and somebody else is asked."""
+
+from __future__ import annotations
+
+import pytest
+from execution.projects.test_whose_turn import tied
+
+from makers.bank import NUMBERS, name, refused
+from makers.projects import Works, credit
+from makers.visits import Visits
+from micro_projects.community.people import queries as people
+from micro_projects.execution import desk_queries
+from micro_projects.execution.bank import queries as bank_queries
+from micro_projects.execution.bank.accounts import actions as account_actions
+from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.web.acting import act
+from support.desks import desk_lines
+from support.terms import takes_office
+
+pytestmark = pytest.mark.founded
+
+
+def owns(works: Works, login: str) -> Works:
+    """The first firm says that somebody holds a part of it."""
+    with act() as now:
+        said = works.firm(1, holders=(people.secret(works.as_(login).id, "name"),))
+        firm_actions.register_contractor(works.as_("contractor1"), said, now)
+    return works
+
+
+def on_desk(works: Works, login: str) -> list[str]:
+    return [row.what for row in desk_queries.waiting_for(works.as_(login))]
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("tie", [tied, owns])
+def test_its_account_is_confirmed_by_another(works: Works, tie) -> None:
+    tie(works.to_execution(), "finance")
+    with act() as now:
+        details = Details(NUMBERS[1], "建设银行深圳青禾支行")
+        account = account_actions.enter_account(works.as_("contractor1"), name(1), details, now)
+    with refused("tied_to_firm"), act() as now:
+        firm = bank_queries.served(credit(1), works.as_("finance"))
+        account_actions.confirm_account(works.as_("finance"), firm, account, NUMBERS[1], "0000-1", now)
+    visits, at = Visits(works.app, works.clock), f"/contractors/{credit(1)}/account"
+    assert "请管理员再登记一位" in visits.sees("finance", at, 403)
+    if tie is tied:
+        assert [one["waits"] for one in desk_lines(works.as_("finance"), works.now, "回拨电话")] == [True]
+    takes_office(works.founded, "officer2", "finance", "FT-LH")
+    assert "没有等待核实的变更" in visits.presses("officer2", at, "/account", heard=NUMBERS[1]).text
