@@ -48,7 +48,7 @@ from micro_projects.execution.project.models import (
     Wait,
 )
 from micro_projects.execution.project.queries import OPEN_VARIATIONS
-from micro_projects.execution.project.waiting import APART, PAYING
+from micro_projects.execution.project.waiting import APART, OF_PAYMENTS, PAYING
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -108,7 +108,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
     )
     waits = (
         select(Wait.what, Wait.title, Wait.due_at, SubjectRow.code, Project.title)
-        .add_columns(case((Wait.what.in_(PAYING), mending.scalar_subquery())).label("mending"))
+        .add_columns(case((Wait.what.in_(OF_PAYMENTS), mending.scalar_subquery())).label("mending"))
         .join(Project, Project.id == Wait.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .where(
@@ -121,11 +121,11 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
             or_(Wait.what != "answer_impression", ~said),
             ~_took_the_step_before(actor.id),
             or_(Wait.what.not_in(APART), ~has_interest(actor.id)),
-            or_(Wait.what.not_in(PAYING), ~tied),
+            or_(Wait.what.not_in(OF_PAYMENTS), ~tied),
         )
     )
     if "admin" in actor.roles:
-        waits = waits.where(Wait.what.not_in(PAYING))
+        waits = waits.where(Wait.what.not_in(OF_PAYMENTS))
     if "finance" not in actor.roles:
         return waits.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id).limit(limit)
     both = union_all(waits.add_columns(Wait.id), _speakers_to_confirm(actor)).subquery()

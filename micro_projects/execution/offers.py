@@ -268,12 +268,15 @@ def _to_open(seen: Seen, now: datetime) -> Offer | None:
 
 def _to_confirm(seen: Seen, by: Actor, can: Can) -> list[Offer]:
     """Payments said to have come back, for whoever neither paid them nor said so."""
-    if not can("project.confirm_reversal"):
+    if not can("project.confirm_reversal") or "admin" in by.roles:
         return []
     return [
-        Offer(_("确认第%(n)d号付款已经冲回", n=one.number), _at(seen, "payment", number=one.number))
+        Offer(
+            _("确认第%(n)d号付款已经冲回", n=one.number), _at(seen, "payment", number=one.number), apart=True
+        )
         for one in seen.payments
         if one.state == "released"
+        and one.id not in seen.tied
         and (made := payment_queries.reversal(one.id))
         and not payment_queries.had_a_hand(by.person_id, one, made)
     ]

@@ -23,6 +23,7 @@ from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
+from micro_projects.execution.payments.actions import require_apart_from_payee
 from micro_projects.execution.project import letters, overdue_actions, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import PAYMENT_REVERSED, REVERSAL_ASKED, REVERSAL_DECLINED, url
@@ -92,7 +93,8 @@ def propose_reversal(
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
     offices = {h.person_id for h in people.holders(project.path, now, ("finance", "officer"))}
     words = say(REVERSAL_ASKED, title=project.title, number=request.number, at=due)
-    inbox.send(offices - {by.id, request.released_by or 0}, words, url(project), now)
+    free = offices - waiting.apart_from(project, "confirm_reversal", request.id, now)
+    inbox.send(free, words, url(project), now)
     return made
 
 
@@ -125,7 +127,7 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     """
     permit(by, "project.confirm_reversal", project.place_id, project.path)
     accounts.require_own_hand(by, now)
-    made = _open(by, request)
+    made = _open(by, project, request, now)
     _require_possible(project, request, made.cause, now)
     contract, kept = db.session.get_one(Contract, request.contract_id), request.kind in KEPT
     asked_back = request.kind == "advance" and advance_actions.owed_back(project, contract)
@@ -187,7 +189,7 @@ def decline_reversal(
 ) -> None:
     """The money is not back: the payment stands."""
     permit(by, "project.confirm_reversal", project.place_id, project.path)
-    made = _open(by, request)
+    made = _open(by, project, request, now)
     require(reason.strip(), refusals.REASON_NEEDED)
     made.decided_by, made.decided_at, made.confirmed, made.decided_reason = by.id, now, False, reason
     db.session.flush()
@@ -198,11 +200,13 @@ def decline_reversal(
     inbox.send([made.proposed_by], words, f"{url(project)}/payments/{request.number}", now)
 
 
-def _open(by: Actor, request: PaymentRequest) -> Reversal:
-    """The reversal that waits, when `by` may decide it: neither proposed nor paid by them, nor paid to them."""
+def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> Reversal:
+    """The reversal that waits, when `by` may decide it: they had no hand in it, and might have paid it."""
     made = found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(made.decided_at is None, refusals.NO_REVERSAL)
     require(not payment_queries.had_a_hand(by.person_id, request, made), refusals.REVERSAL_SAME_PERSON)
+    parties.require_apart(by, project)
+    require_apart_from_payee(by, project, request, now)
     return made
 
 

@@ -18,7 +18,7 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
-from micro_projects.execution.project import page_queries, parties, queries, refusals, rules
+from micro_projects.execution.project import page_queries, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import Reason, RequestPayment
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
@@ -77,7 +77,9 @@ def payment(code: str, number: int) -> Any:
         may_open=by is not None and _may_open(whole, line.request, by),
         codes=budget.of_payment(whole.project, line.request) if classify else None,
         reversal=reversal,
-        had_a_hand=by and reversal and payment_queries.had_a_hand(by.person_id, line.request, reversal),
+        stands_aside=lambda: (
+            me().id in waiting.apart_from(whole.project, "confirm_reversal", line.request.id, now())
+        ),
         may=lambda name: may(by, name, whole.project.place_id, whole.project.path),
         states=PAYMENT_STATES,
         kinds=PAYMENT_KINDS,

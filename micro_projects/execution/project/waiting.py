@@ -11,6 +11,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.execution.payments.queries import reversal
 from micro_projects.execution.procurement.tie_queries import barred_from
 from micro_projects.execution.project import asked_queries, queries, rules
 from micro_projects.execution.project.letters import ALL_APART, url
@@ -38,8 +39,9 @@ OF_RUNNING = ("award", "vary_council", "vary_officer")
 WORK = ("deliver", "request_acceptance")
 """What the contractor is to do by the contract's dates."""
 PAYING = ("verify_payment", "release_payment")
-"""What is refused as well to whoever is tied to a replaced firm that is paid."""
-OF_OFFICES = ("contract", "verify", "vary_officer", "replace_finance", "accept", *PAYING)
+OF_PAYMENTS = (*PAYING, "confirm_reversal")
+"""What is refused as well to an administrator, and to whoever is tied to a replaced or mending firm that is paid."""
+OF_OFFICES = ("contract", "verify", "vary_officer", "replace_finance", "accept", *OF_PAYMENTS)
 APART = (*OF_OFFICES, "inspect", "cosign", "reinspect", "answer_account", "decide_account")
 """What is refused to whoever has an interest (`parties.require_apart`)."""
 
@@ -84,13 +86,20 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
     if what not in OF_OFFICES:
         return
     held = people.holders(project.path, now, (holder, "officer", "admin"))
-    office = {one.person_id for one in held if one.role == holder}
-    apart = hands_before(project, what, ref_id) | asked_queries.standing_aside(project.id)
-    if what in PAYING:
-        apart |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
-    if office and all(what in PAYING and _administers(one, now) for one in office - apart):
+    roles = (holder, "officer") if what == "confirm_reversal" else (holder,)
+    office = {one.person_id for one in held if one.role in roles}
+    free = office - apart_from(project, what, ref_id, now)
+    if office and all(what in OF_PAYMENTS and _administers(one, now) for one in free):
         words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
         inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)
+
+
+def apart_from(project: Project, what: str, ref_id: int, now: datetime) -> set[int | None]:
+    """Who stands aside from an office's step: for a hand in it, an interest, or a tie to the firm that is paid."""
+    apart = hands_before(project, what, ref_id) | asked_queries.standing_aside(project.id)
+    if what in OF_PAYMENTS:
+        apart |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
+    return apart
 
 
 def _administers(person_id: int, now: datetime) -> bool:
@@ -104,6 +113,9 @@ def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:
     if what in PAYING:
         request = db.session.get_one(PaymentRequest, ref_id)
         return {request.requested_by, request.verified_by}
+    if what == "confirm_reversal" and (made := reversal(ref_id)):
+        request = db.session.get_one(PaymentRequest, ref_id)
+        return {made.proposed_by, request.released_by, request.requested_by}
     if what == "verify":
         milestone = db.session.get_one(Milestone, ref_id)
         return {milestone.delivered_by, milestone.inspected_by}

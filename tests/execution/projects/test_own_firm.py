@@ -6,6 +6,7 @@ import pytest
 from execution.projects.test_whose_turn import tied
 
 from makers.bank import NUMBERS, name, refused
+from makers.project_pages import ProjectPages
 from makers.projects import Works, credit
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
@@ -14,6 +15,8 @@ from micro_projects.execution.bank import queries as bank_queries
 from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.execution.payments import reversal_actions
+from micro_projects.execution.project import queries
 from micro_projects.web.acting import act
 from support.desks import desk_lines
 from support.terms import takes_office
@@ -49,3 +52,34 @@ def test_its_account_is_confirmed_by_another(works: Works, tie) -> None:
         assert [one["waits"] for one in desk_lines(works.as_("finance"), works.now, "回拨电话")] == [True]
     takes_office(works.founded, "officer2", "finance", "FT-LH")
     assert "没有等待核实的变更" in visits.presses("officer2", at, "/account", heard=NUMBERS[1]).text
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("replaced", [False, True])
+def test_so_is_the_reversal_of_its_payment(works: Works, pages: ProjectPages, replaced: bool) -> None:
+    tied(works.to_execution().paid("advance", 4_000), "officer2")
+    if replaced:
+        works.replaced()
+    pages.press("finance", "/payments/1/reverse", cause="mistake", reason="付错了")
+    before = works.project, queries.payment(works.project.id, 1)
+    with refused("has_interest"), act() as now:
+        reversal_actions.confirm_reversal(works.as_("officer2"), *before, now)
+    with refused("has_interest"), act() as now:
+        reversal_actions.decline_reversal(works.as_("officer2"), *before, "没有到账", now)
+    for login, asked in (("officer", True), ("officer2", False)):
+        assert ("confirm_reversal" in on_desk(works, login)) is asked
+        assert ('/payments/1"' in pages.opens(login).html) is asked
+        assert ("/reverse/confirm" in pages.opens(login, "/payments/1").html) is asked
+        assert ("第1号付款" in pages.letters(login)) is asked
+    assert "再登记一位" not in pages.letters("admin")
+    pages.press("officer", "/payments/1/reverse/confirm")
+
+
+def test_where_nobody_may_confirm_a_reversal_another_is_asked_for(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().paid("advance", 4_000)
+    for login in ("officer", "officer2"):
+        tied(works, login)
+    pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
+    assert "再登记一位" in pages.letters("admin")
+    takes_office(works.founded, "worker2", "finance", "FT-LH")
+    pages.press("worker2", "/payments/1/reverse/confirm")
