@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.acceptance.rules import HEARD
 from micro_projects.execution.contracts.variation_actions import VARIABLE
 from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
@@ -351,6 +352,7 @@ def _finance(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         hearing = ending.heard_at is None and ending.hear_until and now < ending.hear_until
         blocked = (_("承接单位还可以说明情况。"),) if hearing else ()
         made.append(Offer(_("决定要不要更换承接单位"), _at(seen, "replace"), blocked, apart=True))
-    if whole.owed or (ending and ending.reclaim and ending.reclaimed_at is None):
+    owed = whole.owed or (ending and ending.reclaim and ending.reclaimed_at is None)
+    if owed and advance_actions.may_record(by, whole.project, now):
         made.append(Offer(_("登记收回的预付款"), _at(seen, "record_reclaim")))
     return made + _to_confirm(seen, by, can)

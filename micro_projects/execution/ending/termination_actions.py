@@ -15,6 +15,7 @@ from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import advance_actions
+from micro_projects.execution.procurement.tie_queries import require_untied
 from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
@@ -255,7 +256,9 @@ def record_reclaim(by: Actor, project: Project, now: datetime) -> None:
     made = found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
     require(made.reclaim and made.reclaimed_at is None, refusals.NOTHING_TO_RECLAIM)
     assert made.reclaim is not None
-    advance_actions.require_no_reversal(parties.contract_in_force(project))
+    contract = parties.contract_in_force(project)
+    require_untied(by.id, contract.contractor_id, now)
+    advance_actions.require_no_reversal(contract)
     made.reclaimed_at = now
     db.session.flush()
     waiting.meet(project, "reclaim", now)

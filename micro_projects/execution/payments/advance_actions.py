@@ -8,6 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.payments import queries as payment_queries
+from micro_projects.execution.procurement.tie_queries import is_tied, require_untied
 from micro_projects.execution.project import queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import TO_PAY_BACK_REPLACED, url
@@ -39,6 +40,12 @@ def owed_back(project: Project, contract: Contract) -> Money:
         return unearned(contract) if payment_queries.advance_owed(project.id, contract.id) else ZERO
     ending = queries.termination(project.id)
     return ending.reclaim if ending and ending.reclaim and ending.reclaimed_at is None else ZERO
+
+
+def may_record(by: Actor, project: Project, now: datetime) -> bool:
+    """Whether an advance is owed back by a firm that somebody is not tied to."""
+    owing = (one for one in queries.contracts(project.id) if owed_back(project, one))
+    return any(not is_tied(by.id, one.contractor_id, now) for one in owing)
 
 
 def lessen(by: Actor, project: Project, contract: Contract, now: datetime) -> Money:
@@ -87,6 +94,7 @@ def record_advance(by: Actor, project: Project, now: datetime, contract_id: int 
     permit(by, "project.record_reclaim", project.place_id, project.path)
     owed = found(payment_queries.advance_owed(project.id, contract_id), refusals.NOTHING_TO_RECLAIM)
     contract = db.session.get_one(Contract, owed.contract_id)
+    require_untied(by.id, contract.contractor_id, now)
     require_no_reversal(contract)
     amount = unearned(contract)
     owed.returned_at, owed.recorded_by = now, by.id

@@ -14,8 +14,9 @@ from micro_projects.execution import desk_queries
 from micro_projects.execution.bank import queries as bank_queries
 from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import actions as firm_actions
-from micro_projects.execution.payments import reversal_actions
+from micro_projects.execution.payments import advance_actions, reversal_actions
 from micro_projects.execution.project import queries
 from micro_projects.web.acting import act
 from support.desks import desk_lines
@@ -83,3 +84,22 @@ def test_where_nobody_may_confirm_a_reversal_another_is_asked_for(works: Works, 
     assert "再登记一位" in pages.letters("admin")
     takes_office(works.founded, "worker2", "finance", "FT-LH")
     pages.press("worker2", "/payments/1/reverse/confirm")
+
+
+@pytest.mark.parametrize("replaced", [False, True])
+def test_that_it_paid_its_advance_back_is_recorded_by_another(
+    works: Works, pages: ProjectPages, replaced: bool
+) -> None:
+    works.to_execution().paid("advance", 4_000)
+    takes_office(works.founded, "worker2", "finance", "FT-LH")
+    tied(works, "worker2")
+    if replaced:
+        works.replaced()
+    else:
+        works.terminating()
+        pages.press("officer", "/terminate")
+    record = advance_actions.record_advance if replaced else termination_actions.record_reclaim
+    with refused("tied_to_firm"), act() as now:
+        record(works.as_("worker2"), works.project, now)
+    assert ["/reclaim" in pages.opens(who).html for who in ("finance", "worker2")] == [True, False]
+    pages.press("finance", "/reclaim")
