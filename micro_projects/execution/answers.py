@@ -22,6 +22,7 @@ from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
+from micro_projects.execution.procurement import newcomer_actions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import actions, asked_queries, overdue_actions, queries, waiting
 from micro_projects.execution.project.disclosing import as_corrected
@@ -268,4 +269,5 @@ LISTENS = (
     ("cycle_unfinished", "cycle", cycle_unfinished),
     ("cycle_waits", "cycle", asked_queries.cycle_waits),
     ("proposal_life", "proposal", proposal_life),
+    ("role_given", "person", newcomer_actions.compare),
 )

@@ -93,7 +93,7 @@ class Quotation(Base):
 
 
 class BidderTie(Base):
-    """What ties a bidder to another, or to somebody who decides or supervises; found at the opening and the award."""
+    """What ties a bidder to another, or to somebody who decides or supervises; found at the opening, or since."""
 
     __tablename__ = "bidder_tie"
     __table_args__ = (

@@ -33,6 +33,8 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal.author_queries import select_authors
 from micro_projects.web.show import ZONE
 
+OFFICES = ("officer", "worker", "finance")
+"""Those whose holders are compared with firms."""
 REMEMBERED = timedelta(days=365)
 """An address or an owner that a firm gave up still counts for a year."""
 
@@ -52,7 +54,7 @@ def bidders(firms: Sequence[Contractor], now: datetime) -> list[Bidder]:
 def overseers(project: Project, now: datetime) -> list[Overseer]:
     """Officers, workers and finance there, the authors, supervisors drawn, members in office; one may be several."""
     today = now.astimezone(ZONE).date()
-    offices = people.holders(project.path, now, ("officer", "worker", "finance"))
+    offices = people.holders(project.path, now, OFFICES)
     roles = [(h.role, h.person_id) for h in offices]
     authors = {project.author_id, *db.session.scalars(select_authors(project.proposal_id))}
     roles += [("author", person_id) for person_id in sorted(authors)]

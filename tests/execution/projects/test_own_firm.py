@@ -103,3 +103,20 @@ def test_that_it_paid_its_advance_back_is_recorded_by_another(
         record(works.as_("worker2"), works.project, now)
     assert ["/reclaim" in pages.opens(who).html for who in ("finance", "worker2")] == [True, False]
     pages.press("finance", "/reclaim")
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("in_days", [0, 2])
+def test_who_takes_office_after_the_award_is_compared_too(
+    works: Works, pages: ProjectPages, in_days: int
+) -> None:
+    owns(works.born().registered(), "resident10").procuring().quoted().awarded().contracted().executing()
+    number = works.requested("advance", 4_000)
+    for login, place in (("resident10", "FT-LH"), ("resident10", "FT"), ("resident11", "FT-LH")):
+        takes_office(works.founded, login, "worker", place, in_days)
+    works.pass_days(in_days)
+    assert (on_desk(works, "resident10"), on_desk(works, "resident11")) == ([], ["verify_payment"])
+    assert pages.read("", "/procurement").count(f"{name(1)}和社区工作者") == 1
+    visits, at = Visits(works.app, works.clock), f"/projects/{works.code}/payments/{number}/verify"
+    visits.sends("resident10", at, 403)
+    visits.sends("resident11", at)
