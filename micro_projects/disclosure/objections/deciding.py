@@ -16,6 +16,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import letters
 from micro_projects.disclosure.log.disclosing import many
@@ -175,10 +176,16 @@ def _require_holds(by: Actor, chosen: Sequence[Objection], notice: Notice, act: 
     require(all(holds(by, one, notice) for one in chosen), rules.NOT_HANDLER)
     require(all(rules.MACHINE.can(one.state, act) for one in chosen), WRONG_STATE)
     about = handling.about_each(chosen, notice)
-    interested = any(by.id == one.person_id or by.id in about[one.subject_id].with_part for one in chosen)
-    alone = [one for one in chosen if one.office != "panel"]  # having acted on it keeps nobody off a panel
-    require(not interested and not (alone and bearing.took_part(alone, [by.id])), rules.TOOK_PART)
+    require(not has_part(by, chosen, about), rules.TOOK_PART)
     return about
+
+
+def has_part(by: Actor, chosen: Sequence[Objection], about: Abouts) -> bool:
+    """Whether somebody made one of them, or has an interest or took part in what it bears on."""
+    home = with_households([by.id])
+    interested = any(by.id == one.person_id or home & about[one.subject_id].with_part for one in chosen)
+    alone = [one for one in chosen if one.office != "panel"]  # having acted on it keeps nobody off a panel
+    return bool(interested or (alone and bearing.took_part(alone, [by.id])))
 
 
 def _require_sound(notice: Notice, outcome: str, answer: str) -> None:

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import interested as parts
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
@@ -42,8 +43,8 @@ def barred(objection: Objection, people: Sequence[int]) -> set[int]:
 
 
 def interested(objection: Objection) -> set[int]:
-    """The objector, and everybody with an interest in what it bears on."""
-    return {objection.person_id} | with_part(objection)
+    """The objector, and everybody with an interest in what it bears on, with their households."""
+    return {objection.person_id} | with_households(with_part(objection))
 
 
 def with_part(objection: Objection) -> set[int]:

@@ -6,7 +6,8 @@ from typing import Any
 
 from sqlalchemy import Select, select
 
-from micro_projects.community.people.models import Person, RollEntry
+from micro_projects.community.people.household_queries import select_households as select_households
+from micro_projects.community.people.models import Person
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import another
 
@@ -18,17 +19,6 @@ def select_authors(proposal_id: Any) -> Select[int]:
     found = parts.where(part.id == proposal_id).cte(recursive=True)
     found = found.union(parts.where(part.merged_into_id == found.c.id))
     return select(found.c.author_id)
-
-
-def select_households(people: Select[int]) -> Select[int]:
-    """Who lives with one of them."""
-    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
-    return (
-        select(theirs.person_id)
-        .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))
-        .where(mine.person_id.in_(people), mine.household != "")
-        .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
-    )
 
 
 def select_written(person_id: int | None) -> Select[int]:

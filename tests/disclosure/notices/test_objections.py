@@ -665,14 +665,16 @@ def test_who_has_gained_an_interest_since_the_draw_does_not_vote(with_panel, hea
     assert again(s.made).state == "upheld"
 
 
-@pytest.mark.parametrize("size", [1, 2])
-def test_a_panel_of_fewer_is_not_called_one_of_three(d1, heard, size):
-    heard.interested[d1.things[0].id] = {d1.actor(f"council{n:02d}").id for n in range(size + 1, 22)}
+@pytest.mark.parametrize("free", [(21,), (1, 2)])  # they live with none of the others
+def test_a_panel_of_fewer_is_not_called_one_of_three(d1, heard, free):
+    heard.interested[d1.things[0].id] = {
+        d1.actor(f"council{n:02d}").id for n in range(1, 22) if n not in free
+    }
     for login in ("officer", "officer2"):
         take_part(d1, login, d1.things[0])
     made = file(d1)
     panel = panelists(d1, made)
-    assert len(panel) == size
+    assert len(panel) == len(free)
     d1.do(objection_deciding.acknowledge, panel[0], again(made))
     client = d1.app.test_client()
     client.post("/sign-in", data={"login": panel[0], "password": PASSWORD, "next": ""})

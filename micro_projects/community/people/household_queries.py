@@ -1,0 +1,27 @@
+"""Who lives with whom, by the roll."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from sqlalchemy import Select, select
+
+from micro_projects.community.people.models import RollEntry
+from micro_projects.extensions import db
+from micro_projects.statements import another
+
+
+def select_households(people: Select[int] | Collection[int]) -> Select[int]:
+    """Who lives with one of them."""
+    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
+    return (
+        select(theirs.person_id)
+        .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))
+        .where(mine.person_id.in_(people), mine.household != "")
+        .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
+    )
+
+
+def with_households(people: Collection[int]) -> set[int]:
+    """They, and who lives with one of them: one statement."""
+    return {*people, *db.session.scalars(select_households(people))} if people else set()
