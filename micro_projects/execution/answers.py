@@ -246,6 +246,7 @@ ENDED = {
 ANSWERS = {
     ("describe", "project"): describe,
     ("interested", "project"): interested,
+    ("has_interest", "project"): asked_queries.has_interest_in,
     ("firms", "project"): firms,
     ("owns_file", "project"): asked_queries.owns_file,
     ("site", "project"): site,

@@ -17,6 +17,7 @@ from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.proposal import (
     actions,
+    author_queries,
     deferring,
     disclosure_actions,
     page_queries,
@@ -189,6 +190,7 @@ ANSWERS = {
     ("titles", "proposal"): titles,
     ("interested", "proposal"): interested,
     ("interested_each", "proposal"): page_queries.authors_of,
+    ("has_interest", "proposal"): author_queries.has_written,
     ("goes_on_in", "proposal"): goes_on_in,
     ("waits_for", "proposal"): waits_for,
     ("site", "proposal"): site,

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from typing import Any
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, case, exists, false, func, or_, select, tuple_
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import gate_to_come
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
-from micro_projects.disclosure.objections.rules import AT_ONCE
+from micro_projects.disclosure.objections.rules import AT_ONCE, OPEN
 from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
 from micro_projects.statements import another
 
 
@@ -38,6 +40,38 @@ def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int
         ObjectionDecision.by_id.in_(people),
     )
     return {p for p in db.session.scalars(acted.union(decided)) if p is not None}
+
+
+def has_part(person_id: int) -> ColumnElement[bool]:
+    """Of an `Objection` in a statement: somebody has an interest in what it bears on, or handles it and acted on it."""
+    of, whole = NoticeSubject.subject_id, Objection.subject_id.is_(None)
+    interests = [calls("has_interest", kind, person_id, of) for kind in calls.kinds("has_interest")]
+    interest = exists().where(
+        NoticeSubject.notice_id == Objection.notice_id,
+        or_(whole, Objection.subject_id == of),
+        or_(false(), *interests),
+    )
+    acted = _acted_on(person_id)
+    did = case(
+        (whole, Objection.notice_id.in_(acted.with_only_columns(NoticeSubject.notice_id))),
+        else_=tuple_(Objection.notice_id, Objection.subject_id).in_(acted),
+    )
+    return or_(interest.correlate(Objection), and_(Objection.office != "panel", did))
+
+
+def _acted_on(person_id: int) -> Select[int, int]:
+    """Notice and subject, of the notices whose objections somebody handles: read once, however many those are."""
+    held = another(Objection, "held")
+    notices = select(held.notice_id).where(held.handler_id == person_id, held.state.in_(OPEN))
+    acted = exists().where(
+        JournalEntry.subject_id == NoticeSubject.subject_id,
+        JournalEntry.subject_kind == SubjectRow.kind,
+        JournalEntry.person_id == person_id,
+        ~_follows_from_upholding(NoticeSubject.notice_id),
+    )
+    return select(NoticeSubject.notice_id, NoticeSubject.subject_id).where(
+        NoticeSubject.notice_id.in_(notices), SubjectRow.id == NoticeSubject.subject_id, acted
+    )
 
 
 def overtaken(notice: Notice, at: datetime) -> bool:
@@ -68,10 +102,10 @@ def let_go() -> ColumnElement[datetime | None]:
     return func.coalesce(NoticeSubject.released_at, instead.scalar_subquery())
 
 
-def _follows_from_upholding(notice_id: int) -> ColumnElement[bool]:
+def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
     """That a `JournalEntry` is what an upheld objection led to; but who corrected a notice is that notice's author."""
     upheld = another(JournalEntry, "upheld")
-    posted = select(Notice.posted_at).where(Notice.id == notice_id).scalar_subquery()
+    posted = select(Notice.posted_at).where(Notice.id == notice_id).correlate(NoticeSubject).scalar_subquery()
     return (
         exists()
         .where(
@@ -81,7 +115,7 @@ def _follows_from_upholding(notice_id: int) -> ColumnElement[bool]:
         )
         .where(upheld.act == "objection.uphold", Objection.id == upheld.subject_id)
         .where(or_(Objection.notice_id >= notice_id, upheld.at != posted))
-        .correlate(JournalEntry)
+        .correlate(JournalEntry, NoticeSubject)
     )
 
 

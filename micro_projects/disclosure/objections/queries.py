@@ -362,7 +362,7 @@ def _on_desk(person_id: int) -> Executable:
         select(Objection, part, Notice.path)
         .join(Notice, Notice.id == Objection.notice_id)
         .outerjoin(voter, asked)
-        .where(or_(handles, votes, own))
+        .where(or_(handles, votes, own), or_(own, ~bearing.has_part(person_id)))
         .order_by(Objection.due_at, Objection.id)
         .limit(desk.MOST)
     )

@@ -19,7 +19,7 @@ from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import page_queries, showing
 from micro_projects.disclosure.objections import actions as objection_actions
-from micro_projects.disclosure.objections import bearing
+from micro_projects.disclosure.objections import bearing, handling
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
@@ -33,7 +33,7 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, adding, me, me_or_none, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
+from micro_projects.web.refusals import lines, words
 from micro_projects.web.unchanged import require_unchanged, shows
 
 PROCEDURE = "procedure"
@@ -161,6 +161,8 @@ def _page(case: Case, status: int = 200, **more: Any) -> Any:
     panel = objection_queries.panel(one) if one.panel_lot_id else []
     seat = next((s for s in panel if by and s.person_id == by.person_id), None)
     handles = one.state in ("received", "acknowledged") and _is_handler(by, one, case.notice)
+    aside = handles and objection_deciding.has_part(me(), [one], handling.about_each([one], case.notice))
+    handles = handles and not aside
     own = by is not None and by.person_id == one.person_id
     helps = one.channel != "web" and may(by, "objection.enter", case.notice.place_id, case.notice.path)
     form = more.pop("decide_form", None) or Decide()
@@ -181,6 +183,7 @@ def _page(case: Case, status: int = 200, **more: Any) -> Any:
         panel=panel,
         seat=seat,
         handles=handles,
+        aside=words(objection_rules.TOOK_PART, {}) if aside else (),
         others=len(objection_queries.beside(one)) if handles and one.handler_id else 0,
         own=own,
         acts_for=own or helps,

@@ -110,6 +110,11 @@ def has_interest(person_id: int) -> ColumnElement[bool]:
     return or_(Project.proposal_id.in_(select_written(person_id)), tied)
 
 
+def has_interest_in(person_id: int, project_id: ColumnElement[int]) -> ColumnElement[bool]:
+    """The same of one column (call ``has_interest``)."""
+    return exists().where(Project.id == project_id, has_interest(person_id)).correlate_except(Project)
+
+
 def firms(project_id: int) -> set[str]:
     """The credit codes of every firm that was awarded a project, or signed its contract."""
     awarded = (

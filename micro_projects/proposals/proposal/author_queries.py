@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from sqlalchemy import Select, select
+from sqlalchemy import ColumnElement, Select, select
 
 from micro_projects.community.people.household_queries import select_households as select_households
 from micro_projects.community.people.models import Person
@@ -29,3 +29,9 @@ def select_written(person_id: int | None) -> Select[int]:
     own = parts.where(part.author_id.in_(select_households(they).union(they))).cte(recursive=True)
     own = own.union(parts.where(part.id == own.c.merged_into_id))
     return select(own.c.id)
+
+
+def has_written(person_id: int, proposal_id: Any) -> ColumnElement[bool]:
+    """The same of one column (call ``has_interest``)."""
+    written: ColumnElement[bool] = proposal_id.in_(select_written(person_id))
+    return written

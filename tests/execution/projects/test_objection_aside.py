@@ -3,13 +3,43 @@
 from __future__ import annotations
 
 import pytest
+from execution.projects.test_whose_turn import tied
+from sqlalchemy import select
 
 from makers.objecting import Objecting, newest
 from makers.projects import Works
+from micro_projects.community.people.models import Account
+from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.objections import queries as objections
+from micro_projects.execution.acceptance import impression_actions
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
 from support.terms import leaves, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+
+
+def acts_on_it(works: Works, login: str) -> None:
+    with act() as now:
+        said = impression_actions.say_impression(
+            works.as_("resident10"), works.project, "不亮", True, None, now
+        )
+        impression_actions.answer_impression(works.as_(login), works.project, said, "本周装灯", now)
+
+
+@pytest.mark.parametrize(("since", "about"), [(tied, ""), (acts_on_it, ""), (acts_on_it, "procedure")])
+def test_who_came_to_have_a_part_has_neither_task_nor_form(works: Works, since, about: str) -> None:
+    visits = Objecting(works.to_execution().verified(1, 2).accepted())
+    at = visits.takes_up(visits.objects("resident10", newest(works.project, "E3"), about or works.code))
+    assert visits.handler(at) == "officer2"
+    assert at in visits.opens("officer2", "/desk").html
+    since(works, "officer2")
+    assert at not in visits.opens("officer2", "/desk").html
+    page = visits.opens("officer2", at)
+    assert ("不能答复这件异议" in page.text, "/decide" in page.html) == (True, False)
+    assert at in visits.opens("resident10", "/desk").html
+    works.pass_days(21)
+    assert visits.handler(at) == "district"
 
 
 def test_who_lives_with_the_author_is_not_given_it(works: Works) -> None:
@@ -18,3 +48,23 @@ def test_who_lives_with_the_author_is_not_given_it(works: Works) -> None:
     takes_office(works.founded, "resident02", "officer", "FT")
     at = visits.objects("resident10", newest(works.project, "E3"), works.code)
     assert objections.find(at.rpartition("/")[2]).objection.handler_id != works.as_("resident02").id
+
+
+def test_nor_is_a_member_of_the_panel(works: Works) -> None:
+    visits = Objecting(works.to_execution().verified(1, 2).accepted())
+    for login, role in (("officer2", "officer"), ("district", "district")):
+        leaves(works.founded, login, role)
+    at = visits.objects("resident10", newest(works.project, "E3"), works.code)
+    works.pass_days(2)
+    made = objections.find(at.rpartition("/")[2]).objection
+    for login in ("worker1", "affairs"):
+        with act() as now:
+            lots.enter_number(works.as_(login), objections.lots(made)[0], "582", now)
+    logins = select(Account.login).where(
+        Account.person_id.in_([one.person_id for one in objections.panel(made)])
+    )
+    first, second, _ = db.session.scalars(logins).all()
+    tied(works, first)
+    for login in (first, second):
+        assert (at in visits.opens(login, "/desk").html) is (login == second)
+        assert (f"{at}/acknowledge" in visits.opens(login, at).html) is (login == second)
