@@ -212,6 +212,22 @@ def test_a_new_telephone_sent_twice_gets_one_code_which_serves(app, clock, resid
     assert len(provider.sms) == 2
 
 
+def test_a_press_that_is_named_again_spares_no_number_and_brings_no_old_code(app, clock, residents, provider):
+    with act():
+        people.keep_secret(queries.account("resident01").person_id, "national_id", "110105194912310038")
+    new = {"phone": "13900000077", "national_id": "110105194912310038", "once": "1", "once-first": "a" * 64}
+    visits = Visits(app, clock)
+    visits.sends("resident01", "/account/phone", **new)
+    sent(app)
+    visits.sends("resident01", "/account/phone", 422, **new | {"national_id": "NEW0000001"})
+    clock.forward(timedelta(minutes=11))
+    with act():
+        db.session.execute(text("DELETE FROM sent_form"))  # as after two days
+    visits.sends("resident01", "/account/phone", **new)
+    sent(app)
+    assert len({re.search(r"\d{6}", said)[0] for _, said in provider.sms}) == 2
+
+
 def test_an_e_mail_names_no_code_in_its_subject(client, app, residents, provider):
     with act():
         people.keep_secret(residents[2].id, "mail", "three@example.cn")

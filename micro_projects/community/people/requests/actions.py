@@ -184,10 +184,15 @@ def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None,
     )
 
 
+def require_own_number(by: Actor, national_id: str) -> None:
+    """Refuse who does not know the identity number of the account."""
+    require(queries.person_with("national_id", national_id) == by.id, request_rules.NOT_CONFIRMED)
+
+
 def send_phone_code(by: Actor, national_id: str, phone: str, now: datetime, code: str = "") -> str:
     """A new telephone shows by a code that it is theirs, before anything else is sent there; the plain code."""
     permit(by, "people.change_phone", 0, "")
-    require(queries.person_with("national_id", national_id) == by.id, request_rules.NOT_CONFIRMED)
+    require_own_number(by, national_id)
     code = code or f"{secrets.randbelow(1_000_000):06d}"
     until = now + request_rules.PHONE_CODE_LIFE
     calls("send_phone_code", "person", by.id, phone, code, until, now)
@@ -197,7 +202,7 @@ def send_phone_code(by: Actor, national_id: str, phone: str, now: datetime, code
 def change_phone(by: Actor, national_id: str, phone: str, now: datetime) -> None:
     """A new telephone of one's own: the identity number confirms it."""
     permit(by, "people.change_phone", 0, "")
-    require(queries.person_with("national_id", national_id) == by.id, request_rules.NOT_CONFIRMED)
+    require_own_number(by, national_id)
     take_phone(by, phone, now)
 
 

@@ -37,11 +37,14 @@ def change_phone() -> Any:
     def change(at: datetime, _counted: None) -> str:
         number, phone = form.national_id.data, form.phone.data
         press, before = first_press(at)
+        asking.require_own_number(me(), number)  # which press it is, the browser says
         if not by_code:
             if before is None:
                 asking.change_phone(me(), number, phone, at)
             return url_for("people.account", changed="phone")
-        secret = queries.vault().index("phone-code", f"{me().id}|{phone}|{press}")
+        secret = queries.vault().index(
+            "phone-code", f"{me().id}|{phone}|{press}|{(before or at).timestamp():.0f}"
+        )
         code = f"{int.from_bytes(secret) % 1_000_000:06d}"
         if before is None:
             asking.send_phone_code(me(), number, phone, at, code)
