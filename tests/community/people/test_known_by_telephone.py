@@ -10,6 +10,7 @@ from makers import counter
 from makers.counter import NAME, NUMBER, PHONE
 from makers.visits import Visits
 from micro_projects.community.people import actions, checks, queries
+from micro_projects.community.people.activation.queries import last_code
 from micro_projects.community.people.roll import renewal_actions, renewing
 from micro_projects.community.people.roll.chain import AT_ONCE
 from micro_projects.community.people.roll.rules import RollLine
@@ -75,13 +76,37 @@ def test_at_the_counter(visits, official, who):
     visits.sends(who, "/c/FT-LH/roll/new", 409, **typed)
 
 
-def test_by_her_own_request_which_an_administrator_confirms(visits, official):
-    visits.sends("", "/register", name=NAME, national_id=NUMBER, phone=PHONE)
+def asked(visits: Visits, number: str) -> str:
+    """The counter's page of a request with her name and telephone."""
+    visits.sends("", "/register", name=NAME, national_id=number, phone=PHONE)
     visits.sends("", "/register/address", place="FT-LH", household="3-101")
-    at = next(one for one in visits.opens("worker1", "/c/FT-LH/requests").links if "/requests/" in one)
+    return next(one for one in visits.opens("worker1", "/c/FT-LH/requests").links if "/requests/" in one)
+
+
+def test_her_own_request_is_confirmed_once_her_document_was_seen(visits, official):
+    at = asked(visits, NUMBER)
+    assert "请本人带证件" in visits.sees("admin", at)
+    counter.add(visits, "admin")
     assert "担任职务" in visits.sees("worker1", at)
     visits.presses("admin", at, "/confirm")
     assert standing(official) == ("3-101", True)
+    assert last_code(official) is not None
+
+
+def test_her_name_and_telephone_alone_do_not_lead_into_her_account(visits, official):
+    visits.sends("admin", asked(visits, "NEW0000001") + "/confirm", 409)
+    counter.fresh()
+    assert (last_code(official), queries.person_with("national_id", "NEW0000001")) == (None, None)
+
+
+@pytest.mark.parametrize("number", [NUMBER, ""])
+def test_a_namesake_with_her_telephone_who_lives_elsewhere_is_another(visits, official, number):
+    brought(visits, "worker1", LINE)
+    brought(visits, "admin", LINE.replace(NUMBER, number), f"{NAME},NEW0000001,{PHONE},5-505")
+    counter.fresh()
+    assert queries.person_with("national_id", NUMBER) == (official if number else None)
+    assert queries.person_with("national_id", "NEW0000001") not in (None, official)
+    assert queries.entry_of(official).household == "3-101"
 
 
 def test_a_number_given_with_another_role_is_kept(visits, official):

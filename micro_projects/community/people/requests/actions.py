@@ -15,7 +15,7 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation import rules as code_rules
-from micro_projects.community.people.identity import Newcomer, keep_number
+from micro_projects.community.people.identity import Newcomer, recognised
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules as request_rules
@@ -98,14 +98,14 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
-    number = requests.typed(request).get("national_id", "")
-    person_id = requests.whose(request)
+    said, person_id = _details(requests.typed(request)), requests.whose(request)
     ties = codes.ties([person_id], now)[person_id] if person_id else rules.Ties((), None)
     if request.kind != "register":
         require(ties.roll == place.path, request_rules.LEFT)
         return
+    require(person_id or not recognised([said])[0], request_rules.BY_PHONE_ALONE)
     if ties.roll != place.path:
-        resident_rules.known_of(number, now.astimezone(ZONE).date())
+        resident_rules.known_of(said.national_id, now.astimezone(ZONE).date())
         if person_id:
             resident_actions.require_on_none(person_id, place)
     require(rules.may_help(by, place.path, rules.Ties(ties.roles, place.path)), request_rules.IN_OFFICE)
@@ -144,7 +144,6 @@ def _admit(by: Actor, place: Place, request: PersonRequest, typed: Mapping[str, 
     elif not requests.is_known(entry.person_id, Newcomer(said.name, said.national_id, said.phone)):
         resident_actions.mend_resident(by, place, entry, Details(name=said.name, phone=said.phone), now)
     activating.require_help(by, place, [entry.person_id], now)
-    keep_number(entry.person_id, said.national_id)
     assert request.mac is not None
     activating.let_serve(by, place.id, {entry.person_id: request.mac}, now)
 

@@ -12,7 +12,7 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.alike import bare
-from micro_projects.community.people.identity import Newcomer, Said, phone_forms, recognised
+from micro_projects.community.people.identity import Said, phone_forms
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.models import PersonRequest
@@ -107,11 +107,8 @@ def typed(request: PersonRequest) -> dict[str, str]:
 
 
 def whose(request: PersonRequest) -> int | None:
-    """Who asks, if they are known: signed in, or by what they typed."""
-    if request.person_id:
-        return request.person_id
-    said = typed(request)
-    return recognised([Newcomer(*(said.get(key, "") for key in Newcomer._fields))])[0]
+    """Who asks, if they are known: signed in, or by the identity number that they typed."""
+    return request.person_id or queries.person_with("national_id", typed(request).get("national_id", ""))
 
 
 class Standing(NamedTuple):

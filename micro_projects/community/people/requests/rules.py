@@ -51,6 +51,12 @@ IN_OFFICE = Refusal(
     N_("请把这份申请留给管理员：他们的工作台上已经有这件事。"),
     403,
 )
+BY_PHONE_ALONE = Refusal(
+    "request_by_phone_alone",
+    N_("已经有一个姓名和电话相同的人，没有登记证件号码，看不出申请人是不是本人。"),
+    N_("请本人带证件来，先列入名册或者补上号码（有任职的由管理员办理），再回来确认。"),
+)
+"""Name and telephone are known next door, and the code of a confirmed request opens the account."""
 SAY_WHY = Refusal("refuse_request_why", N_("请写明为什么不予办理。"), N_("本人会看到这句话。"), 422)
 SAME_AS_BEFORE = Refusal("nothing_new", N_("和现在登记的一样，没有要改的。"), N_("请核对后再交。"), 422)
 NOT_CONFIRMED = Refusal(

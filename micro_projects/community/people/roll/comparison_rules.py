@@ -7,7 +7,7 @@ together with what else stays: the household, or the telephone and, where it is 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from micro_projects.community.people.roll.clue_rules import PART, part_of, plain
@@ -80,7 +80,9 @@ class Comparison:
 def compare(brought: Sequence[Brought], standing: Sequence[Standing]) -> Comparison:
     """What it takes to make the roll say what the file says."""
     pairs, new, left = _by_number(brought, standing)
-    again, new, left = _by_name(new, left)
+    for fits in (_is_same, _may_be_same):
+        again, new, left = _by_name(new, left, fits)
+        pairs += again
     found = Comparison([], left, [], [], 0, [])
     for one in new:
         if one.number is None:
@@ -88,7 +90,7 @@ def compare(brought: Sequence[Brought], standing: Sequence[Standing]) -> Compari
         else:
             found.new.append(one)
     same = 0
-    for was, now in pairs + again:
+    for was, now in pairs:
         what = _what_changed(was, now)
         if what:
             found.changed.append(Changed(was, now, what))
@@ -113,14 +115,14 @@ def _by_number(
 
 
 def _by_name(
-    new: Sequence[Brought], left: Sequence[Standing]
+    new: Sequence[Brought], left: Sequence[Standing], fits: Callable[[Standing, Brought], bool]
 ) -> tuple[_Pairs, list[Brought], list[Standing]]:
     """Only where it can be nobody else: one of the name that fits on the roll, one in the file."""
     named = defaultdict(list)
     for was in left:
         named[plain(was.name)].append(was)
     meant: Mapping[int, list[Standing]] = {
-        n: [was for was in named[plain(one.line.name)] if _is_same(was, one)] for n, one in enumerate(new)
+        n: [was for was in named[plain(one.line.name)] if fits(was, one)] for n, one in enumerate(new)
     }
     wanted = Counter(was.entry_id for fitting in meant.values() for was in fitting)
     sure = {n: fit[0] for n, fit in meant.items() if len(fit) == 1 and wanted[fit[0].entry_id] == 1}
@@ -136,11 +138,20 @@ def _is_same(was: Standing, now: Brought) -> bool:
     """Two of one name: one human whose number was missing or copied wrongly, or two."""
     part = part_of(now.line.national_id) if now.number else ""
     dated = len(was.part) == PART == len(part)
-    if was.phone and was.phone == now.phone and (was.number is None or (dated and was.part[:8] == part[:8])):
+    if dated and was.part[:8] == part[:8] and was.phone and was.phone == now.phone:
         return True
-    if plain(was.household) != plain(now.line.household):
-        return False
-    return not dated or sum(a != b for a, b in zip(was.part, part, strict=True)) <= MISTYPED
+    return plain(was.household) == plain(now.line.household) and may_be_one(was.part, part)
+
+
+def may_be_one(part: str, other: str) -> bool:
+    """Whether what is kept of two identity numbers can be of one human."""
+    dated = len(part) == PART == len(other)
+    return not dated or sum(a != b for a, b in zip(part, other, strict=True)) <= MISTYPED
+
+
+def _may_be_same(was: Standing, now: Brought) -> bool:
+    """Or by the telephone alone, of who has no number: asked last, since a family shares one."""
+    return was.number is None and (_is_same(was, now) or (bool(was.phone) and was.phone == now.phone))
 
 
 def _what_changed(was: Standing, now: Brought) -> frozenset[str]:
