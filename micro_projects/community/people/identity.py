@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple, Protocol
 
-from sqlalchemy import select
+from sqlalchemy import exists, select
 
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation.queries import administered
@@ -16,6 +16,7 @@ from micro_projects.community.people.models import PersonSecret
 from micro_projects.community.people.roll.clue_rules import part_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.statements import another
 from micro_projects.tables.kinds import compact, telephone
 
 AT_ONCE = 500
@@ -41,7 +42,7 @@ class Newcomer(NamedTuple):
 
 
 def recognised(said: Sequence[Said]) -> list[int | None]:
-    """The person each of them is, in order; None for who is new. Four statements for each 500.
+    """The person each of them is, in order; None for who is new. Three statements for each 500.
 
     Two numbers are two people, whatever else is alike: without a number, telephone and name must both fit one person.
     """
@@ -63,35 +64,30 @@ def by_phone(said: Sequence[Said | None]) -> list[int | None]:
 
 def _by_phone(said: Sequence[Said]) -> list[int | None]:
     forms = {at: {vault_index(form) for form in phone_forms(one.phone)} for at, one in enumerate(said)}
-    query = select(PersonSecret.blind_index, PersonSecret.person_id).where(
+    number = another(PersonSecret, "number")
+    numbered = exists().where(number.person_id == PersonSecret.person_id, number.kind == "national_id")
+    query = select(PersonSecret.blind_index, PersonSecret.person_id, numbered).where(
         PersonSecret.kind == "phone", PersonSecret.blind_index.in_(set().union(*forms.values()))
     )
-    having: defaultdict[bytes | None, set[int]] = defaultdict(set)
-    for index, person_id in db.session.execute(query):
-        having[index].add(person_id)
-    if not having:
-        return [None] * len(said)
-    every = sorted(set().union(*having.values()))
-    names = {person_id: bare(name) for person_id, name in queries.secrets(every, "name").items()}
-    numbered = _numbered(every)
+    if all(one.national_id for one in said):  # thousands on a roll may have the office's telephone
+        query = query.where(~numbered)
+    rows = db.session.execute(query).all()
+    names = queries.secrets([row[1] for row in rows], "name") if rows else {}
+    having: defaultdict[tuple[bytes | None, str], list[tuple[int, bool]]] = defaultdict(list)
+    for index, person_id, has_number in rows:
+        if person_id in names:
+            having[index, bare(names[person_id])].append((person_id, has_number))
     found: list[int | None] = []
     for at, one in enumerate(said):
+        name = bare(one.name)
         same = {
             person_id
             for form in forms[at]
-            for person_id in having[form]
-            if names.get(person_id) == bare(one.name) and not (one.national_id and person_id in numbered)
+            for person_id, has_number in having[form, name]
+            if not (one.national_id and has_number)
         }
         found.append(same.pop() if len(same) == 1 else None)
     return found
-
-
-def _numbered(person_ids: Sequence[int]) -> set[int]:
-    """Who of them has an identity number."""
-    query = select(PersonSecret.person_id).where(
-        PersonSecret.person_id.in_(person_ids), PersonSecret.kind == "national_id"
-    )
-    return set(db.session.scalars(query))
 
 
 def vault_index(phone: str) -> bytes:
@@ -124,9 +120,10 @@ def keep_number(person_id: int, national_id: str) -> None:
 
     The caller's act is journalled.
     """
-    if not national_id or _numbered([person_id]) or (key := queries.key_of(person_id)) is None:
-        return
     vault, kind = queries.vault(), "national_id"
+    there = select(PersonSecret.id).where(PersonSecret.person_id == person_id, PersonSecret.kind == kind)
+    if not national_id or db.session.scalar(there) or (key := queries.key_of(person_id)) is None:
+        return
     part, index = vault.seal(key, kind, part_of(national_id)), vault.index(kind, national_id)
     db.session.add(PersonSecret(person_id=person_id, kind=kind, ciphertext=part, blind_index=index))
     if (entry := queries.entry_of(person_id)) is not None:
