@@ -32,7 +32,7 @@ from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as round_files
-from micro_projects.voting.rounds import pages, queries, rules
+from micro_projects.voting.rounds import enrolment, pages, queries, rules
 from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import rules as sample_rules
@@ -321,6 +321,7 @@ LISTENS = (
     ("lot_drawn", sample_rules.PURPOSE, sample_actions.drawn),
     ("round_void", "proposal", round_void),
     ("proposal_life", "proposal", proposal_life),
+    ("frozen_on", "person", enrolment.frozen_on),
     ("cycle_unfinished", "cycle", unfinished),
     ("cycle_waits", "cycle", queries.cycle_waits),
 )

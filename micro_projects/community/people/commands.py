@@ -198,8 +198,9 @@ def join_people(kept: str, double: str) -> None:
     Look at the documents first. Whoever holds a role or took part in something is the one to keep.
     """
     with act() as at:
-        joining.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
+        twice = joining.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
     click.echo(f"{double} is {kept} now")
+    _say([f"still twice on the frozen roll of {code}: tell its workers to give one ballot" for code in twice])
 
 
 @people.command("reset")

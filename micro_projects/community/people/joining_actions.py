@@ -14,7 +14,7 @@ from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.alike import bare
-from micro_projects.community.people.models import Account, Person, PersonSecret
+from micro_projects.community.people.models import Account, Person, PersonSecret, RollEntry
 from micro_projects.community.people.own_data.rules import CONTACTS
 from micro_projects.community.people.roll import clues
 from micro_projects.extensions import db
@@ -79,15 +79,16 @@ def has_acted(person_id: int) -> bool:
     return named or any(calls.emit("acted_unnamed", "person", person_id))
 
 
-def join(by: Actor, kept: Person, double: Person, now: datetime) -> None:
+def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     """`double` is `kept`: the place on the roll and what is known go over, the account closes. By the operator.
 
     Refused when the double holds a role or took part in anything: whoever proposed under one name and votes on it
-    under another would no longer be seen to.
+    under another would no longer be seen to. Gives the rounds under way on whose frozen roll both keep a vote.
     """
     require(kept.id != double.id, rules.SAME_PERSON)
     theirs = found(queries.actor(double.id, now), rules.NO_PERSON)
     require(not theirs.holdings and not has_acted(double.id), rules.DOUBLE_HAS_ACTED)
+    twice = _keep_vote(kept.id, double.id, now)
     _enrol(kept.id, double.id, now)
     _hand_over(kept.id, double.id)
     account = db.session.get(Account, double.id)
@@ -95,6 +96,26 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> None:
         account.closed_at, account.epoch = now, account.epoch + 1
     ending.end_codes([double.id], now)
     journal.write(by, "people.join", None, now, person=kept.id, double=double.id)
+    return twice
+
+
+def _keep_vote(kept: int, double: int, now: datetime) -> list[str]:
+    """A frozen roll never changes: where only the double is on it, that very entry becomes the other's."""
+    own, theirs = (
+        {code: keys for some in calls.emit("frozen_on", "person", one) for code, keys in some.items()}
+        for one in (kept, double)
+    )
+    for entry_id in {entry_id for code, (entry_id, _voter) in theirs.items() if code not in own}:
+        entry = db.session.get_one(RollEntry, entry_id)
+        if entry.removed_at is None and queries.entry_of(kept) is not None:
+            entry.removed_at, entry.removed_reason = now, REASON
+        entry.person_id, entry.has_clues = kept, None
+        clues.forget([entry.id])
+        # the double keeps an entry that ended: from then it is counted when their name is forgotten
+        if queries.entry_of(double) is None:
+            left = actions.enrol(entry.place_id, None, double, "", now)
+            left.removed_at, left.removed_reason = now, REASON
+    return [code for code in theirs if code in own and own[code][1] != theirs[code][1]]
 
 
 def _enrol(kept: int, double: int, now: datetime) -> None:

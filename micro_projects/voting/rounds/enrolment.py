@@ -11,6 +11,8 @@ from micro_projects import bulk
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.voting.rounds import queries
+from micro_projects.voting.rounds.households import row_of
 from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
 
 PART = 500
@@ -76,4 +78,18 @@ def waiting() -> dict[int, int]:
     for round_id, entries in db.session.execute(select(RoundEnrolment.round_id, RoundEnrolment.entries)):
         voters = sum(len(set(one.split(":"))) == 1 for one in entries.split())
         found[round_id] = found.get(round_id, 0) + voters
+    return found
+
+
+def frozen_on(person_id: int) -> dict[str, tuple[int, int]]:
+    """By code, the rounds not yet closed in which somebody has a vote: their entry, and under which it votes."""
+    found = {}
+    for entry in db.session.scalars(select(RollEntry).where(RollEntry.person_id == person_id)).all():
+        for round_ in queries.of_place(entry.place_id, "frozen", "open"):
+            require_whole(round_)
+            voter = select(RoundVoter.entry_id).where(
+                RoundVoter.round_id == round_.id, RoundVoter.entry_id == row_of(round_.id, entry.id)
+            )
+            if voter_id := db.session.scalar(voter):
+                found[round_.code] = (entry.id, voter_id)
     return found
