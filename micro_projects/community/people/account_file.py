@@ -69,19 +69,26 @@ class RoleLine:
     until_on: date | None
     national_id: str = ""
     phone: str = ""
+    within: int = 0
+    """Where a name alone tells a person: the place, or a grid's community."""
 
     @property
     def same(self) -> tuple[str, ...]:
         """What tells this person from the others of the file."""
         if self.login:
             return ("login", self.login)
-        return (self.national_id,) if self.national_id else (self.name, self.phone)
+        if self.national_id:
+            return (self.national_id,)
+        return (self.name, self.phone) if self.phone else (self.name, "", str(self.within))
 
 
 def read(
-    rows: Sequence[Row], places: Mapping[str, int], taken: frozenset[str]
+    rows: Sequence[Row],
+    places: Mapping[str, int],
+    taken: frozenset[str],
+    grids: Mapping[int, int] | None = None,
 ) -> tuple[list[RoleLine], list[Fault]]:
-    """Good lines and every fault. `taken` are the logins that have an account."""
+    """Good lines and every fault. `taken` are the logins that have an account; `grids` gives each its community."""
     words = {**{key: key for key in ROLES}, **{name: key for key, name in ROLES.items()}}
     good: list[RoleLine] = []
     faults: list[Fault] = []
@@ -107,8 +114,18 @@ def read(
         faults += wrong
         if not wrong and from_on is not None:
             told = (cells.get("national_id", ""), cells.get("phone", ""))
-            good.append(RoleLine(name, login, words[role], places[place], from_on, until_on, *told))
+            within = (grids or {}).get(places[place], places[place])
+            good.append(RoleLine(name, login, words[role], places[place], from_on, until_on, *told, within))
     return good, faults
+
+
+def namesakes(lines: Iterable[RoleLine]) -> dict[str, tuple[int, int]]:
+    """The names in several lines that nothing else tells apart: in how many, and for how many people they are taken."""
+    of: dict[str, list[int]] = {}
+    for line in lines:
+        if not (line.login or line.national_id or line.phone):
+            of.setdefault(line.name, []).append(line.within)
+    return {name: (len(where), len(set(where))) for name, where in of.items() if len(where) > 1}
 
 
 def in_turns(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:

@@ -118,6 +118,9 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     lines, there = _role_lines(file, columns)
     if there:
         click.echo(f"{len(there)} lines are there already", err=True)
+    for name, (count, persons) in account_file.namesakes(lines).items():
+        taken_for = "one person" if persons == 1 else f"{persons} people"
+        _say([f"{name}: {count} lines without number, telephone or account are taken for {taken_for}"])
     accounts = queries.taken([line.login for line in there]) | {""}
     new = [line for line in lines if line not in there or line.login not in accounts]
     everybody = [*there.values(), *_take_up(new, there, with_passwords=not slips)]
@@ -135,11 +138,12 @@ def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dic
     table = account_file.TABLE
     read = tables.read(tables.read_workbook(_read(file)), table, told_in(table, columns))
     known = _known_places()
-    good, _ = account_file.read(read.rows, known, frozenset())
+    grids = {one.id: one.parent_id or 0 for one in places.below([""]) if one.level == "grid"}
+    good, _ = account_file.read(read.rows, known, frozenset(), grids)
     there = account_file_queries.there_already(good)
     done = account_file_queries.own_logins(there) - {line.login for line in good if line not in there}
     taken = queries.taken([row.cells.get("login", "").lower() for row in read.rows]) - done
-    lines, faults = account_file.read(read.rows, known, taken)
+    lines, faults = account_file.read(read.rows, known, taken, grids)
     _say([note(one) for one in read.notes])
     _stop_at(sorted([*read.faults, *faults], key=lambda fault: fault.line))
     return lines, there

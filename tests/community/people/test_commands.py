@@ -276,3 +276,14 @@ def test_a_file_names_by_the_role_and_knows_the_unnamed_again(app, founded, tmp_
         ids = [queries.account(login).person_id for login in ("qian", "sun")]
         assert [queries.names(ids)[one] for one in ids] == ["钱**", "孙两职"]
         assert "admin" in queries.actor(ids[1], now()).roles
+
+
+def test_a_name_alone_is_one_person_within_one_community_only(app, founded, tmp_path):
+    before = counts(app)
+    file = staff(
+        tmp_path, [f"何四,,,,worker,{place},2026-01-01," for place in ("FT-LH-G1", "FT-LH-G2", "QH")]
+    )
+    answer = run(app, commands.import_people, file)
+    assert counts(app) == [before[0] + 2, before[1], before[2] + 3]
+    assert "何四: 3 lines without number, telephone or account are taken for 2" in answer.stderr
+    assert "3 lines are there already" in run(app, commands.import_people, file).stderr
