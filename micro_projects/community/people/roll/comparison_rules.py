@@ -161,7 +161,7 @@ def _what_changed(was: Standing, now: Brought) -> frozenset[str]:
             (NAME, plain(was.name) != plain(line.name)),
             (NUMBER, now.number is not None and was.number != now.number),
             (PHONE, now.phone is not None and was.phone != now.phone),
-            (MOVED, line.household not in ("", was.household) or line.grid_id not in (None, was.grid_id)),
+            (MOVED, was.household != line.household or line.grid_id not in (None, was.grid_id)),
         )
     )
 

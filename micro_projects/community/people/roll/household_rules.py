@@ -11,8 +11,8 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from micro_projects.community.people.roll.clue_rules import plain
-from micro_projects.community.people.roll.comparison_rules import Standing
+from micro_projects.community.people.roll.clue_rules import part_of, plain
+from micro_projects.community.people.roll.comparison_rules import Standing, may_be_one
 from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
@@ -116,15 +116,29 @@ def _agree(some: _Marks, others: _Marks) -> bool:
 def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[list[RollLine], dict[str, str]]:
     """The lines with their households as they are kept, and those that are written otherwise by that.
 
-    Who stands on the roll under what the file says, a bare door or a word for none, stays so; their family with them.
+    Who stands on the roll under what the file says, a bare door or a word for none, stays so; their family with them,
+    unless the roll has that home in full too.
     """
-    there = {(plain(one.name), one.household) for one in roll}
-    bare = {one.household for one in lines if one.door and (plain(one.name), one.door) in there}
+    there: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
+    for one in roll:
+        there[plain(one.name), one.household].add(one.part)
+
+    def stands(line: RollLine, household: str) -> bool:
+        parts = there.get((plain(line.name), household), ())
+        return any(may_be_one(part, part_of(line.national_id)) for part in parts)
+
+    written = {one.household for one in roll}
+    in_full = {folded(one) for one in written}
+    bare = {one.household for one in lines if one.door and stands(one, one.door)}
+    bare = {one for one in bare if folded(one) not in in_full}
     spellings, kept, respelt = Spellings((one.household, one.grid_id) for one in roll), [], {}
+    for line in lines:  # where the roll's households live is known before another is taken for one of them
+        if line.household in written:
+            spellings.written(line.household, line.grid_id, line.home)
     for line in lines:
         if line.door and line.household in bare:
             household = line.door
-        elif is_none(line.household) and (plain(line.name), line.household) in there:
+        elif is_none(line.household) and stands(line, line.household):
             household = line.household
         else:
             household = spellings.written(line.household, line.grid_id, line.home)

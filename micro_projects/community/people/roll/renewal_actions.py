@@ -200,9 +200,10 @@ def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> N
 
 
 def _columns(one: Mended, names: Sequence[str]) -> dict[str, Any]:
-    """What the file says, and where it says nothing, what stood there."""
+    """What the file says, and where it says nothing, what stood there; an empty household is one alone."""
     was, line = one.changed.was, one.changed.now.line
-    return {f"new_{name}": getattr(line, name) or getattr(was, name) for name in names}
+    new = {f"new_{name}": getattr(line, name) or getattr(was, name) for name in names}
+    return new | {"new_household": line.household}
 
 
 def _journal(by: Actor, act: str, facts: Iterable[tuple[int | None, str]], now: datetime) -> None:
