@@ -8,7 +8,7 @@ from typing import Any
 from flask import current_app, redirect, render_template, request, url_for
 from werkzeug.exceptions import HTTPException
 
-from micro_projects.community.people.roll import search
+from micro_projects.community.people.roll import households, search
 from micro_projects.community.people.roll.views import kept_by_me
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -125,6 +125,7 @@ def _person(place: str, code: str, refused: Refused | None = None) -> Any:
         "counter/person.html",
         place=community,
         who=who,
+        other_grids=households.other_grids(who.entry) if "done" in request.args else [],
         open=ways.open_to(community, who, now()),
         extra=lines(refused),
         seconded=request.args.get("seconded", ""),

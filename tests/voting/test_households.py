@@ -204,3 +204,14 @@ def test_a_ballot_of_another_of_the_household_is_not_taken_for_fraud(voting: Sto
     assert "有，您或者家里人投的" in sees("resident01", "/rounds/mine")
     voting.close()
     assert "家里别的人后来投过" in sees("resident03", f"/rounds/{voting.round.code}/find")
+
+
+@pytest.mark.each_database
+def test_a_station_finds_a_household_however_it_is_written(voting: Story) -> None:
+    with act():
+        for login, household in (("resident01", "93栋0502"), ("resident03", "93栋1502")):
+            papers.entry_of(voting, login).household = household
+    code = code_of(voting, "resident01")
+    for typed in ("93栋0502", "93-502", "９３号楼 502室"):
+        assert [one.code for one in code_queries.voters(voting.round.id, household=typed)] == [code]
+        assert [one.entry.code for one in sheet_queries.find_voters(voting.round, typed)] == [code]

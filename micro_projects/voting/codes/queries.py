@@ -23,6 +23,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, Person, RollEntry
+from micro_projects.community.people.roll.households import ways_of
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
@@ -286,5 +287,6 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
     elif code:
         query = query.where(RollEntry.code == code)
     else:
-        query = query.where(of_its_place(round_id), RollEntry.household == household)
+        ways = ways_of(db.session.get_one(Round, round_id).place_id, household)
+        query = query.where(of_its_place(round_id), RollEntry.household.in_(ways))
     return [Voter(*row) for row in db.session.execute(query.order_by(RollEntry.id).limit(50))]

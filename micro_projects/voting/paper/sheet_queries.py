@@ -11,6 +11,7 @@ from sqlalchemy import func, select
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
+from micro_projects.community.people.roll.households import ways_of
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found
@@ -158,9 +159,8 @@ def find_voters(round_: Round, typed: str) -> list[Found]:
     by_secret = select(PersonSecret.person_id).where(
         PersonSecret.kind.in_(("national_id", "phone")), PersonSecret.blind_index.in_(hashes)
     )
-    wanted = query.where(
-        (RollEntry.household == typed) | (RollEntry.code == typed) | RollEntry.person_id.in_(by_secret)
-    )
+    lives = RollEntry.household.in_(ways_of(round_.place_id, typed))
+    wanted = query.where(lives | (RollEntry.code == typed) | RollEntry.person_id.in_(by_secret))
     rows = db.session.execute(wanted.order_by(RollEntry.id).limit(MOST_FOUND))
     return [Found(r[0], r[1], r[2], r[3] is not None, r[4] == "paper") for r in rows]
 

@@ -10,6 +10,7 @@ from click.testing import CliRunner
 from makers import counter
 from makers.visits import Visits
 from micro_projects.community.people import commands, queries
+from micro_projects.community.places import queries as places
 from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
 from micro_projects.voting.freezing.facts import voters
@@ -29,6 +30,13 @@ def brought(visits: Visits, headings: str, *homes: str, first: int = 0) -> str:
     shown = previewed(visits, headings, *homes, first=first)
     visits.presses("worker1", shown, "/confirm")
     return shown.text
+
+
+def taken(visits: Visits, rows: str) -> None:
+    file = BytesIO(rows.encode()), "roll.csv"
+    visits.presses(
+        "worker1", visits.presses("worker1", "/c/FT-LH/roll/import", "/import", file=file), "/confirm"
+    )
 
 
 def household(number: str) -> str:
@@ -142,3 +150,48 @@ def test_those_without_a_household_share_none(visits, founded):
 @pytest.mark.parametrize(("headings", "cells"), [("户号,住址", "101,#N/A"), ("户号,地址,地址", "101,甲,乙")])
 def test_an_address_that_cannot_be_read_holds_no_file_up(visits, headings, cells):
     assert "没有读这些列" in brought(visits, headings, cells)
+
+
+def test_who_moves_to_no_household_shares_the_earlier_one_no_more(visits, founded):
+    brought(visits, "户号", "3-101", "3-101")
+    assert "搬了家和有更正的" in brought(visits, "户号", "3-101", "集体户")
+    assert ballots(founded.community) == 2
+
+
+def test_an_address_keeps_two_homes_apart_whichever_comes_first(visits):
+    brought(visits, "户号", "3栋502")
+    rows = "赵乙,NEW0000001,3-502,莲花二村\n赵甲,NEW0000000,3栋502,莲花一村"
+    taken(visits, f"姓名,证件号码,户号,住址\n{rows}")
+    assert stored(2) == ["3栋502", "3-502"]
+
+
+def test_nobody_is_put_under_a_bare_door_for_a_namesake_who_stands_there(visits):
+    one, other = counter.NUMBER, "999999196903077224"
+    taken(visits, f"姓名,证件号码,房号\n赵甲,{one},101")
+    taken(visits, f"姓名,证件号码,楼栋,房号\n赵甲,{one},3,101\n赵甲,{other},7,101")
+    assert [household(one), household(other)] == ["101", "7栋101"]
+
+
+def test_nor_a_family_that_is_written_in_full_for_one_who_joins_it(visits):
+    brought(visits, "房号", "101", "101", "5栋101")
+    brought(visits, "楼栋,房号", "3,101", "5,101", "5,101")
+    assert stored(3) == ["101", "5栋101", "5栋101"]
+
+
+@pytest.mark.each_database
+def test_the_counter_says_that_a_household_lives_in_another_grid(visits, founded):
+    brought(visits, "户号,网格", "3栋0502,第1网格", "4栋0502,第2网格")
+    second, said = str(places.grids(founded.community)[1].id), "还有人登记在第1网格"
+    typed = {"national_id": counter.NUMBER, "name": counter.NAME, "household": "3栋0502", "grid": second}
+    assert said in visits.presses("worker1", "/c/FT-LH/roll/new", "/new", **typed).text
+    counter.fresh()
+    at = f"/c/FT-LH/roll/{queries.entry_of(queries.person_with('national_id', counter.NUMBER)).code}"
+    assert "还有人登记在" not in visits.presses("worker1", at, "/mend", household="4栋0502").text
+    assert said in visits.presses("worker1", at, "/mend", household="3栋0502").text
+
+
+def test_and_so_it_does_before_a_move_is_confirmed(visits):
+    brought(visits, "户号,网格", "93栋0502,第2网格")
+    visits.sends("resident01", "/account/household", household="93-502")
+    links = visits.opens("worker1", "/c/FT-LH/requests").links
+    assert "还有人登记在第2网格" in visits.sees("worker1", next(one for one in links if "/requests/" in one))

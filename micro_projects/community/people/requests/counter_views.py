@@ -54,6 +54,7 @@ def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[s
     cannot = _why_not(place, asked)
     here = entry if entry and entry.place_id == place.id else None
     moves_in = "household" in typed and (asked.kind == "household" or here is None) and not cannot
+    home = households.as_kept(place.id, typed["household"], but=here.id if here else 0) if moves_in else None
     return render_template(
         "community/people/requests/decide.html",
         place=place,
@@ -61,11 +62,9 @@ def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[s
         typed=typed,
         what=rules.KINDS[asked.kind],
         known=requests.standing(here.person_id) if here else None,
-        home=households.as_kept(place.id, typed["household"], but=here.id if here else 0)
-        if moves_in
-        else None,
+        home=home,
+        other_grids=households.other_grids(here, home[0]) if here and home and home[1] else [],
         registered=person_id is not None,
-        numbered=queries.person_with("national_id", typed.get("national_id", "")) is not None,
         cannot=cannot,
         form=form,
         extra=[] if extra == cannot else extra or [],

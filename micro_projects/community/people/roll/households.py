@@ -4,22 +4,45 @@ from __future__ import annotations
 
 import re
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.household_rules import Spellings, folded
+from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.tables.kinds import compact
 
 
 def as_kept(place_id: int, typed: str, grid_id: int | None = None, but: int = 0) -> tuple[str, bool]:
     """How it is written on a community's roll, and whether somebody lives there, `but` that entry. One statement."""
-    numbers = re.findall("[0-9]+", folded(typed))
     query = select(RollEntry.household, RollEntry.grid_id).where(
-        RollEntry.place_id == place_id,
-        RollEntry.household.like("%".join(["", *numbers, ""])) if numbers else RollEntry.household == typed,
-        RollEntry.removed_at.is_(None),
-        RollEntry.id != but,
+        RollEntry.place_id == place_id, _near(typed), RollEntry.removed_at.is_(None), RollEntry.id != but
     )
     there = [(row[0], row[1]) for row in db.session.execute(query.distinct())]
     household = Spellings(there).written(typed, grid_id)
     return household, any(household == one for one, _ in there if one)
+
+
+def ways_of(place_id: int, typed: str) -> set[str]:
+    """What was typed, and every other way in which a community's roll writes or wrote it. One statement."""
+    plain = compact(typed)
+    query = select(RollEntry.household).where(RollEntry.place_id == place_id, _near(plain)).distinct()
+    return {typed, *(one for one in db.session.scalars(query) if one and folded(one) == folded(plain))}
+
+
+def other_grids(entry: RollEntry, household: str = "") -> list[str]:
+    """The other grids than their own in which somebody's household, or the one they would move to, lives."""
+    household = household or entry.household
+    if not household or entry.grid_id is None:
+        return []
+    grids = select(RollEntry.grid_id).where(
+        RollEntry.place_id == entry.place_id, RollEntry.household == household, RollEntry.removed_at.is_(None)
+    )
+    query = select(Place.name).where(Place.id.in_(grids), Place.id != entry.grid_id)
+    return list(db.session.scalars(query.order_by(Place.id)))
+
+
+def _near(typed: str) -> ColumnElement[bool]:
+    """That a household has the same numbers in it."""
+    numbers = re.findall("[0-9]+", folded(typed))
+    return RollEntry.household.like("%".join(["", *numbers, ""])) if numbers else RollEntry.household == typed

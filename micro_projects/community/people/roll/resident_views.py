@@ -14,7 +14,7 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import OpenResidentAccount, RemoveFromRoll, ResetPassword
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll_actions
-from micro_projects.community.people.roll import helped, resident_actions, search
+from micro_projects.community.people.roll import helped, households, resident_actions, search
 from micro_projects.community.people.roll.clue_rules import field_of
 from micro_projects.community.people.roll.forms import AddResident, MendResident
 from micro_projects.community.people.roll.resident_rules import REASONS
@@ -107,6 +107,7 @@ def _entry_page(community: Place, code: str, **more: Any) -> str:
         who=search.listed(community.id, code),
         reached=codes.reached_by([listed.entry.person_id]),
         helps=bool(codes.helped_by(me(), community.path, [listed.entry.person_id], now())),
+        other_grids=households.other_grids(listed.entry) if "done" in request.args else [],
         mending=mending,
         reasons=REASONS,
         **shown | more,
