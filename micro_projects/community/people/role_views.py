@@ -30,7 +30,7 @@ from micro_projects.web.refusals import lines
 from micro_projects.web.show import day
 
 LEAST_DIGITS = 5
-"""Any document's number has so many; an account mistyped has fewer, and makes nobody new."""
+"""Any document's number has so many; an account mistyped has fewer, makes nobody new and is not kept."""
 
 
 @bp.get("/people")
@@ -103,9 +103,9 @@ def _who(form: GiveRole, at: datetime) -> int:
     except Wrong as wrong:
         raise Refused(rules.NO_ACCOUNT) from wrong
     said = Newcomer(form.name.data or "", number, phone)
-    like_a_number = sum(char.isdigit() for char in number) >= LEAST_DIGITS
-    require((said.name and like_a_number) or recognised([said])[0], rules.WHO_IS_IT)
-    return person_for(me(), said, at)
+    if said.name and sum(char.isdigit() for char in number) >= LEAST_DIGITS:
+        return person_for(me(), said, at)
+    return found(recognised([said])[0], rules.WHO_IS_IT)
 
 
 @bp.post("/people/<place>/end")

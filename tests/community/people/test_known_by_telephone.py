@@ -122,3 +122,10 @@ def test_but_not_by_who_administers_less_than_her_office(visits, official):
     )
     counter.fresh()
     assert queries.person_with("national_id", NUMBER) is None
+
+
+def test_an_account_that_was_mistyped_does_not_become_her_number(visits, official):
+    counter.give(visits, "wangxiulan", "mediator", name=NAME, phone=PHONE)
+    assert queries.person_with("national_id", "WANGXIULAN") is None
+    counter.add(visits, "admin")
+    assert standing(official) == ("3-101", True)
