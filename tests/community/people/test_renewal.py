@@ -87,6 +87,23 @@ def test_who_is_who(line, was, what):
     assert told(line, was) == what
 
 
+@pytest.mark.parametrize("none", ["", "集体户"])
+@pytest.mark.parametrize(
+    ("number", "phone", "had", "what"),
+    [
+        ("E7654321", "13900000000", "E1234567", ["new", "gone"]),
+        (YANG.national_id, "", "", ["new", "gone"]),
+        ("", "13900000000", YANG.national_id, ["gone", "fault"]),
+        ("", "", YANG.national_id, []),
+        ("E7654321", YANG.phone, "E1234567", ["national_id"]),
+        ("999999196903077216", "", YANG.national_id, ["national_id"]),
+    ],
+)
+def test_without_a_household_a_name_alone_changes_no_number_or_telephone(none, number, phone, had, what):
+    was = stands(replace(YANG, national_id=had, household=none), number=had.encode() or None)
+    assert told(replace(YANG, national_id=number, phone=phone, household=none), was) == what
+
+
 def test_two_who_fit_are_never_guessed():
     one, two = stands(YANG, number=None, part=""), stands(YANG, 2, number=None, part="")
     found = compare([brings(YANG)], [one, two])

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from micro_projects.community.people.roll.clue_rules import PART, part_of, plain
-from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.community.people.roll.rules import RollLine, is_none
 from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.refusal import N_
 
@@ -138,8 +138,11 @@ def _is_same(was: Standing, now: Brought) -> bool:
     """Two of one name: one human whose number was missing or copied wrongly, or two."""
     part = part_of(now.line.national_id) if now.number else ""
     dated = len(was.part) == PART == len(part)
-    if dated and was.part[:8] == part[:8] and was.phone and was.phone == now.phone:
+    same_phone = bool(was.phone) and was.phone == now.phone
+    if dated and was.part[:8] == part[:8] and same_phone:
         return True
+    if is_none(was.household) and (now.number or now.phone) and not (dated or same_phone):
+        return False  # a name alone gives nobody's account another number or telephone
     return plain(was.household) == plain(now.line.household) and may_be_one(was.part, part)
 
 

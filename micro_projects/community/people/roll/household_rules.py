@@ -13,10 +13,10 @@ from dataclasses import replace
 
 from micro_projects.community.people.roll.clue_rules import part_of, plain
 from micro_projects.community.people.roll.comparison_rules import Standing, may_be_one
-from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine
+from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine, is_none
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
-from micro_projects.tables.kinds import compact, says_none
+from micro_projects.tables.kinds import compact
 
 MOST_ADULTS = 8
 """More under one number are hardly one family."""
@@ -29,7 +29,6 @@ ALIKE = N_("“%(household)s”和“%(other)s”可能是同一户，现在算�
 RESPELT = N_("“%(household)s”算作“%(other)s”这一户。")
 FURTHER = N_("这样的还有%(count)d处，没有列出。")
 
-_COLLECTIVE = ("集体", "集体户", "集体户口")  # zh only
 _BEHIND = ("-", "栋", "单元")  # zh only
 """What follows an estate, a building and a staircase that end in a figure or a letter."""
 _BETWEEN = re.compile("(?:号楼|#楼|[栋幢座#-])+")  # zh only
@@ -45,11 +44,6 @@ def folded(household: str) -> str:
     if household.isdigit():  # 0101 may count households where 101 is a door
         return household
     return _IDLE.sub("", _STAIRCASE.sub(r"\1-", _BETWEEN.sub("-", compact(household).upper())))
-
-
-def is_none(household: str) -> bool:
-    """Whether it names no home that people share."""
-    return says_none(household) or household in _COLLECTIVE
 
 
 def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:

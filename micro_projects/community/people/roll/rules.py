@@ -15,6 +15,7 @@ from micro_projects.tables.kinds import compact, says_none
 COLUMNS, NEEDED = ROLL.headings, ROLL.needed
 OF_AGE = 18
 LONGEST_HOUSEHOLD = 30
+_COLLECTIVE = ("集体", "集体户", "集体户口")  # zh only
 AGE_BANDS = {"18_34": (18, 34), "35_49": (35, 49), "50_64": (50, 64), "65_up": (65, 200)}
 """Ages in whole years, both ends included; what draws with quotas are balanced by."""
 
@@ -117,6 +118,11 @@ def _home(cells: Mapping[str, str]) -> tuple[str, ...]:
     if HOME.keys().isdisjoint(cells):
         return ()
     return tuple("" if says_none(part) else part for part in (compact(cells.get(key, "")) for key in HOME))
+
+
+def is_none(household: str) -> bool:
+    """Whether it names no home that people share."""
+    return says_none(household) or household in _COLLECTIVE
 
 
 def age_band(age: int) -> str | None:
