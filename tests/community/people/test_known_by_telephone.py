@@ -129,3 +129,11 @@ def test_an_account_that_was_mistyped_does_not_become_her_number(visits, officia
     assert queries.person_with("national_id", "WANGXIULAN") is None
     counter.add(visits, "admin")
     assert standing(official) == ("3-101", True)
+
+
+def test_a_file_gives_nobody_the_number_of_another(visits, founded):
+    counter.give(visits, NUMBER, "finance", name=NAME, phone=PHONE)
+    brought(visits, "worker1", f"{NAME},NEW0000001,,3-101")
+    file = BytesIO(f"姓名,证件号码,户号\n{NAME},{NUMBER},3-101".encode()), "roll.csv"
+    page = visits.presses("worker1", "/c/FT-LH/roll/import", "/import", 422, file=file)
+    assert "登记在另一个人名下" in page.text

@@ -17,6 +17,7 @@ from micro_projects.community.people.models import FORMER_PHONE, Person, PersonK
 from micro_projects.community.people.roll import household_rules, seen
 from micro_projects.community.people.roll.comparison_rules import (
     NUMBER,
+    NUMBER_OF_ANOTHER,
     PHONE,
     Brought,
     Comparison,
@@ -27,6 +28,7 @@ from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.csv_file import Fault
 from micro_projects.tables import Note
 from micro_projects.web.acting import now
 
@@ -116,6 +118,7 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
     in_office = {one: read for one, read in in_office.items() if read.line != outdated.get(one, one).line}
     if without := outdated | in_office:
         found = compare([without.get(one, one) for one in brought], on_roll)
+    found.faults.extend(_numbers_of_others(found))
     there = _elsewhere(list(persons.values()))
     coming = [person for person in persons.values() if person not in stay_so]
     keys = _keys([*coming, *(one.was.person_id for one in (*found.changed, *found.older))])
@@ -134,6 +137,12 @@ def _numberless(
         for one, person in zip(found.new, fitting, strict=True)
         if one.number and person and meant[person] == 1
     }
+
+
+def _numbers_of_others(found: Comparison) -> list[Fault]:
+    """The lines that would give somebody, known by their name, an identity number that leads to another."""
+    lines = {one.now.number: one.now.line.line for one in found.of(NUMBER) if one.now.number}
+    return [Fault(line, NUMBER_OF_ANOTHER) for line in sorted(lines[one] for one in known([*lines]))]
 
 
 def _without_phone(one: Brought) -> Brought:

@@ -16,6 +16,9 @@ from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.refusal import N_
 
 NO_NUMBER = N_("没有证件号码，名册上也没有同名同户的人；新列入的居民要填证件号码。")
+NUMBER_OF_ANOTHER = N_(
+    "名册上同名的那一位不是这个证件号码，它登记在另一个人名下。请核对证件；同一个人登记了两次的，请先把名册上那一条移出。"
+)
 MISTYPED = 2
 """So many characters of date of birth and last four may differ: a number that was copied wrongly."""
 NAME, NUMBER, PHONE, MOVED = "name", "national_id", "phone", "moved"
