@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
+from micro_projects.community.people.roll.clue_rules import plain
 from micro_projects.community.people.rules import BY_SEATS, ROLES
 from micro_projects.kernel.csv_file import Fault, Row, harmless
 from micro_projects.kernel.refusal import N_
@@ -50,6 +51,8 @@ _DAY = N_("日期要写成 2026-03-02 这样。")
 _LOGIN = N_("账号只能用字母、数字、点、横线和下划线，2 到 80 个字。")
 _TAKEN = N_("账号“%(login)s”已有人使用。")
 _OTHER = N_("同一个账号在第%(other)d行写了另一个姓名。")
+_OTHER_NUMBER = N_("同一个账号在第%(other)d行写了另一个证件号码。")
+_TWO_NAMES = N_("同一个证件号码在第%(other)d行写了另一个姓名。")
 _ROLE = N_("没有“%(role)s”这个角色。")
 _SEAT = N_("“%(role)s”要有议事会的席位，不能从文件导入；请在社区的“议事会成员”页登记。")
 _PLACE = N_("没有“%(place)s”这个辖区。现有：%(known)s。")
@@ -92,18 +95,20 @@ def read(
     words = {**{key: key for key in ROLES}, **{name: key for key, name in ROLES.items()}}
     good: list[RoleLine] = []
     faults: list[Fault] = []
-    names: dict[str, tuple[str, int]] = {}
+    first: dict[tuple[str, str], tuple[str, int]] = {}
     for row in rows:
         cells = row.cells
         name, login = harmless(cells.get("name", "")), cells.get("login", "").lower()
         role, place = cells.get("role", ""), cells.get("place", "")
         from_on, until_on = _day(cells.get("from")), _day(cells.get("until"))
-        before, at = names.setdefault(login, (name, row.line)) if login else (name, row.line)
+        number = cells.get("national_id", "")
         checks: tuple[tuple[bool, str, dict[str, object]], ...] = (
             (not 0 < len(name) <= 40, _NAME, {}),
             (bool(login) and not _LOGIN_FORM.fullmatch(login), _LOGIN, {}),
             (login in taken, _TAKEN, {"login": login}),
-            (before != name, _OTHER, {"other": at}),
+            _otherwise(first, _OTHER, login, name, row.line),
+            _otherwise(first, _OTHER_NUMBER, login, number, row.line),
+            _otherwise(first, _TWO_NAMES, number, plain(name), row.line),
             (role not in words, _ROLE, {"role": role[:40]}),
             (words.get(role) in BY_SEATS, _SEAT, {"role": role[:40]}),
             (place not in places, _PLACE, {"place": place[:40], "known": "、".join([*places][:40])}),
@@ -113,10 +118,18 @@ def read(
         wrong = [Fault(row.line, why, facts) for bad, why, facts in checks if bad]
         faults += wrong
         if not wrong and from_on is not None:
-            told = (cells.get("national_id", ""), cells.get("phone", ""))
+            told = (number, cells.get("phone", ""))
             within = (grids or {}).get(places[place], places[place])
             good.append(RoleLine(name, login, words[role], places[place], from_on, until_on, *told, within))
     return good, faults
+
+
+def _otherwise(
+    first: dict[tuple[str, str], tuple[str, int]], why: str, of: str, said: str, line: int
+) -> tuple[bool, str, dict[str, object]]:
+    """The check that no line above says something else of an account or a number: the two would be one person."""
+    before, at = first.setdefault((why, of), (said, line)) if of and said else (said, line)
+    return before != said, why, {"other": at}
 
 
 def namesakes(lines: Iterable[RoleLine]) -> dict[str, tuple[int, int]]:

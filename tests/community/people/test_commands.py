@@ -287,3 +287,15 @@ def test_a_name_alone_is_one_person_within_one_community_only(app, founded, tmp_
     assert counts(app) == [before[0] + 2, before[1], before[2] + 3]
     assert "何四: 3 lines without number, telephone or account are taken for 2" in answer.stderr
     assert "3 lines are there already" in run(app, commands.import_people, file).stderr
+
+
+@pytest.mark.parametrize(
+    ("second", "said"),
+    [("张伟,NEW0000002,,zhangwei", "另一个证件号码"), ("李娜,NEW0000001,,", "另一个姓名")],
+)
+def test_two_people_under_one_account_or_number_stop_the_table(app, founded, tmp_path, second, said):
+    before = counts(app)
+    lines = ["张伟,NEW0000001,,zhangwei,worker,FT-LH,2026-01-01,", f"{second},finance,FT-LH,2026-01-01,"]
+    answer = run(app, commands.import_people, staff(tmp_path, lines))
+    assert (answer.exit_code, counts(app)) == (2, before)
+    assert said in answer.stderr
