@@ -60,7 +60,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     _stop_at(checked.faults)
     compared = comparing.renewal(place, checked.lines)
     _stop_at(compared.comparison.faults)
-    _say([note(one) for one in compared.doubts()])
+    _say([note(one) for one in (*compared.guesses(), *compared.doubts())])
     with click.progressbar(length=1, label="Written, in force when all are", file=sys.stderr) as bar:
 
         def report(done: int, of: int) -> None:

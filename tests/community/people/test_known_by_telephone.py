@@ -137,3 +137,9 @@ def test_a_file_gives_nobody_the_number_of_another(visits, founded):
     file = BytesIO(f"姓名,证件号码,户号\n{NAME},{NUMBER},3-101".encode()), "roll.csv"
     page = visits.presses("worker1", "/c/FT-LH/roll/import", "/import", 422, file=file)
     assert "登记在另一个人名下" in page.text
+
+
+def test_the_preview_names_who_is_known_by_name_and_telephone_alone(visits, official):
+    shown = brought(visits, "admin", "杨军,NEW0000001,,1-101", LINE)
+    assert shown.count("只凭姓名和电话") == 1
+    assert f"第3行的{NAME}只凭姓名和电话" in shown

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter, defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
@@ -29,8 +29,11 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.csv_file import Fault
+from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
 from micro_projects.web.acting import now
+
+BY_PHONE = N_("第%(line)d行的%(name)s只凭姓名和电话认作已经登记过的人；是另一个人的，请空着这一行的电话。")
 
 
 class Key(NamedTuple):
@@ -72,6 +75,13 @@ class Renewal:
     lines: Sequence[RollLine] = field(default=(), repr=False)
     """With their households as they would be kept."""
     respelt: dict[str, str] = field(default_factory=dict)
+    numberless: Container[bytes | None] = field(default=(), repr=False)
+    """Those of `persons` who are known by name and telephone alone."""
+
+    def guesses(self) -> list[Note]:
+        """The new lines that are taken for somebody without an identity number."""
+        lines = (one.line for one in self.comparison.new if one.number in self.numberless)
+        return [Note(BY_PHONE, {"line": one.line, "name": one.name}) for one in lines]
 
     def doubts(self) -> list[Note]:
         """Households that look like several, or like one."""
@@ -123,7 +133,7 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
     coming = [person for person in persons.values() if person not in stay_so]
     keys = _keys([*coming, *(one.was.person_id for one in (*found.changed, *found.older))])
     passed = len(without) - len(in_office), len(in_office) + len(stay_so)
-    return Renewal(place, found, persons, there, since, keys, *passed, lines, respelt)
+    return Renewal(place, found, persons, there, since, keys, *passed, lines, respelt, numberless)
 
 
 def _numberless(

@@ -108,6 +108,7 @@ def _confirming(checked: Checked, renewal: Renewal, token: str, refused: Refused
         children=len(checked.children),
         outdated=renewal.outdated,
         in_office=renewal.in_office,
+        guesses=[note(one) for one in renewal.guesses()],
         doubts=[note(one) for one in renewal.doubts()],
         shown=checked.shown,
         most=MOST_NAMED,
