@@ -32,7 +32,7 @@ def keep(
 
     `alt` says what a photo shows, or names the document; never empty. The caller's own act decided who may.
     """
-    require(alt.strip(), rules.NO_ALT)
+    require(alt.strip() not in ("", rules.DESTROYED_ALT), rules.NO_ALT)  # by which a destroyed one is known
     if prepared.came_back:  # the same page sent twice
         require(not queries.is_named(prepared.token), rules.SENT_ALREADY)
     row = File(

@@ -36,14 +36,14 @@ def document(token: str) -> Any:
     return sent(row)
 
 
-def sent(row: File, width: int | None = None) -> Response:
-    """The bytes under a policy that lets nothing in them act."""
-    require(not row.is_withheld, rules.WITHHELD)
+def sent(row: File, width: int | None = None, *, on_record: bool = False) -> Response:
+    """The bytes under a policy that lets nothing in them act; a withheld file's only to who looks `on_record`."""
+    require(on_record or not row.is_withheld, rules.WITHHELD)
     response = _unless_kept(row, queries.part_name(row, width))
     response.headers["Content-Security-Policy"] = POLICY
     response.headers["X-Content-Type-Options"] = "nosniff"
     response.headers["Cross-Origin-Resource-Policy"] = "same-origin"
-    response.headers["Cache-Control"] = BRIEFLY if row.public else "private, no-store"
+    response.headers["Cache-Control"] = BRIEFLY if row.public and not on_record else "private, no-store"
     return response
 
 

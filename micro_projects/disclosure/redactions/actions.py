@@ -3,6 +3,7 @@
 At once nobody sees it any more: the part's bytes and salt leave the disclosure and lie sealed until the time for
 appeals is over; then the clock destroys them. The entry, its leaf and every other part stay provable.
 A public photo or document goes the same way; the log never held more of it than a hash.
+A project's is never destroyed: it stays sealed, for auditors.
 """
 
 from __future__ import annotations
@@ -242,10 +243,12 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
         sealed.sentence_facts = ""
     if names:
         sheet_actions.destroy(row.log_id, row.index)  # they show all of it
-    for file in (files := queries.files(row)):
+    kept = queries.archived(row)
+    for file in (files := [one for one in queries.files(row) if one.id not in kept]):
         file_actions.destroy(file)
-    words = say(FILES_DESTROYED if files else DESTROYED, code=row.code, count=len(names) + len(files))
-    _disclose(row, "redaction.destroyed", words, now, {"parts": names, "redaction": row.code})
+    if names or files:
+        words = say(FILES_DESTROYED if files else DESTROYED, code=row.code, count=len(names) + len(files))
+        _disclose(row, "redaction.destroyed", words, now, {"parts": names, "redaction": row.code})
 
 
 def _set_sentence(row: Redaction, facts: str) -> None:

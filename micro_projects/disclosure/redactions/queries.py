@@ -61,6 +61,13 @@ def files(row: Redaction) -> Sequence[File]:
     return db.session.scalars(query).all() if row.files else []
 
 
+def archived(row: Redaction) -> set[int]:
+    """The ids of those that are a project's: its accounts rest on them, so they stay sealed and are not destroyed."""
+    query = select(File.id).join(SubjectRow, SubjectRow.id == File.subject_id)
+    query = query.where(File.token.in_(row.files.split()), SubjectRow.kind == "project")
+    return set(db.session.scalars(query)) if row.files else set()
+
+
 def files_beside(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
     """What can be withheld with an entry: the public files of its subject, and those named of its place."""
     subject = select(SubjectRow.id).where(

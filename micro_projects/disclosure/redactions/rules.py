@@ -112,6 +112,11 @@ def may_be_withheld(kind: str) -> bool:
     return not kind.startswith(NEVER)
 
 
+def state_words(state: str, files: str) -> str:
+    """Where it stands; of one that names files, not that all is destroyed."""
+    return N_("已遮盖，不再恢复") if state == "destroyed" and files else STATES[state]
+
+
 def tokens(names: Iterable[str]) -> list[str]:
     """The files among what is to be withheld."""
     return sorted({name.removeprefix(FILE) for name in names if name.startswith(FILE)})

@@ -62,6 +62,7 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
         **case._asdict(),
         named=queries.parts(row.id),
         files=queries.files(row),
+        archived=queries.archived(row),
         within_page=files.within_page,
         content=queries.content(row.log_id, row.index) if works and row.state == "requested" else {},
         sentence=showing.sentence(case.entry),

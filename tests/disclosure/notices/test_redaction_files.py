@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import pytest
 from sqlalchemy import select
+from supervision.audits.test_audit import opened
 
 from makers.oversight import Watched
 from makers.pictures import PDF, picture
@@ -21,6 +22,7 @@ from micro_projects.community.files import checks as file_checks
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
+from micro_projects.community.files.rules import DESTROYED_ALT
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.redactions import checks, queries
@@ -103,11 +105,7 @@ def test_a_findings_photo_goes_alone_and_the_bundle_verifies(works: Watched, pag
     assert (findings(), name in set(storage.tokens())) == ([], True)
 
     works.pass_days(20)
-    assert (findings(), name in set(storage.tokens())) == ([], False)
-    assert (file_queries.file(name).sealed_alt, is_shown(pages, name)) == ("", False)
-    assert name not in [one.token for one in file_queries.named()]
-    assert file_queries.without_row([name]) == [name]  # swept, should a back-up bring the bytes back
-    assert "已经销毁" in pages.sees("", case)
+    assert (findings(), is_shown(pages, name)) == ([], False)
     said = io.StringIO()
     (tmp_path / "year.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
     assert run([str(tmp_path / "year.zip")], said, said) == 0, said.getvalue()
@@ -158,15 +156,53 @@ def test_a_document_too_but_nothing_that_is_not_public_or_of_another_place(works
     assert "data:application/pdf" in pages.sends("officer2", f"{case}/reveal", 200)
 
 
-def test_a_proposals_photo_is_not_carried_on(inside, clock, founded, pages: Visits) -> None:
+def test_a_proposals_photo_is_not_carried_on_and_is_destroyed(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     proposal, ready = story.submitted(), files.prepare(io.BytesIO(picture()))
     with act() as now:
         photos.add_photo(story.as_("resident01"), proposal, ready, ALT, now)
     name = token()
-    pages.sends("district", ask(pages, f"/proposals/{proposal.code}") + "/confirm")
+    case = ask(pages, f"/proposals/{proposal.code}")
+    pages.sends("district", f"{case}/confirm")
     assert not is_shown(pages, name)
     assert photos.copies(story.as_("resident01"), proposal) == []
+
+    pages.days(20)
+    assert (findings(), name in set(storage.tokens())) == ([], False)
+    assert (file_queries.file(name).sealed_alt, is_shown(pages, name)) == ("", False)
+    assert name not in [one.token for one in file_queries.named()]
+    assert file_queries.without_row([name]) == [name]  # swept, should a back-up bring the bytes back
+    assert "已经销毁" in pages.sees("", case)
+    assert name not in pages.browser("auditor").get("/audit/files").text
+    pages.sends("auditor", f"/audit/files/{name}", 410, reason="核对")
+
+
+@pytest.mark.each_database
+def test_a_projects_photo_is_never_destroyed_and_opens_for_an_auditor(works: Watched, pages: Visits) -> None:
+    sent = {"severity": "defect", "text": "螺丝松了", "photo": (io.BytesIO(picture()), "a.jpg"), "alt": ALT}
+    finding = pages.sends(works.drawn().seated()[0], f"/findings/new/project/{works.project.code}", **sent)
+    name, case = token(), ask(pages, finding)
+    pages.sends("district", f"{case}/confirm")
+    opened(works)
+    for days in (0, 20):
+        works.pass_days(days)
+        listed = pages.browser("auditor").get("/audit/files").text
+        assert (name in listed, works.project.code in listed, ALT in listed) == (True, True, False)
+        with pages.browser("auditor").post(f"/audit/files/{name}", data={"reason": "核对"}) as answer:
+            assert (answer.mimetype, answer.headers["Cache-Control"]) == ("image/jpeg", "private, no-store")
+        assert not is_shown(pages, name, "auditor")
+    assert queries.case(case.rpartition("/")[2]).redaction.state == "destroyed"
+    assert (file_queries.without_row([name]), findings()) == ([], [])
+    assert "redaction.destroyed" not in [one.kind for one in notices.entries_of(works.project.ref)]
+    assert all(
+        "不再恢复" in (told := pages.sees("", at)) and "已销毁" not in told for at in (case, "/redactions")
+    )
+
+
+def test_nobody_describes_a_file_as_a_destroyed_one_is(works: Watched, pages: Visits) -> None:
+    sent = {"severity": "note", "text": "螺丝松了", "photo": (io.BytesIO(picture()), "a.jpg")}
+    who, at = works.drawn().seated()[0], f"/findings/new/project/{works.project.code}"
+    assert "还没有写" in pages.sends(who, at, 422, alt=DESTROYED_ALT, **sent)
 
 
 def test_an_older_backup_does_not_bring_it_back(

@@ -148,8 +148,8 @@ def _line(row: Any) -> Line:
 def hidden_files(
     paths: Sequence[str], before: int, limit: int, *, handled: Sequence[str] = ()
 ) -> Sequence[File]:
-    """Files that are not public, newest first; but none of an audit of what the reader has `handled`."""
-    query = select(File).where(File.public.is_(False), within(File.path, paths))
+    """Files that are not public or are sealed, newest first; but none of an audit of what the reader has `handled`."""
+    query = select(File).where(or_(File.public.is_(False), File.sealed_alt != ""), within(File.path, paths))
     if handled:
         query = query.where(~(overlapping(File.path, handled) & exists().where(Audit.id == File.subject_id)))
     if before:
@@ -162,6 +162,13 @@ def of_matters(rows: Sequence[File]) -> dict[int, str]:
     query = select(SubjectRow.id, SubjectRow.kind, SubjectRow.code)
     subjects = db.session.execute(query.where(SubjectRow.id.in_({row.subject_id for row in rows})))
     return {subject: code for subject, kind, code in subjects if kind == "matter"}
+
+
+def of_withheld(rows: Sequence[File]) -> dict[int, str]:
+    """The codes of what the withheld ones among these belong to: their descriptions are sealed."""
+    ids = {row.subject_id for row in rows if row.is_withheld}
+    query = select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids))
+    return {row.id: row.code for row in db.session.execute(query)} if ids else {}
 
 
 class Unmasked(NamedTuple):

@@ -153,6 +153,7 @@ def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
         page=paging.page(rows, lambda row: row.id),
         after=paging.after(),
         matters=desk_reading.of_matters(rows),
+        withheld=desk_reading.of_withheld(rows),
         why=(line(refused) if refused else ""),
     )
     return page, status
@@ -171,4 +172,4 @@ def open_file(token: str) -> Any:
         if refused.refusal.status == 404:
             raise
         return _hidden_files(refused, refused.refusal.status)
-    return sent(row)
+    return sent(row, on_record=True)

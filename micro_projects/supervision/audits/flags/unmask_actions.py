@@ -6,6 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.files.models import File
 from micro_projects.community.files.queries import file
+from micro_projects.community.files.rules import WITHHELD
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.queries import secret
 from micro_projects.community.places.models import Place
@@ -28,9 +29,10 @@ def unmask_person(by: Actor, place: Place, person_id: int, reason: str, now: dat
 
 
 def unmask_file(by: Actor, token: str, reason: str, now: datetime) -> File:
-    """A file that is not public."""
+    """A file that is not public, or withheld and not destroyed."""
     row = file(token)
     permit(by, "audit.unmask", row.place_id, row.path)
+    require(row.sealed_alt != "", WITHHELD)
     require(reason.strip(), rules.NO_REASON)
     _note(by, db.session.get_one(Place, row.place_id), reason, now, file_id=row.id)
     return row
