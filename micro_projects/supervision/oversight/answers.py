@@ -61,7 +61,7 @@ def payment_holds(project_id: int) -> list[str]:
         _(
             HOLDS[f.state],
             finding=f.code,
-            text=f.text if len(f.text) <= SHORT else f"{f.text[:SHORT]}…",
+            text=f.told if len(f.told) <= SHORT else f"{f.told[:SHORT]}…",
             due=last_minute(f.due_at),
             holder=_(rules.REVIEWERS[review_queries.turn(f, now())]) if f.state == "answered" else "",
         )
@@ -117,7 +117,7 @@ def project_findings(project_id: int) -> list[dict[str, Any]]:
     return [
         {
             "title": _(rules.SEVERITIES[f.severity]),
-            "text": f.text,
+            "text": f.told,
             "url": f"/findings/{f.code}",
             "at": f.raised_at,
             "by": _(rules.RAISED_AS[f.raised_as]),

@@ -7,6 +7,7 @@ from datetime import date, datetime
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, func, select
+from sqlalchemy.orm import undefer
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
@@ -288,6 +289,7 @@ def visits(project_id: int, limit: int = 50) -> Sequence[Visit]:
     )
     query = (
         select(Inspection, Person.public_name, wrong, photos)
+        .options(undefer(Inspection.told))
         .join(Person, Person.id == Inspection.by_id)
         .where(Inspection.project_id == project_id)
         .order_by(Inspection.id.desc())
@@ -298,7 +300,8 @@ def visits(project_id: int, limit: int = 50) -> Sequence[Visit]:
 
 def inspection(code: str) -> Inspection:
     """One visit; refused (404) when there is none."""
-    return found(db.session.scalar(select(Inspection).where(Inspection.code == code)), rules.NO_INSPECTION)
+    query = select(Inspection).options(undefer(Inspection.told)).where(Inspection.code == code)
+    return found(db.session.scalar(query), rules.NO_INSPECTION)
 
 
 def next_visit(project_id: int) -> int:

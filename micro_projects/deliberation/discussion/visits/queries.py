@@ -21,6 +21,7 @@ from micro_projects.deliberation.discussion.visits.models import (
     VisitPresent,
     VisitReport,
 )
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
@@ -40,6 +41,9 @@ class Visit:
     """Who signed up: id and public name."""
     present: list[str] = field(default_factory=list)
     photos: list[File] = field(default_factory=list)
+    led_by: str = ""
+    seen: str = ""
+    """Of a report: these two and `present` without what was withheld from the log."""
 
     def state(self, now: datetime) -> str:
         """Where it stands: a key of `rules.STATES`."""
@@ -58,7 +62,8 @@ class Visit:
 
 def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
     """A proposal's visits, newest first: four statements, however many there are."""
-    query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled).join(
+    leader, seen = _told(SiteVisit.leader, "person-"), _told(VisitReport.found, "said-")
+    query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled, leader, seen).join(
         Person, Person.id == SiteVisit.by_id
     )
     query = query.outerjoin(VisitReport, VisitReport.visit_id == SiteVisit.id)
@@ -66,9 +71,14 @@ def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
     query = query.where(SiteVisit.proposal_id == proposal_id)
     if after:
         query = query.where(SiteVisit.id < after)
-    shown = [Visit(*row) for row in db.session.execute(query.order_by(SiteVisit.id.desc()).limit(limit))]
+    rows = db.session.execute(query.order_by(SiteVisit.id.desc()).limit(limit))
+    shown = [Visit(*row[:4], led_by=row[4], seen=row[5] or "") for row in rows]
     _fill({one.plan.id: one for one in shown})
     return shown
+
+
+def _told(text: Any, part: str) -> ColumnElement[str]:
+    return telling.told(text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part)
 
 
 def _fill(shown: dict[int, Visit]) -> None:
@@ -78,7 +88,8 @@ def _fill(shown: dict[int, Visit]) -> None:
     for visit_id, person_id, name in db.session.execute(_joined(ids)):
         shown[visit_id].coming.append((person_id, name))
     came = (
-        select(VisitPresent.visit_id, func.coalesce(Person.public_name, VisitPresent.name))
+        select(VisitPresent.visit_id, _told(func.coalesce(Person.public_name, VisitPresent.name), "person-"))
+        .join(SiteVisit, SiteVisit.id == VisitPresent.visit_id)
         .outerjoin(Person, Person.id == VisitPresent.person_id)
         .where(VisitPresent.visit_id.in_(ids))
     )

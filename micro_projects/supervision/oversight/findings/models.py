@@ -5,9 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.rules import HOLDS_EACH
@@ -27,13 +28,17 @@ class Finding(IsSubject, HasState, Base):
     KIND = "finding"
 
     about_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
-    about_kind: Mapped[str]
+    about_kind: Mapped[str] = mapped_column()
     about_code: Mapped[str]
     inspection_id: Mapped[int | None] = mapped_column(ForeignKey("inspection.id"))
     payment: Mapped[int | None]
     """The number of the project's payment it is about: finance has to answer."""
     severity: Mapped[str]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column()
+    told: Mapped[str] = column_property(
+        telling.told(text, about_kind, about_id, "finding.", "words"), deferred=True
+    )
+    """The text for a page: not once it is withheld from the log."""
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     raised_by: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     raised_as: Mapped[str]

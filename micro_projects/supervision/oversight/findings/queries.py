@@ -7,9 +7,11 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, ScalarSelect, func, select
+from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
+from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.models import Contract, Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
@@ -27,7 +29,7 @@ def about(kind: str, code: str) -> SubjectRow:
 
 def finding(code: str) -> Finding:
     """The finding of that code; refused (404) when there is none."""
-    query = select(Finding).join(SubjectRow, SubjectRow.id == Finding.id)
+    query = select(Finding).options(undefer(Finding.told)).join(SubjectRow, SubjectRow.id == Finding.id)
     return found(
         db.session.scalar(query.where(SubjectRow.kind == "finding", SubjectRow.code == code)),
         rules.NO_FINDING,
@@ -89,9 +91,8 @@ def below(path: str, limit: int, *, after: int = 0, open_only: bool = False) -> 
 
 
 def _shown(query: object) -> Sequence[Shown]:
-    rows = db.session.execute(
-        query.join(Person, Person.id == Finding.raised_by).order_by(Finding.id.desc())  # type: ignore[attr-defined]
-    )
+    named = query.join(Person, Person.id == Finding.raised_by)  # type: ignore[attr-defined]
+    rows = db.session.execute(named.options(undefer(Finding.told)).order_by(Finding.id.desc()))
     return [(row[0], row[1]) for row in rows]
 
 
@@ -110,18 +111,24 @@ class Word(NamedTuple):
 def words(finding_id: int) -> list[Word]:
     """All that was written about a finding, oldest first: two statements."""
     answers = db.session.execute(
-        select(FindingAnswer, Person.public_name)
+        select(FindingAnswer, Person.public_name, _told(FindingAnswer.text))
+        .join(Finding, Finding.id == FindingAnswer.finding_id)
         .join(Person, Person.id == FindingAnswer.by_id)
         .where(FindingAnswer.finding_id == finding_id)
     )
     reviews = db.session.execute(
-        select(FindingReview, Person.public_name)
+        select(FindingReview, Person.public_name, _told(FindingReview.text))
+        .join(Finding, Finding.id == FindingReview.finding_id)
         .join(Person, Person.id == FindingReview.by_id)
         .where(FindingReview.finding_id == finding_id)
     )
-    said = [Word(a.at, name, a.by_id, a.text, a.file_id, None) for a, name in answers]
-    said += [Word(r.at, name, r.by_id, r.text, None, r.settled) for r, name in reviews]
+    said = [Word(a.at, name, a.by_id, text, a.file_id, None) for a, name, text in answers]
+    said += [Word(r.at, name, r.by_id, text, None, r.settled) for r, name, text in reviews]
     return sorted(said, key=lambda word: word.at)
+
+
+def _told(text: Any) -> ColumnElement[str]:
+    return telling.told(text, Finding.about_kind, Finding.about_id, "finding.", "words")
 
 
 def hold_of(finding_id: int) -> PaymentHold | None:
@@ -133,6 +140,7 @@ def holds(project_id: int) -> Sequence[Finding]:
     """The findings that hold a project's payments now."""
     query = (
         select(Finding)
+        .options(undefer(Finding.told))
         .join(PaymentHold, PaymentHold.finding_id == Finding.id)
         .where(PaymentHold.project_id == project_id, PaymentHold.lifted_at.is_(None))
     )

@@ -7,6 +7,7 @@ from datetime import date, datetime
 from typing import NamedTuple
 
 from sqlalchemy import Select, and_, func, or_, select
+from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.asked_queries import has_interest
@@ -136,5 +137,5 @@ def answered(person_id: int) -> Sequence[Finding]:
 
 @built_once
 def _answered(person_id: int, today: date) -> Select[Finding]:
-    query = select(Finding).join(SubjectRow, SubjectRow.id == Finding.id)
+    query = select(Finding).options(undefer(Finding.told)).join(SubjectRow, SubjectRow.id == Finding.id)
     return query.where(review_queries.waits_for(person_id, today)).order_by(Finding.due_at).limit(50)

@@ -100,7 +100,7 @@ def _visit(about: Own) -> Task:
 def _reviews(person_id: int) -> list[Task]:
     return [
         Task(
-            _("复查：%(text)s", text=one.text if len(one.text) <= SHORT else f"{one.text[:SHORT]}…"),
+            _("复查：%(text)s", text=one.told if len(one.told) <= SHORT else f"{one.told[:SHORT]}…"),
             url_for("oversight.finding", code=one.code),
             "",
             "",

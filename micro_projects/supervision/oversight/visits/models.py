@@ -5,8 +5,9 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard
 
 
@@ -24,7 +25,11 @@ class Inspection(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     visited_on: Mapped[date]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column()
+    told: Mapped[str] = column_property(
+        telling.told(text, "project", project_id, "inspection", "visit"), deferred=True
+    )
+    """The text for a page: not once it is withheld from the log."""
 
 
 class InspectionItem(Base):

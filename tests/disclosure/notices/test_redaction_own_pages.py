@@ -1,0 +1,79 @@
+"""Words withheld from the log leave the pages of their finding, supervisor's visit or site visit."""
+
+from __future__ import annotations
+
+import pytest
+from deliberation.discussion.test_visits import SOON, planned
+
+from makers.oversight import Watched
+from makers.proposals import Story
+from makers.visits import Visits
+from micro_projects.deliberation.discussion.visits import actions as site_visits
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.redactions import queries
+from micro_projects.kernel.subject import Subject
+from micro_projects.supervision.oversight import answers, rules
+from micro_projects.supervision.oversight.findings import actions as findings
+from micro_projects.supervision.oversight.visits import actions as inspections
+from micro_projects.web.acting import act
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+
+
+@pytest.fixture
+def pages(inside, clock) -> Visits:
+    return Visits(inside, clock)
+
+
+def withhold(pages: Visits, ref: Subject, text: str) -> str:
+    ((index, name),) = (
+        (entry.index, name)
+        for entry in notices.entries_of(ref)
+        for name, part in queries.content(entry.log_id, entry.index).items()
+        if part.body == text.encode()
+    )
+    why = {"ground": "personal", "reference": "第四十七条"}
+    case = pages.sends("officer", f"/disclosures/QH/{index}/withhold", parts=name, **why)
+    pages.sends("district", f"{case}/confirm")
+    return case
+
+
+def test_of_a_finding_its_answer_and_a_supervisors_visit(inside, clock, founded, pages: Visits) -> None:
+    works = Watched(inside, clock, founded)
+    works.begin()
+    gone = ("老张有病，没有来", "老张下周住院", "老张住502")
+    finding, who = works.drawn().found(text=gone[0]), works.as_(works.seated()[0])
+    other = works.answered(works.found(text="螺丝\\松了"), "已经拧紧")
+    with act() as now:
+        findings.hold_payments(who, finding, now)
+        visit = inspections.record(
+            who, works.project, works.today(), dict.fromkeys(rules.CHECKS, "yes"), gone[2], [], now
+        )
+    works.answered(finding, gone[1])
+    about = f"/projects/{works.project.code}"
+    own = (f"/findings/{finding.code}", f"/findings/{other.code}", f"/inspections/{visit.code}")
+    everywhere = (*own, about, f"{about}/oversight", "/c/FT-LH/oversight")
+    cases = [withhold(pages, works.project.ref, text) for text in gone]
+    shown = "".join(pages.sees("", at) for at in everywhere)
+    assert ("老张" in shown, "螺丝\\松了" in shown, "已经拧紧" in shown) == (False, True, True)
+    with inside.test_request_context():
+        assert "（已遮盖）" in answers.payment_holds(works.project.id)[0]
+    pages.sends("resident01", f"{cases[0]}/appeal", text="应当公开。")
+    pages.sends("officer2", f"{cases[0]}/decide", upheld="yes")
+    assert gone[0] in pages.sees("", own[0])
+
+
+def test_of_a_site_visit(inside, clock, founded, pages: Visits) -> None:
+    story = Story(inside, clock, founded).begin()
+    proposal = story.deliberating()
+    visit, at = planned(story, proposal), f"/proposals/{proposal.code}/visits"
+    clock.forward(SOON)
+    found = site_visits.Found("老张家堆满了东西。", [], ["王阿婆", "市政科"])
+    with act() as now:
+        site_visits.report(story.as_("worker1"), visit, proposal, found, now)
+    for text in (found.text, "王阿婆", visit.leader):
+        assert text in pages.sees("", at)
+        withhold(pages, proposal.ref, text)
+        assert text not in pages.sees("", at)
+    planned(story, proposal)
+    assert all(text in pages.sees("", at) for text in ("市政科", visit.leader))
