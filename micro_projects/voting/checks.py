@@ -215,6 +215,10 @@ def said() -> Iterator[Finding]:
             yield Finding(SECRECY, f"round {round_id}: a cast-vote record says more than its choices")
 
 
+_CHOICES = '"choices":'
+"""As a key of facts: a title that is this word has no colon after it."""
+
+
 def _telling() -> Iterator[tuple[str, Select[Any]]]:
     yield (
         "journal row",
@@ -224,9 +228,9 @@ def _telling() -> Iterator[tuple[str, Select[Any]]]:
     )
     yield (
         "journal row",
-        select(JournalEntry.id).where(JournalEntry.facts.contains('"choices"')),
+        select(JournalEntry.id).where(JournalEntry.facts.contains(_CHOICES)),
     )
-    yield "letter", select(Letter.id).where(Letter.facts.contains('"choices"'))
+    yield "letter", select(Letter.id).where(Letter.facts.contains(_CHOICES))
     yield "log entry", select(LogEntry.index).where(LogEntry.kind.like("ballot%"))
 
 

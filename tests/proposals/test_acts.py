@@ -12,6 +12,7 @@ from sqlalchemy.exc import DatabaseError
 
 from makers import conditions
 from makers.proposals import OTHER, TEXT, Story
+from micro_projects.community.journal import actions as journal_actions
 from micro_projects.community.journal import queries as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles import actions as cycle_actions
@@ -29,6 +30,7 @@ from micro_projects.proposals.proposal import actions, page_queries, queries
 from micro_projects.proposals.proposal.models import Second
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import overdue_actions
+from micro_projects.voting import checks as voting_checks
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -405,3 +407,11 @@ def test_an_empty_year_ends_with_its_notice(story: Story) -> None:
     assert d1 is not None
     assert list(notices.subjects(d1.id)) == []
     assert story.cycle.state == "ended"
+
+
+def test_doctor_takes_no_title_for_a_ballot(story: Story) -> None:
+    story.seconded(replace(TEXT, title="choices"))
+    assert not list(voting_checks.said())
+    with act() as now:
+        journal_actions.write(CLOCK_ACTOR, "test.tells", None, now, choices=["FT-LH-2026-001"])
+    assert len(list(voting_checks.said())) == 1
