@@ -301,7 +301,7 @@ def done_by(partner_id: int) -> Sequence[Need]:
 
 
 def assembly(place_id: int, topic: str) -> str | None:
-    """The code of the council's newest session that has this on its agenda."""
+    """The code of the council's newest session that has this on its agenda; else of one whose topic begins so."""
     query = (
         select(SubjectRow.code)
         .join(CouncilSession, CouncilSession.id == SubjectRow.id)
@@ -312,4 +312,5 @@ def assembly(place_id: int, topic: str) -> str | None:
             AgendaItem.text_zh.startswith(topic, autoescape=True),
         )
     )
-    return db.session.scalar(query.order_by(CouncilSession.id.desc()).limit(1))
+    exact = AgendaItem.text_zh == topic
+    return db.session.scalar(query.order_by(exact.desc(), CouncilSession.id.desc()).limit(1))

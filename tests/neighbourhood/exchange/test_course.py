@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
+from sqlalchemy import select
 
 from makers import counter
 from makers.visits import Visits
@@ -14,6 +16,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import enrol
 from micro_projects.community.people.roll import actions as roll
 from micro_projects.community.places import queries as places
+from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.demo.founding import again
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.exchange import queries
@@ -222,6 +225,20 @@ def test_the_assembly_is_a_session_called_in_one_press(visits: Visits) -> None:
     topics = f"大邻里联盟{visits.clock.now().year}年上半年会议"
     visits.sends("moderator", "/c/FT-LH/sessions/new", starts_at=when, venue="二楼", topics=topics)
     assert "还没有召开" not in visits.sees("", "/c/FT-LH/exchange")
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("first", "second", "number"), [("", "的落实情况", -2), ("的筹备", "暨联席会", -1)])
+def test_the_assembly_is_the_session_with_its_very_topic_else_the_newest_that_begins_so(
+    visits: Visits, first: str, second: str, number: int
+) -> None:
+    partner(visits)
+    topic = f"大邻里联盟{visits.clock.now().year}年上半年会议"
+    for days, more in ((14, first), (28, second)):
+        when = (visits.clock.now() + timedelta(days=days)).strftime("%Y-%m-%dT%H:%M")
+        visits.sends("moderator", "/c/FT-LH/sessions/new", starts_at=when, venue="二楼", topics=topic + more)
+    code = db.session.scalars(select(CouncilSession).order_by(CouncilSession.id)).all()[number].code
+    assert re.findall(r"/sessions/([\w-]+)", visits.opens("", "/c/FT-LH/exchange").html) == [code]
 
 
 @pytest.mark.parametrize("who", ["", "resident05", "auditor"])
