@@ -1,0 +1,52 @@
+"""Where a fact is known by its words, they stay: stored rows and the database's guards keep the old ones."""
+
+import pytest
+from flask import Flask
+
+from micro_projects.community.letters.rules import DISCLOSED
+from micro_projects.community.people.roll.resident_rules import DIED, REASONS
+from micro_projects.cycles import pack_table
+from micro_projects.deliberation.council.sessions.actions import AS_TYPED
+from micro_projects.deliberation.discussion.council_actions import D2_TEXT, D2_WITHOUT_VOTE
+from micro_projects.disclosure.log.models import SUPPLEMENT_BEGINS
+from micro_projects.disclosure.log.rules import ONLY_OVER
+from micro_projects.disclosure.open_data.tables import old_advances
+from micro_projects.front import rules as front
+from micro_projects.proposals.proposal.disclosure_actions import D1_TEXT, SUPPLEMENT, SUPPLEMENT_OF_SEVERAL
+from micro_projects.voting.results.actions import RESULT, RESULT_COUNCIL, RESULT_WITH_OFFICE
+from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
+from micro_projects.web.language import in_english
+
+
+@pytest.mark.parametrize(
+    ("compared", "stored"),
+    [
+        (SUPPLEMENT_BEGINS, "补充公示"),
+        (ONLY_OVER, "公示%(notice)s期满，没有未决的异议；%(subject)s不因此进入下一步。"),
+        (DISCLOSED, "您关注的项目有新进展，请打开看看。"),
+        (AS_TYPED, "%(text)s"),
+        (old_advances.REPLACED, "换下的承接单位"),
+    ],
+    ids=["supplement", "only over", "letter of an entry", "typed motion", "replaced firm"],
+)
+def test_words_that_stored_rows_are_found_by_are_as_they_were_stored(compared: str, stored: str) -> None:
+    assert compared == stored, "to reword it, find the rows by the old words too"
+
+
+def test_supplements_begin_as_the_guards_expect_and_notices_in_full_do_not() -> None:
+    supplements = [*SUPPLEMENT.values(), *SUPPLEMENT_OF_SEVERAL.values()]
+    results = [RESULT, IN_HOUSEHOLDS[RESULT], RESULT_COUNCIL, RESULT_WITH_OFFICE]
+    every = [*supplements, D1_TEXT, D2_TEXT, D2_WITHOUT_VOTE, *results]
+    assert [one for one in every if one.startswith(SUPPLEMENT_BEGINS)] == supplements
+
+
+def test_of_the_reasons_offered_for_leaving_the_roll_one_says_died_in_either_language(inside: Flask) -> None:
+    assert [one for one in REASONS if DIED.fullmatch(one)] == ["去世"]
+    assert [one for one in REASONS if DIED.fullmatch(in_english(one))] == ["去世"]
+
+
+def test_what_is_told_apart_after_translation_differs_in_english_too(inside: Flask) -> None:
+    voted = {front.VOTED.what, front.HOUSEHOLD_VOTED.what}
+    others = {one.what for one in vars(front).values() if isinstance(one, front.Offer)} - voted
+    assert not set(map(in_english, voted)) & set(map(in_english, others))
+    assert in_english(pack_table.DEFAULT) != in_english(pack_table.GUIDANCE)
