@@ -19,12 +19,12 @@ OVERDUE = "conduct.overdue"
 def unappealed(now: datetime) -> Iterator[Due]:
     """Hidden words whose author did not appeal in time."""
     for review in queries.over(("hidden",), now):
-        yield Due(str(review.id), review.due_at)
+        yield Due(f"{review.id}:{review.due_at.isoformat()}", review.due_at)
 
 
 def close(due: Due, now: datetime) -> None:
     """They stay hidden."""
-    actions.close(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
+    actions.close(CLOCK_ACTOR, queries.by_id(int(due.key.partition(":")[0])), now)
 
 
 def late(now: datetime) -> Iterator[Due]:

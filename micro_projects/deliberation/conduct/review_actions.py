@@ -23,6 +23,7 @@ from micro_projects.deliberation.conduct.models import (
     WordsReview,
 )
 from micro_projects.deliberation.conduct.rules import MACHINE
+from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -174,8 +175,17 @@ def read_hidden(by: Actor, review: WordsReview, reason: str, now: datetime) -> s
 
 
 def close(by: Actor, review: WordsReview, now: datetime) -> None:
-    """Nobody appealed in time: the words stay hidden. The clock."""
+    """Nobody appealed in time: the words stay hidden. An outage is made up for first. The clock."""
     permit(by, "conduct.close", review.place_id, review.path)
+    require(review.state == "hidden", WRONG_STATE)
+    since = review.state_since
+    if later := making_up.later_end(
+        since, due_after(since, cycles.pack_of(review.place_id).appeal_days), now
+    ):
+        review.due_at = later
+        journal.write(by, "conduct.extend", _ref(review), now, until=later.isoformat())
+        letters.to([review.author_id], letters.LONGER, review, now)
+        return
     journal.move(review, MACHINE, "close", by=by, at=now)
 
 

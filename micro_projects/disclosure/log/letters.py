@@ -22,6 +22,7 @@ POSTED = N_("“%(subject)s”有新的公示：%(what)s。请您核对；有不
 RECEIVED = N_("您的异议%(code)s已登记，最迟%(due)s受理；办结之前相关事项不会进入下一步。")
 ACKNOWLEDGED = N_("您的异议%(code)s已受理，最迟%(due)s答复。")
 REJECTED = N_("您的异议%(code)s已答复：不成立。不同意的话，%(due)s前可以申请复核；不申请则按答复办结。")
+LONGER = N_("系统曾经打不开，您对异议%(code)s申请复核的期限顺延到%(due)s。")
 FINAL = N_("您的异议%(code)s已由区里作出最后答复：不成立。")
 FINAL_BY_PANEL = N_("您的异议%(code)s已由抽签小组作出最后答复：不成立。")
 UPHELD = N_("您的异议%(code)s成立。后续怎么办见答复。")

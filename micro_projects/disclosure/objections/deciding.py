@@ -23,6 +23,7 @@ from micro_projects.disclosure.log.disclosing import many
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import bearing, corrections, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision, ObjectionVote
+from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -152,11 +153,23 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def lapse(by: Actor, objection: Objection, now: datetime) -> None:
-    """The clock: nobody appealed in time; the rejection stands and holds no more."""
+    """The clock: nobody appealed in time; the rejection stands and holds no more. An outage is made up for first."""
     notice = queries.notice_of(objection)
     permit(by, "objection.lapse", notice.place_id, notice.path)
     due = objection.due_at
     require(due is not None and due <= now, rules.NOT_DUE)
+    since = objection.state_since
+    if later := making_up.later_end(
+        since, places.due_after(since, handling.pack_of(notice).appeal_days), now
+    ):
+        objection.due_at = later
+        row = handling.subject_row(objection, notice)
+        about = Subject(row.kind, row.id)
+        journal.write(by, "objection.extend", about, now, code=objection.code, until=later.isoformat())
+        letters.about(
+            [objection.person_id], letters.LONGER, objection.code, now, due=later, private=objection.shielded
+        )
+        return
     journal.move(objection, rules.MACHINE, "lapse", by=by, at=now)
     handling.disclose_step(objection, notice, "objection.settled", LAPSED, now, due=due)
     objection.due_at = None

@@ -19,6 +19,7 @@ from micro_projects.community.letters.actions import send
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Log, LogEntry
+from micro_projects.disclosure.periods import making_up
 from micro_projects.disclosure.redactions import overdue, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
 from micro_projects.disclosure.sheets import actions as sheet_actions
@@ -230,6 +231,19 @@ def _restore(row: Redaction) -> None:
         file_actions.unseal(file)
     db.session.flush()
     calls.emit("withheld", "disclosure", row.log_id, row.index)
+
+
+def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:
+    """The clock, before it destroys: whether an outage took days of the time for appeals, which are given back."""
+    permit(by, "redaction.destroy", row.place_id, row.path)
+    since = row.confirmed_at
+    if row.state != "hidden" or since is None:
+        return False
+    later = making_up.later_end(since, places.due_after(since, rules.APPEAL_DAYS), now)
+    if later:
+        row.appeal_until = row.due_at = later
+        journal.write(by, "redaction.extend", _ref(row), now, code=row.code, until=later.isoformat())
+    return later is not None
 
 
 def destroy(by: Actor, row: Redaction, now: datetime) -> None:

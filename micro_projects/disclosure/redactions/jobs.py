@@ -21,12 +21,14 @@ def over(now: datetime) -> Iterator[Due]:
     """Hidden parts whose time for appeals is over."""
     for row in queries.to_destroy(now):
         assert row.due_at is not None
-        yield Due(row.code, row.due_at)
+        yield Due(f"{row.code}:{row.due_at.isoformat()}", row.due_at)
 
 
 def destroy(due: Due, now: datetime) -> None:
-    """Destroy what one sealed."""
-    actions.destroy(CLOCK_ACTOR, _row(due.key), now)
+    """Destroy what one sealed, unless an outage has to be made up for."""
+    row = _row(due.key.partition(":")[0])
+    if keeping.was_destroyed(_home(), row) or not actions.lengthen(CLOCK_ACTOR, row, now):
+        actions.destroy(CLOCK_ACTOR, row, now)
 
 
 def unlisted(now: datetime) -> Iterator[Due]:

@@ -45,7 +45,7 @@ def lines(home: Path) -> list[Line]:
 
 def unlisted(home: Path) -> list[Redaction]:
     """Redactions whose present state is not in the list yet: one statement. After a restore a code may come again."""
-    listed = {(line["code"], _at(line["requested_at"]), line["state"]) for line in lines(home)}
+    listed = _listed(home)
     query = select(Redaction).where(Redaction.state.in_(rules.SHOWN_STATES)).order_by(Redaction.id)
     return [row for row in db.session.scalars(query) if (row.code, row.requested_at, row.state) not in listed]
 
@@ -84,6 +84,15 @@ def undone(home: Path) -> list[Line]:
     carried = set(db.session.scalars(select(Redaction.code).where(Redaction.state.in_(rules.SHOWN_STATES))))
     newest = {line["code"]: line for line in listed if line["code"] not in carried and _entry(line)}
     return [line for line in newest.values() if line["state"] in ("hidden", "destroyed")]
+
+
+def was_destroyed(home: Path, row: Redaction) -> bool:
+    """Whether it is listed as destroyed: a back-up that brings its bytes back opens no new time for appeals."""
+    return (row.code, row.requested_at, "destroyed") in _listed(home)
+
+
+def _listed(home: Path) -> set[tuple[str, datetime | None, str]]:
+    return {(line["code"], _at(line["requested_at"]), line["state"]) for line in lines(home)}
 
 
 def _entry(line: Line) -> LogEntry | None:

@@ -9,6 +9,7 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
+from makers import outages
 from makers.proposals import Story
 from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
@@ -226,6 +227,19 @@ def test_without_an_appeal_it_stays_and_too_late_is_too_late(story: Story) -> No
     db.session.rollback()
     assert reviews.by_id(review.id).state == "confirmed"
     assert queries.hidden("comment", [review.said_id])
+
+
+def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
+    review = hidden(story, reported(story, said(story, story.deliberating())))
+    outages.down(story.clock, review.due_at + timedelta(days=2))
+    tick(story.app)
+    db.session.rollback()
+    assert (review.state, review.due_at > story.now) == ("hidden", True)
+    assert told(story.as_("resident05").id, letters.LONGER) == 1
+    story.clock.move_to(review.due_at)
+    tick(story.app)
+    db.session.rollback()
+    assert reviews.by_id(review.id).state == "confirmed"
 
 
 def test_what_is_not_decided_in_time_is_disclosed_and_handed_on(story: Story) -> None:

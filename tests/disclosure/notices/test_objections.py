@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import select, text, update
 from sqlalchemy.exc import DBAPIError
 
+from makers import outages
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
@@ -486,6 +487,25 @@ def test_after_forty_days_down_the_rejection_lapses_and_then_the_gate_opens(d1, 
     d1.tick()
     assert again(one).state == "settled"
     assert len(heard.opened) == 3
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("appeals", [True, False])
+def test_an_outage_takes_nothing_of_the_time_to_appeal(d1, appeals):
+    one = decided(d1, file(d1), "rejected")
+    d1.at("2026-03-04T09:00+08:00")
+    outages.down(d1.clock, datetime.fromisoformat("2026-03-09T09:00+08:00"), served=False)
+    d1.tick()
+    assert again(one).state == "rejected"
+    outages.look(served=True)
+    d1.tick()
+    assert again(one).due_at == datetime.fromisoformat("2026-03-11T00:00+08:00")
+    d1.at("2026-03-10T23:59+08:00")
+    if appeals:
+        d1.do(objections.appeal, "resident01", again(one), "不服")
+    d1.at("2026-03-11T00:00+08:00")
+    d1.tick()
+    assert again(one).state == ("received" if appeals else "settled")
 
 
 def test_appeals_go_to_another_officer_then_to_the_district_and_end_there(d1):

@@ -12,6 +12,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
+from makers import outages
 from makers.objecting import Objecting
 from micro_projects import keeping, schema, serving
 from micro_projects.app import create_app
@@ -421,6 +422,21 @@ def test_an_appeal_nobody_decides_is_overdue_publicly(story, client):
     assert not told & {story.by("officer").id, story.by("district").id, story.by("resident01").id}
     assert "已经逾期" in client.get(f"/redactions/{code}").text
     assert story.row(code).state == "hidden"
+
+
+def test_an_outage_takes_nothing_of_the_time_to_appeal(story):
+    code = story.ask()
+    story.confirm(code)
+    first = story.row(code).appeal_until
+    outages.down(story.clock, first + timedelta(days=2))
+    story.tick()
+    row = story.row(code)
+    assert row.state == "hidden"
+    assert row.appeal_until > story.clock.now() + timedelta(days=10)
+    story.clock.move_to(row.appeal_until)
+    story.tick()
+    assert story.row(code).state == "destroyed"
+    assert story.findings() == []
 
 
 def test_where_every_officer_took_part_another_is_asked_for_and_none_is_blamed(story):

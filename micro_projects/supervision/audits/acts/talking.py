@@ -16,6 +16,7 @@ WORDS = {
     "by_election.void": N_("补选登记为无效"),
     "committee.draft": N_("准备常务委员会草案"),
     "committee.report": N_("议事会听取常务委员会报告"),
+    "conduct.extend": N_("顺延申诉期限"),
     "conduct.overdue": N_("发言举报逾期"),
     "conduct.read_hidden": N_("查看隐藏的发言"),
     "conduct.report": N_("举报发言"),

@@ -1,0 +1,31 @@
+"""What an outage took of a time in which somebody has to act or lose a right, reckoned as for a notice."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import or_, select
+
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.calendar_rules import Calendar
+from micro_projects.disclosure.periods import rules
+from micro_projects.disclosure.periods.uptime_models import Outage
+from micro_projects.extensions import db
+from micro_projects.kernel.due import require_due
+
+
+def later_end(
+    since: datetime, until: datetime, now: datetime, calendar: Calendar | None = None
+) -> datetime | None:
+    """For the clock, about to end a time first given from `since` to `until`: its new end, if days are still owed.
+
+    Refused while an outage that counts lasts. `calendar`: which days count, if not working days.
+    """
+    query = select(Outage).where(or_(Outage.ends_at > since, Outage.ends_at.is_(None)))
+    ends = until
+    for one in db.session.scalars(query.order_by(Outage.starts_at)).all():
+        bounds = (one.starts_at, one.ends_at or now, since, ends)
+        if rules.counts(*bounds):
+            require_due(one.ends_at is not None)
+            ends = rules.after_outage(*bounds, calendar or places.calendar()).ends
+    return ends if ends > max(until, now) else None

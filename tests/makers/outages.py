@@ -1,0 +1,29 @@
+"""The program is down."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import update
+
+from micro_projects.disclosure.periods import uptime_actions
+from micro_projects.disclosure.periods.uptime_models import Heartbeat
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.web.acting import act
+
+
+def down(clock: ManualClock, until: datetime, *, served: bool = True) -> None:
+    """From now until then; `served`: whether the pages are back with the clock."""
+    with act() as now:
+        db.session.execute(update(Heartbeat).values(seen_at=now))
+    look(served=True)
+    clock.move_to(until)
+    look(served=served)
+
+
+def look(*, served: bool) -> None:
+    """The clockwork asks for a page."""
+    with act() as now:
+        uptime_actions.beat(CLOCK_ACTOR, served, now)
