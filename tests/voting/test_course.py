@@ -10,6 +10,7 @@ from flask import current_app
 from sqlalchemy import event, func, select
 from sqlalchemy.orm import Session
 
+from makers import outages
 from makers.conditions import opine
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.models import Letter
@@ -29,7 +30,7 @@ from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.opening import progress
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import actions as round_actions
-from micro_projects.voting.rounds import letters, queries, roots
+from micro_projects.voting.rounds import letters, queries, roots, telling
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.acting import act
 from support.desks import desk_lines
@@ -390,6 +391,37 @@ def test_down_for_forty_days(frozen: Story) -> None:
     assert len(chain) == 3
     costs = [answers.resolved_cost(p.id) for p in db.session.scalars(select(Proposal).order_by(Proposal.id))]
     assert costs == [Money.yuan(60_000), None, None]
+
+
+@pytest.mark.each_database
+def test_the_days_that_outages_took_are_added_to_the_vote(voting: Story) -> None:
+    first, day = voting.round.closes_at, timedelta(days=1)
+    voting.cast_many([[voting.codes[0]]] * 16)
+    voting.to(first - 7 * day)
+    outages.down(voting.clock, first + 2 * day, served=False)
+    voting.to(voting.clock.now())
+    assert (voting.round.state, voting.round.closes_at) == ("open", first)
+    outages.look(served=True)
+    voting.to(voting.clock.now())
+    assert (voting.round.closes_at, voting.round.extended_from) == (first + 9 * day, None)
+    voting.cast("resident17", voting.codes[1])
+    voting.to(first + 8 * day)
+    outages.down(voting.clock, first + 8.5 * day)
+    assert voting.close().closes_at == first + 10 * day
+    round_ = voting.close()
+    assert (round_.state, round_.ballots) == ("counted", 17)
+    assert list(db.session.scalars(NOW_KINDS)).count("round.extended") == 2
+
+
+def test_a_vote_that_an_outage_took_whole_is_held_whole(frozen: Story) -> None:
+    opens, closes = frozen.round.opens_at, frozen.round.closes_at
+    back = closes + timedelta(days=3)
+    outages.down(frozen.clock, back)
+    frozen.to(back)
+    assert (frozen.round.closes_at - back, frozen.round.extended_from) == (closes - opens, None)
+    frozen.to(back + timedelta(hours=10))
+    told = select(Letter.msgid).where(Letter.person_id == frozen.actor("resident20").id)
+    assert telling.LONGER in db.session.scalars(told).all()
 
 
 def test_every_step_is_disclosed_in_order(voting: Story) -> None:

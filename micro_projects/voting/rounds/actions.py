@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple
@@ -10,6 +11,7 @@ from sqlalchemy import delete
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -27,11 +29,13 @@ from micro_projects.voting.rounds.roots import Roots, still
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.sentence import say
+from micro_projects.web.show import ZONE
 
 OPENED = N_("%(round)s开始投票：名册%(roll)d人，到%(closes)s截止。")
 EXTENDED = N_(
     "%(round)s到截止时有%(voted)d人投票，不到名册%(roll)d人的规定比例，延长一次，到%(closes)s截止。"
 )
+MADE_UP = N_("%(round)s投票期间系统曾打不开，补足耽误的天数，到%(closes)s截止。")
 CLOSED = N_("%(round)s投票截止：名册%(roll)d人，%(voted)d人投票。选票和名册登记的指纹已在开启之前公布。")
 FEW = 500
 """Ballots that an act hashes and deletes beside all else that it does."""
@@ -107,7 +111,7 @@ def open_round(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
-    """At the closing minute: extended once when too few voted; else closed, both roots in the log.
+    """At the closing minute: extended for outages, then once when too few voted; else closed, both roots logged.
 
     `ahead`: as `roots.figure` found them before the act.
     """
@@ -116,6 +120,12 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
     by_channel = queries.turnout(round_.id)
     voted = sum(by_channel.values())
     facts = {"roll": round_.roll_size, "voted": voted}
+    if round_.extended_from is None and (later := _after_outages(round_, now)):
+        round_.closes_at = later
+        journal.write(by, "round.extend", round_.ref, now, **facts, reason="outage")
+        disclose_step(round_, "round.extended", MADE_UP, now, **facts, closes=later)
+        telling.longer(round_, now)
+        return
     if round_.extended_from is None and not rules.enough(voted, round_.roll_size, round_.min_turnout):
         round_.extended_from = round_.closes_at
         round_.closes_at = max(now, round_.closes_at) + timedelta(days=round_.extension_days)
@@ -125,6 +135,14 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
     journal.move(round_, MACHINE, "close", by=by, at=now, **facts)
     fix_roots(round_, ahead)
     disclose_step(round_, "round.closed", CLOSED, now, **facts, turnout=by_channel, **roots(round_))
+
+
+def _after_outages(round_: Round, now: datetime) -> datetime | None:
+    """From the days that were frozen, as late keepers moved them."""
+    late = timedelta(days=keeper_queries.late_days(round_))
+    closes = datetime.fromisoformat(json.loads(round_.frozen_json)["closes_at"])
+    days = rules.EveryDay({}, frozenset(), frozenset(), ZONE, "")
+    return making_up.later_end(round_.opens_at + late, closes + late, now, days)
 
 
 def fix_roots(round_: Round, ahead: Roots | None = None) -> None:

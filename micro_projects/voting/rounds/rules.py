@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass
-from datetime import UTC, datetime, time, timedelta
+from datetime import UTC, date, datetime, time, timedelta
 from zoneinfo import ZoneInfo
 
+from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.cycles import pack_rules
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.machine import CLOCK, Machine, step
@@ -245,6 +246,14 @@ def opening(voting_starts: datetime, now: datetime, zone: ZoneInfo) -> datetime:
     if now < voting_starts:
         return voting_starts
     return midnight(now.astimezone(zone).date(), zone, 1).astimezone(UTC)
+
+
+class EveryDay(Calendar):
+    """The days of a vote: weekends and holidays count as all others."""
+
+    def is_working_day(self, day: date) -> bool:
+        """Each does."""
+        return True
 
 
 def repeat_by(voided: datetime, zone: ZoneInfo) -> datetime:

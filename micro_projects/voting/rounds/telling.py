@@ -35,6 +35,7 @@ VOIDED = N_("%(place)s第%(number)d轮居民投票已经作废，这一轮的选
 VOIDED_AGAIN = N_(
     "%(place)s第%(number)d轮居民投票已经作废，这一轮的选票都不算数。重新投票开始时会另行通知；投过的，到时也请再投一次。"
 )
+LONGER = N_("系统曾经打不开，%(place)s的居民投票延长到%(closes)s截止；还没有投票的，请来投票。")
 VOTERS = "round.need_not_vote"
 """Who is left out: whoever voted, or cannot."""
 A_DAY = timedelta(days=1)
@@ -47,6 +48,14 @@ def began(round_: Round, now: datetime) -> None:
     text = BEGAN_ON_WEB if round_.channels == "web" else BEGAN if round_.on_web else BEGAN_AT_COUNTER
     sentence = say(text, place=place.name, closes=round_.closes_at)
     delivery.announce(place, round_.ref, FIRST, sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
+
+
+def longer(round_: Round, now: datetime) -> None:
+    """It goes on, for an outage."""
+    place = db.session.get_one(Place, round_.place_id)
+    sentence = say(LONGER, place=place.name, closes=round_.closes_at)
+    occasion = f"until-{round_.closes_at:%Y%m%d}"
+    delivery.announce(place, round_.ref, occasion, sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
 
 
 def _to_vote(round_: Round) -> str:
