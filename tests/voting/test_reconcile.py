@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DatabaseError
 
+from makers import outages
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
@@ -206,6 +207,25 @@ def test_nobody_explains_in_time(voting: Story) -> None:
     assert not queries.sealed(first.id)
     assert not queries.records(first.id)
     assert first.key_destroyed_at is not None
+    assert doctor(voting) == []
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("explains", [True, False])
+def test_an_outage_takes_nothing_of_the_time_to_explain(voting: Story, explains: bool) -> None:
+    voted(voting, [[voting.codes[0]]] * 20, 2, "1", 1)
+    first = reconcile_queries.in_force(voting.round.id)[0].due_at
+    outages.down(voting.clock, first + timedelta(days=2))
+    voting.to(voting.clock.now())
+    [known] = reconcile_queries.in_force(voting.round.id)
+    assert known.due_at >= voting.clock.now() + timedelta(days=3)
+    assert len(disclosed(voting, "round.difference")) == 2
+    assert disclosed(voting, "round.overdue") == []
+    if explains:
+        explain(voting, paper="一张没有投进票箱。")
+    voting.to(known.due_at)
+    assert voting.round.state == ("counted" if explains else "entering")
+    assert len(disclosed(voting, "round.overdue")) == (0 if explains else 1)
     assert doctor(voting) == []
 
 

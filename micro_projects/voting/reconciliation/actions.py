@@ -11,6 +11,7 @@ from typing import Any
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
@@ -95,8 +96,21 @@ def note_difference(by: Actor, round_: Round, now: datetime) -> None:
     lines, known = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
     require(round_.state == "entering" and not reconcile_queries.same(known, lines), rules.BALLOTS_DIFFER)
     require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
-    until = reconcile_queries.first_due(round_.id) or reconcile_queries.explaining_until(now)
-    for row in known:
+    until = reconcile_queries.last_due(round_.id) or reconcile_queries.explaining_until(now)
+    _ask_why(by, round_, lines, until, now)
+
+
+def lengthen(by: Actor, round_: Round, now: datetime) -> bool:
+    """Whether an outage took days of the time to explain: then the difference is disclosed anew, with those added."""
+    permit(by, "round.run", round_.place_id, round_.path)
+    first = reconcile_queries.first_found(round_.id)
+    if later := making_up.later_end(first.opened_at, first.due_at, now):
+        _ask_why(by, round_, reconcile_queries.lines(round_), later, now)
+    return later is not None
+
+
+def _ask_why(by: Actor, round_: Round, lines: Sequence[Line], until: datetime, now: datetime) -> None:
+    for row in reconcile_queries.in_force(round_.id):
         row.superseded_at = now
     db.session.flush()
     for line in differing(lines):

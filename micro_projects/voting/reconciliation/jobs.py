@@ -95,7 +95,7 @@ def explaining_late(now: datetime) -> Iterator[Due]:
     """Differences that nobody explained in time."""
     for round_id, until in _unexplained():
         if until <= now:
-            yield Due(str(round_id), until)
+            yield Due(f"{round_id}:{until.isoformat()}", until)
 
 
 def _unexplained() -> Iterator[tuple[int, datetime]]:
@@ -150,9 +150,12 @@ def note_entering_late(due: Due, now: datetime) -> None:
 
 
 def note_explaining_late(due: Due, now: datetime) -> None:
-    """Disclose one."""
+    """Disclose one, unless an outage has to be made up for."""
     round_ = _round(due)
-    reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "explaining", _to_explain_by(round_), now)
+    until = _to_explain_by(round_)
+    require_due(until <= now)
+    if not reconcile_actions.lengthen(CLOCK_ACTOR, round_, now):
+        reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "explaining", until, now)
 
 
 def _to_explain_by(round_: Round) -> datetime:

@@ -70,6 +70,19 @@ def first_due(round_id: int) -> datetime | None:
     )
 
 
+def last_due(round_id: int) -> datetime | None:
+    """The same, with the days that outages took."""
+    return db.session.scalar(
+        select(func.max(RoundDifference.due_at)).where(RoundDifference.round_id == round_id)
+    )
+
+
+def first_found(round_id: int) -> RoundDifference:
+    """The difference with which the time to explain began."""
+    query = select(RoundDifference).where(RoundDifference.round_id == round_id)
+    return db.session.scalars(query.order_by(RoundDifference.id).limit(1)).one()
+
+
 def was_overdue(round_id: int) -> bool:
     """Whether it was disclosed that a difference went unexplained: then the round may only be voided."""
     return bool(db.session.scalar(select(_overdue(round_id))))
