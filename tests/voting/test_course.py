@@ -33,6 +33,8 @@ from micro_projects.voting.rounds import actions as round_actions
 from micro_projects.voting.rounds import letters, queries, roots, telling
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.acting import act
+from micro_projects.web.sentence import fill
+from micro_projects.web.show import moment
 from support.desks import desk_lines
 from support.voting import CONDITIONS, Story
 
@@ -422,6 +424,12 @@ def test_a_vote_that_an_outage_took_whole_is_held_whole(frozen: Story) -> None:
     frozen.to(back + timedelta(hours=10))
     told = select(Letter.msgid).where(Letter.person_id == frozen.actor("resident20").id)
     assert telling.LONGER in db.session.scalars(told).all()
+
+
+def test_a_vote_is_said_to_open_on_its_first_day(frozen: Story) -> None:
+    [entry] = [one for one in notices.entries_of(frozen.round.ref) if one.kind == "round.frozen"]
+    said = fill(entry.sentence, json.loads(entry.sentence_facts), "zh")
+    assert f"从{moment(frozen.round.opens_at, lang='zh')}投到" in said
 
 
 def test_every_step_is_disclosed_in_order(voting: Story) -> None:

@@ -253,7 +253,8 @@ def _sentence(round_: Round, place: Place, year: int, projects: int) -> Sentence
     if round_.resolve_by == "council":
         return say(FROZEN_COUNCIL, **facts)
     frozen_ = IN_HOUSEHOLDS[FROZEN] if round_.unit == "household" else FROZEN
-    return say(frozen_, **facts, roll=round_.roll_size, opens=round_.opens_at, closes=round_.closes_at)
+    opens = {"moment": round_.opens_at.isoformat()}
+    return say(frozen_, **facts, roll=round_.roll_size, opens=opens, closes=round_.closes_at)
 
 
 def _loaded(round_: Round) -> dict[str, Any]:

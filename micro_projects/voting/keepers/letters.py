@@ -21,7 +21,7 @@ def ask(
 ) -> None:
     """To those who hold a seat."""
     text = (
-        say(TAKE, round=round_.code, opens=round_.opens_at, late_too=True)
+        say(TAKE, round=round_.code, opens={"moment": round_.opens_at.isoformat()}, late_too=True)
         if step == "take"
         else say(GIVE_BACK, round=round_.code, until=until, late_too=True)
     )
