@@ -92,6 +92,9 @@ def readmission_decided(subject_id: int, choice: str, by: Actor, now: datetime) 
 def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
     """Refused proposals about which the district may be asked once (P14)."""
     waiting = page_queries.refused(place_id)
+    passed_on = due_queries.asking_with_office(
+        [p.id for p in waiting if now >= decision_actions.ask_until(p)]
+    )
     texts = queries.versions([p.id for p in waiting])
     return [
         AgendaDue(
@@ -103,7 +106,7 @@ def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
             until,
         )
         for p in waiting
-        if now < (until := decision_actions.ask_until(p))
+        if now < (until := decision_actions.ask_until(p)) or p.id in passed_on
     ]
 
 

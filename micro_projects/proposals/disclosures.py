@@ -66,7 +66,7 @@ KINDS = (
     DisclosureKind(
         "proposal.overdue",
         N_("提案环节逾期"),
-        N_("初审、专业意见、审定或者对初审的申诉没有按期办结时公开由谁办理。"),
+        N_("初审、专业意见、审定、对初审的申诉或者是否提请复议没有按期办结时公开由谁办理。"),
         "proposal.note_overdue",
     ),
     DisclosureKind(

@@ -120,6 +120,16 @@ def with_office(ids: Collection[int]) -> dict[int, datetime]:
     return {one: until for one, until in db.session.execute(query) if until} if ids else {}
 
 
+def asking_with_office(ids: Collection[int]) -> dict[int, datetime]:
+    """Refusals of which the sub-district is to decide whether the district is asked, and by when: they do not lapse."""
+    limit: Select[datetime | None] = calls("with_office", "proposal", "proposal.ask_district", Proposal.id)
+    left = exists().where(
+        JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.not_ask_district"
+    )
+    query = select(Proposal.id, limit.scalar_subquery()).where(Proposal.id.in_(ids), ~left)
+    return {one: until for one, until in db.session.execute(query) if until} if ids else {}
+
+
 def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """`rules.round_over` as a condition."""
     return (_result(cycle_id) | _some(cycle_id, rules.AFTER_BALLOT)) & ~_some(cycle_id, ("on_ballot",))

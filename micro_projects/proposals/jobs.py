@@ -149,17 +149,30 @@ def note_approval(due: Due, now: datetime) -> None:
 
 
 def refusals_over(now: datetime) -> Iterator[Due]:
-    """Refusals about which nobody asked the district in time (P14)."""
-    working_days = calendar()
-    for waiting in due_queries.in_state("refused"):
+    """Refusals about which nobody asked the district in time (P14); where that lies with the office, it is late."""
+    working_days, refused = calendar(), due_queries.in_state("refused")
+    passed_on = due_queries.asking_with_office([one.id for one in refused])
+    done = queries.done_keys("proposal.refusal_stands") if passed_on else set()
+    for waiting in refused:
         until = add_working_days(waiting.since, waiting.cycle.pack.refusal_days, working_days)
-        if until <= now:
-            yield Due(str(waiting.id), until)
+        key, until = (
+            (f"{waiting.id}:office", passed_on[waiting.id])
+            if waiting.id in passed_on
+            else (str(waiting.id), until)
+        )
+        if until <= now and key not in done:
+            yield Due(key, until)
 
 
 def refusal_stands(due: Due, now: datetime) -> None:
-    """End one."""
-    decision_actions.refusal_stands(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
+    """End one, or disclose that the sub-district is late with it."""
+    proposal_id, _, office = due.key.partition(":")
+    proposal = queries.by_id(int(proposal_id))
+    if office:
+        require_due(bool(due_queries.asking_with_office([proposal.id])))
+        overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "ask_district", due.due_at, now)
+    else:
+        decision_actions.refusal_stands(CLOCK_ACTOR, proposal, now)
 
 
 JOBS = (

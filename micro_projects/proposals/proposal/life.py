@@ -127,6 +127,9 @@ ANSWERS_NOW = {
 }
 """State → the first sentence of the page."""
 
+ASK_WITH_OFFICE = N_(
+    "不予审定，依据和理由见下；议事会应到不足五人，是否提请区里复议，应在%(until)s前由街道代为决定。"
+)
 AFTER = {
     **dict.fromkeys(
         ((state, "proposal.stop") for state in ("withdrawn", "ratified", "not_ratified")),

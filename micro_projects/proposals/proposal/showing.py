@@ -19,6 +19,7 @@ from micro_projects.disclosure.objections.holds import Held
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals import due_queries
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.points import rules as point_rules
 from micro_projects.proposals.proposal import page_queries, queries, rules
@@ -29,6 +30,7 @@ from micro_projects.proposals.proposal.life import (
     APPEALED,
     APPROVAL_DUE,
     APPROVAL_LATE,
+    ASK_WITH_OFFICE,
     BY_COUNCIL,
     BY_OFFICE,
     CARRIED_ON,
@@ -230,6 +232,10 @@ def first_sentence(
         text = SCREENING_LATE
     elif sheet.proposal.state == "selected" and until is not None:
         text = APPROVAL_LATE if until <= now else APPROVAL_DUE
+    elif sheet.proposal.state == "refused" and (
+        office := due_queries.asking_with_office([sheet.proposal.id])
+    ):
+        text, facts["until"] = ASK_WITH_OFFICE, office[sheet.proposal.id]
     elif sheet.carried_to:
         text = CARRIED_ON
     elif sheet.proposal.state == "lapsed" and queries.may_yet_be_carried(sheet.proposal, now):

@@ -86,7 +86,8 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
     proposal = queries.by_id(proposal_id)
     by_office = who_decides(proposal, now)
     if carried:
-        require(now < ask_until(proposal), rules.ASK_OVER)
+        passed_on = by_office or due_queries.asking_with_office([proposal.id])
+        require(passed_on or now < ask_until(proposal), rules.ASK_OVER)
         take(proposal, "ask_district", by=by, at=now, **by_office)
     else:
         journal.write(by, "proposal.not_ask_district", proposal.ref, now, **by_office)
@@ -123,6 +124,7 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
     until = ask_until(proposal)
     require(proposal.state == "refused" and now >= until, rules.NOT_YET_OVERDUE, until=until)
+    require(not due_queries.asking_with_office([proposal.id]), WRONG_STATE)
     take(proposal, "lapse", by=by, at=now)
     letters.send([proposal.author_id], letters.REFUSED_FINALLY, proposal, now)
     calls.emit("proposal_refused", "proposal", proposal, by, now)

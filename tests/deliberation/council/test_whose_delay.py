@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from dataclasses import replace
+from datetime import date, timedelta
 
 import pytest
 from deliberation.council.test_passed_on import too_few
@@ -12,9 +13,11 @@ from makers.objecting import Objecting
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from makers.proposals import Story
+from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.disclosure.log import queries as log
 from micro_projects.kernel import canonical
 from micro_projects.proposals.screening import actions as screening_actions
+from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import fill
 from micro_projects.web.show import last_minute
@@ -45,6 +48,33 @@ def test_an_appeal_against_screening(council: Council) -> None:
     assert f"应在{last_minute(until)}前由街道" in said
     assert "街道逾期没有决定" in visits.sees("", page)
     assert "请尽快召集会议" not in visits.sees("moderator", "/letters")
+
+
+@pytest.mark.parametrize(("grant", "state"), [(True, "reconsidering"), (False, "refused_finally")])
+def test_a_refusal_does_not_stand_by_the_silence_of_the_office(
+    council: Council, grant: bool, state: str
+) -> None:
+    story = Story(council.app, council.clock, council.founded).begin()
+    proposal = story.selected()
+    no = decision_actions.Ruling(False, "街办纪〔2026〕12号", date(2026, 6, 1), "")
+    with act() as now:
+        decision_actions.decide(
+            story.as_("officer"), proposal, replace(no, ground="safety", reason="不合消防标准。"), now
+        )
+    assert too_few(council) == "to_office"
+    council.close()
+    until = last_minute(council.motion().due_at)
+    story.pass_days(45)
+    assert proposal.state == "refused"
+    [said] = late(proposal)
+    assert f"是否提请区里复议，应在{until}前由街道" in said
+    assert "前由街道代为决定" in Objecting(story).sees("", f"/proposals/{proposal.code}")
+    with act() as now:
+        vote_effects.decide_in_office(
+            story.as_("district"), council.session, council.motion(), grant, "已研究。", now
+        )
+    story.pass_days(1)
+    assert proposal.state == state
 
 
 def test_the_end_of_a_project(council: Council, monkeypatch: pytest.MonkeyPatch) -> None:
