@@ -49,6 +49,16 @@ def test_one_changed_day_changes_one_day(inside: Flask, admin: Client) -> None:
     assert places.calendar().version != version
 
 
+@pytest.mark.each_database
+def test_a_table_that_was_only_shown_counts_for_no_limit(inside: Flask, admin: Client) -> None:
+    admin.confirms = False
+    bring(admin, "日期,上班,名称,来源\n2026年11月9日,放假,台风,市政府通知\n")
+    admin.confirms = True
+    assert bring(admin, "日期,上班,名称,来源\n2026年11月10日,放假,台风,市政府通知\n").status_code == 303
+    assert special() == places.calendar().days
+    assert places.calendar().is_working_day(date(2026, 11, 9))
+
+
 def test_a_whole_year_takes_the_other_days_away(inside: Flask, admin: Client) -> None:
     before = special()
     bring(admin, "日期,上班,名称,来源\n2026-10-08,放假,台风,市政府通知\n", whole="1")

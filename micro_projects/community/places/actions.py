@@ -57,10 +57,11 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
 
     Running notices keep their period, and no limit that runs is shortened (calendar_rules.add_working_days).
     """
-    version = CalendarVersion(made_at=now, zone=str(ZONE))
     lines = list(days)
     years = {line.on.year for line in lines}
     before = db.session.scalar(select(CalendarVersion.id).order_by(CalendarVersion.id.desc()).limit(1))
+    # numbered here: a sequence would not give the number again that a preview showed
+    version = CalendarVersion(id=(before or 0) + 1, made_at=now, zone=str(ZONE))
     db.session.add(version)
     db.session.flush()
     firsts = {line.on.year: line for line in reversed(lines)}

@@ -199,6 +199,12 @@ def _edition(database: str, version: int) -> Calendar:
     )
 
 
+def newest_edition() -> tuple[str, str]:
+    """Its number and zone, for the act that makes it: `calendar` would remember one that is only previewed."""
+    row = db.session.scalar(select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1))
+    return (str(row.id), row.zone) if row else ("0", str(ZONE))
+
+
 def calendar_years() -> Sequence[CalendarYear]:
     """The years of the edition in force, for the calendar's page."""
     newest = select(func.max(CalendarVersion.id)).scalar_subquery()

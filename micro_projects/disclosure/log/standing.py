@@ -60,10 +60,10 @@ def calendar_made(top: Place, now: datetime) -> None:
     if not has_log():
         return
     years, days = places.calendar_years(), places.calendar_days()
-    calendar = places.calendar()
+    version, zone = places.newest_edition()
     disclose(
         "calendar.version",
-        say(CALENDAR, version=calendar.version, years="、".join(str(y.year) for y in years)),
+        say(CALENDAR, version=version, years="、".join(str(y.year) for y in years)),
         place_id=top.id,
         path=top.path,
         at=now,
@@ -72,9 +72,9 @@ def calendar_made(top: Place, now: datetime) -> None:
             "names": {day.on.isoformat(): day.name for day in days if day.name},
             "provisional": [year.year for year in years if year.provisional],
             "sources": {str(year.year): year.source for year in years},
-            "version": calendar.version,
+            "version": version,
             "years": [year.year for year in years],
-            "zone": str(calendar.zone),
+            "zone": zone,
         },
     )
 
