@@ -210,10 +210,10 @@ def on_top_up(do: Callable[..., None]) -> Try:
 
 
 def on_typed(do: Callable[..., None], *more: str) -> Try:
-    """An act on something that was recorded as having come in."""
+    """An act on something that was recorded as having come in, the newest first."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
-        do(by, w.cycle, pick(strike_queries.of_cycle(w.cycle_id), n).first.posting.number, *more, now)
+        do(by, w.cycle, pick(strike_queries.of_cycle(w.cycle_id)[::-1], n).first.posting.number, *more, now)
 
     return attempt
 

@@ -54,6 +54,7 @@ EVERYBODY = tuple(login for logins in PEOPLE.values() for login in logins)
 WORK = ("project.deliver", "project.inspect", "project.verify")
 PAY = ("project.request_payment", "project.verify_payment", "project.release_payment")
 BACK = ("project.propose_reversal", "project.confirm_reversal")
+STRIKE = ("funds.propose_strike", "funds.confirm_strike")
 VARY = ("project.propose_variation", "project.decide_variation")
 REPLACED = ("propose_replacement", "say_its_side", "replace")
 NEW_FIRM = ("reinvite", "quote", "open_quotations", "award", "contract", "start")
@@ -72,7 +73,8 @@ BALANCES = """SELECT a.kind, a.owner_id = a.cycle_id, a.balance, COALESCE((SELEC
  - COALESCE((SELECT SUM(amount) FROM posting WHERE credit_id = a.id), 0) FROM ledger_account a"""
 BOUND = """SELECT p.state, p.approved, p.cap,
  COALESCE((SELECT SUM(q.amount) FROM posting q WHERE q.subject_id = p.id AND q.act = 'supplement'), 0),
- COALESCE((SELECT SUM(q.amount) FROM posting q WHERE q.subject_id = p.id AND q.act = 'contribute'), 0)
+ COALESCE((SELECT SUM(q.amount) FROM posting q WHERE q.subject_id = p.id AND q.act = 'contribute'
+ AND q.id NOT IN (SELECT voucher_id FROM posting WHERE act = 'strike')), 0)
  FROM project p WHERE p.id = :project"""
 CONTRACT = """SELECT c.amount + COALESCE((SELECT SUM(v.amount) FROM variation v WHERE v.contract_id = c.id AND v.state = 'effective'), 0)
  - COALESCE((SELECT SUM(r.amount) FROM payment_request r WHERE r.contract_id = c.id AND r.state = 'released'
@@ -151,12 +153,17 @@ class Purse(RuleBasedStateMachine):
         return True
 
     @initialize(
-        gifts=st.integers(0, 2), amount=st.sampled_from((16_000, 14_000)), advance=st.sampled_from((0, 4_000))
+        gifts=st.integers(0, 2),
+        amount=st.sampled_from((16_000, 14_000)),
+        advance=st.sampled_from((0, 4_000)),
+        wrong=st.booleans(),
     )
-    def is_signed(self, gifts: int, amount: int, advance: int) -> None:
+    def is_signed(self, gifts: int, amount: int, advance: int, wrong: bool = False) -> None:
         for n in range(gifts):
             self.tries("funds.agree", n)
             self.tries("funds.contribute", 0, n)
+        if gifts and wrong:
+            self.it_was_recorded_wrongly(0, 0)
         self.works.contracted(amount=amount, advance=advance).executing()
 
     def by_its_firm(self, name: str, n: int, how: int = 0) -> bool:
@@ -203,6 +210,23 @@ class Purse(RuleBasedStateMachine):
     def an_advance_is_paid_back(self) -> None:
         self.tries("project.record_reclaim", 0, how=1)
         self.tries("project.record_reclaim", 0)
+
+    @rule(n=SMALL, how=SMALL)
+    def it_was_recorded_wrongly(self, n: int, how: int) -> None:
+        self.tries(STRIKE[0], 0, n)
+        self.does(STRIKE[1], "district", n, 0 if how < 3 else 1)
+
+    @rule(n=SMALL, replaced=st.booleans(), days=st.sampled_from((0, 1, 800)))
+    def an_advance_is_said_to_be_back_and_is_not(self, n: int, replaced: bool, days: int) -> None:
+        self.the_advance_is_paid(ADVANCES[n])
+        if replaced:
+            self.another_firm_takes_over(True, len(NEW_FIRM))
+        else:
+            self.it_is_given_up(0, "carry", False)
+        if days:
+            self.time_passes(days)
+        self.an_advance_is_paid_back()
+        self.it_was_recorded_wrongly(0, 0)
 
     @rule(n=SMALL, who=SMALL, how=SMALL, council=st.sampled_from(("", "", "carry", "lose")))
     def the_price_changes(self, n: int, who: int, how: int, council: str) -> None:
@@ -410,3 +434,13 @@ def test_the_bank_s_part_is_no_mere_refusal(moment: Moment) -> None:
     life.tries("bank.match", 0)
     assert life.rows(MATCHED) == []
     assert life.rows("SELECT COUNT(*) FROM paying_account")[0][0] == 2
+
+
+@pytest.mark.parametrize("replaced", [True, False])
+def test_a_counter_entry_is_no_mere_refusal(moment: Moment, replaced: bool) -> None:
+    life = Purse()
+    life.is_signed(2, 16_000, 4_000, wrong=True)
+    life.an_advance_is_said_to_be_back_and_is_not(0, replaced, 1)
+    assert life.rows("SELECT COUNT(*) FROM strike WHERE confirmed")[0][0] == 2
+    life.the_ledger_says_what_the_papers_say()
+    life.teardown()
