@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ForeignKey, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.extensions import Base, append_only
+from micro_projects.extensions import Base, append_only, guard
 from micro_projects.kernel.money import Money
 
 
@@ -60,3 +60,13 @@ class Invoice(Base):
 
 append_only("invoice")
 append_only("invoice_correction")
+# A correction is held to what its invoice was: the tax is below the sum. What was read from a file is not typed over.
+guard(
+    "invoice_correction_typed",
+    "invoice_correction",
+    when="INSERT",
+    sqlite_if=(
+        "NOT EXISTS (SELECT 1 FROM invoice i WHERE i.payment_id = NEW.payment_id "
+        "AND NOT i.is_read AND NEW.tax < i.total)"
+    ),
+)

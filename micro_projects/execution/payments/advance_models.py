@@ -40,7 +40,8 @@ guard(
         "NEW.amount <> OLD.amount OR NEW.contract_id <> OLD.contract_id OR NEW.project_id <> OLD.project_id "
         "OR (OLD.returned_at IS NOT NULL AND (NEW.returned_at IS NOT NULL OR NOT EXISTS (SELECT 1 FROM strike s "
         "JOIN posting p ON p.cycle_id = s.cycle_id AND p.number = s.number "
-        "WHERE s.contract_id = OLD.contract_id AND s.confirmed AND p.at = OLD.returned_at)))"
+        "JOIN posting k ON k.act = 'strike' AND k.voucher_id = p.id WHERE s.contract_id = OLD.contract_id "
+        "AND p.act = 'reclaim' AND p.subject_id = OLD.project_id AND p.at = OLD.returned_at)))"
     ),
 )
 # X3: it is owed under a contract that ended, and never more than its advance was.

@@ -17,6 +17,7 @@ from micro_projects.execution.bank.vouchers.register import registered
 from micro_projects.execution.invoices import queries as invoices
 from micro_projects.kernel.money import Money
 from support.people import People
+from support.plain_sql import refused
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -160,3 +161,6 @@ def test_an_invoices_day_and_tax_are_corrected_after_it_was_paid(bank: Bank) -> 
     (one,) = invoices.register(bank.place.path, bank.now - timedelta(days=9), bank.now)
     cells = registered(one, "")
     assert (cells[1], cells[5]) == (bank.today().isoformat(), Money.yuan(233))
+    columns = "payment_id, issued_on, reason, by_id, at"
+    again = f"INSERT INTO invoice_correction (tax, {columns}) SELECT 400000, {columns} FROM invoice_correction"
+    refused("invoice_correction_typed", again)

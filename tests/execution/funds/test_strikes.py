@@ -33,7 +33,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support import published_schemas as schemas
-from support.plain_sql import refused
+from support.plain_sql import refused, sql
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -267,6 +267,7 @@ def test_the_database_takes_only_a_whole_counter_entry_of_two_people(bank: Bank)
     alone = "UPDATE strike SET confirmed = TRUE, decided_by = proposed_by, decided_at = proposed_at"
     refused("two_people", alone)
     refused("strike_fixed", "UPDATE strike SET last_number = last_number + 1")
+    refused("strike_fixed", "UPDATE strike SET contract_id = 1")
     press(bank, "district", "confirm")
     refused("posting_struck", back, less=1)
     refused("uq_posting|UNIQUE", back, less=0)
@@ -274,3 +275,43 @@ def test_the_database_takes_only_a_whole_counter_entry_of_two_people(bank: Bank)
         "cycle_id, last_number, amount, reason, proposed_by, proposed_at, decided_by, decided_at, confirmed"
     )
     refused("strike_starts", f"INSERT INTO strike (number, {columns}) SELECT 1, {columns} FROM strike")
+
+
+def by_plain_sql(bank: Bank, first: int, last: int) -> None:
+    """A confirmed counter-entry of these postings that no act wrote."""
+    two = {"one": bank.as_("finance").id, "other": bank.as_("officer").id}
+    made = (
+        "INSERT INTO strike (cycle_id, number, last_number, amount, reason, proposed_by, proposed_at) "
+        "SELECT cycle_id, number, :last, amount, 'x', :one, at FROM posting WHERE number = :first"
+    )
+    sql(made, **two, first=first, last=last)
+    sql("UPDATE strike SET confirmed = TRUE, decided_by = :other, decided_at = proposed_at", **two)
+
+
+BACK = (
+    "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, voucher_id, at) SELECT "
+    "cycle_id, 999, credit_id, debit_id, amount, 'strike', subject_id, id, at FROM posting WHERE number = :number"
+)
+
+
+@pytest.mark.each_database
+def test_the_database_lets_no_counter_entry_reach_beyond_its_entry(bank: Bank) -> None:
+    confirm(bank, recorded(bank))
+    by_plain_sql(bank, 1, 99)
+    refused("posting_struck", BACK, number=ledger.next_number(bank.cycle_id) - 1)
+
+
+@pytest.mark.each_database
+def test_the_database_matches_no_line_to_what_was_struck_or_to_its_counter_entry(bank: Bank) -> None:
+    bank.born().with_account()
+    arrived(bank, agreed(bank, 500), 500)
+    struck(bank)
+    lines = [Entry(bank.today(), Money.yuan(yuan), "某人") for yuan in (500, -500)]
+    bank.imported(csv_of(lines, Money.yuan(9_000)))
+    match = (
+        "INSERT INTO bank_match (line_id, posting_id, ground, by_id, by_hand, reason, at, undone_reason) "
+        "SELECT l.id, p.id, '', s.by_id, TRUE, 'x', s.at, '' FROM bank_line l, bank_statement s, posting p "
+        "WHERE l.amount = :fen AND p.act = :act"
+    )
+    refused("bank_match_standing", match, fen=50_000, act="contribute")
+    refused("bank_match_standing", match, fen=-50_000, act="strike")

@@ -25,6 +25,12 @@ class Strike(Base):
         ),
         Index("ix_strike_cycle_id_number", "cycle_id", "number"),
         Index(
+            "ix_strike_open",
+            "cycle_id",
+            sqlite_where=text("decided_at IS NULL"),
+            postgresql_where=text("decided_at IS NULL"),
+        ),
+        Index(
             "uq_strike_once",
             "cycle_id",
             "number",
@@ -71,19 +77,37 @@ guard(
     sqlite_if=(
         "OLD.decided_at IS NOT NULL OR NEW.cycle_id <> OLD.cycle_id OR NEW.number <> OLD.number "
         "OR NEW.last_number <> OLD.last_number OR NEW.amount <> OLD.amount OR NEW.reason <> OLD.reason "
-        "OR NEW.proposed_by <> OLD.proposed_by"
+        "OR NEW.proposed_by <> OLD.proposed_by OR NEW.proposed_at <> OLD.proposed_at "
+        "OR COALESCE(NEW.contract_id, 0) <> COALESCE(OLD.contract_id, 0)"
     ),
 )
-# A counter-entry is its posting the other way round, whole, carried by two people; never of what the bank shows.
+# A counter-entry is a posting of the entry it names the other way round, whole, carried by two people; never of what
+# the bank shows or is ordered to pay, nor of a contribution that a contract or a refund was worked out with.
 guard(
     "posting_struck",
     "posting",
     when="INSERT",
     sqlite_if=(
         "NEW.act = 'strike' AND NOT EXISTS (SELECT 1 FROM posting p JOIN strike s ON s.cycle_id = p.cycle_id "
-        "AND p.number BETWEEN s.number AND s.last_number WHERE p.id = NEW.voucher_id AND s.confirmed "
-        "AND p.act IN ('contribute', 'reclaim', 'return', 'top_up') AND p.subject_id = NEW.subject_id "
+        "AND p.number BETWEEN s.number AND s.last_number "
+        "JOIN posting f ON f.cycle_id = s.cycle_id AND f.number = s.number "
+        "WHERE p.id = NEW.voucher_id AND s.confirmed AND ((f.act IN ('contribute', 'top_up') AND p.id = f.id) "
+        "OR (f.act = 'reclaim' AND p.act IN ('reclaim', 'return') AND p.at = f.at)) "
+        "AND p.subject_id = NEW.subject_id "
         "AND p.amount = NEW.amount AND p.debit_id = NEW.credit_id AND p.credit_id = NEW.debit_id "
-        "AND NOT EXISTS (SELECT 1 FROM bank_match m WHERE m.posting_id = p.id AND m.undone_at IS NULL))"
+        "AND NOT EXISTS (SELECT 1 FROM bank_match m WHERE m.posting_id = p.id AND m.undone_at IS NULL) "
+        "AND NOT EXISTS (SELECT 1 FROM ordered_payment o WHERE p.act = 'reclaim' AND o.refund_id = p.voucher_id "
+        "AND o.dropped_at IS NULL) AND NOT EXISTS (SELECT 1 FROM posting l WHERE p.act = 'contribute' "
+        "AND l.subject_id = p.subject_id AND l.id > p.id AND l.act IN ('contract', 'reduce', 'settle', 'terminate')))"
+    ),
+)
+# Neither what was struck nor its counter-entry went through the bank: no line is explained by them.
+guard(
+    "bank_match_standing",
+    "bank_match",
+    when="INSERT",
+    sqlite_if=(
+        "EXISTS (SELECT 1 FROM posting k WHERE k.id = NEW.posting_id AND k.act = 'strike') "
+        "OR EXISTS (SELECT 1 FROM posting k WHERE k.act = 'strike' AND k.voucher_id = NEW.posting_id)"
     ),
 )
