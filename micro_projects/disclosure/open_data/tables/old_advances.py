@@ -31,7 +31,8 @@ def _unearned(life: Life, contract: Contract) -> int:
     paid = sum(
         p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed
     )
-    back = sum(t.fen for t in life.transactions if t.contract is contract and t.seen.kind == "money.reclaim")
+    kinds = ("money.reclaim", "money.strike")
+    back = sum(t.fen for t in life.transactions if t.contract is contract and t.seen.kind in kinds)
     done = sum(m.plan["weight"] for m in contract.milestones if m.verified)
     earned: int = contract.seen.facts["advance"] * done // 100
     return paid + back - earned
