@@ -12,6 +12,7 @@ from execution.bank import test_refunds
 from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_top_up import DOCUMENT, confirm, pool, recorded
 from execution.projects.test_advance_back import ended, findings, finished, spent, verifies
+from execution.projects.test_whose_turn import tied
 
 from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
@@ -315,3 +316,17 @@ def test_the_database_matches_no_line_to_what_was_struck_or_to_its_counter_entry
     )
     refused("bank_match_standing", match, fen=50_000, act="contribute")
     refused("bank_match_standing", match, fen=-50_000, act="strike")
+
+
+@pytest.mark.parametrize("how", ["replaced", "terminated"])
+def test_nobody_tied_to_the_firm_decides_whether_it_owes_again(bank: Bank, how: str) -> None:
+    pages = ProjectPages(bank)
+    ended(bank, pages, how, 4_000)
+    tied(bank, "officer")
+    pages.press("finance", "/reclaim")
+    press(bank, "finance", "new")
+    assert "退回，不冲销" not in read(bank, "officer", f"{MONEY}/strikes/{newest(bank)}")
+    for step in ("confirm", "decline"):
+        assert "利害关系" in press(bank, "officer", step, 403)
+    assert "提出冲销" not in read(bank, "officer", "/letters")
+    assert "已冲销" in press(bank, "officer2", "confirm")

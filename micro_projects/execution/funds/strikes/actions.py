@@ -17,6 +17,7 @@ from micro_projects.execution.funds.rules import REASON_NEEDED
 from micro_projects.execution.funds.strikes import queries, rules
 from micro_projects.execution.funds.strikes.queries import Typed
 from micro_projects.execution.payments import advance_actions
+from micro_projects.execution.project.refusals import HAS_INTEREST
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -69,9 +70,16 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     )
     db.session.flush()
     journal.write(by, "funds.propose_strike", cycle.ref, now, posting=number, fen=typed.amount.fen)
-    asked = ("district",) if first.act == "top_up" else ("finance", "officer")
-    others = {one.person_id for one in people.holders(cycle.path, now, asked)}
-    _tell(by, others, TO_CONFIRM, cycle, typed, now)
+    _tell(by, _to_ask(by, cycle, queries.one(cycle.id, number), now), TO_CONFIRM, cycle, typed, now)
+
+
+def _to_ask(by: Actor, cycle: Cycle, typed: Typed, now: datetime) -> set[int]:
+    """Finance and the officers; the district of a further grant, and where all of them stand aside."""
+    apart = {by.id, *queries.standing_aside(typed)}
+    held = people.holders(cycle.path, now, ("finance", "officer", "district"))
+    free = [one for one in held if one.person_id not in apart]
+    near = {one.person_id for one in free if one.role != "district" and typed.first.posting.act != "top_up"}
+    return near or {one.person_id for one in free if one.role == "district"}
 
 
 def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
@@ -79,6 +87,7 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
     made = found(typed.open, rules.NOT_OPEN)
+    require(by.id not in queries.standing_aside(typed), HAS_INTEREST)
     require(queries.may_confirm(by, cycle, typed), rules.OTHER_PERSON)
     accounts.require_own_hand(by, now)
     if refused := queries.obstacle(cycle, typed):
@@ -114,6 +123,7 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
     made = found(typed.open, rules.NOT_OPEN)
+    require(queries.may_decline(by, cycle, typed), HAS_INTEREST)
     require(reason.strip(), REASON_NEEDED)
     made.decided_by, made.decided_at, made.confirmed, made.decided_reason = by.id, now, False, reason.strip()
     db.session.flush()

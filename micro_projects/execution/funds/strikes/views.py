@@ -55,7 +55,7 @@ def strike(place: str, year: int, number: int) -> Any:
         obstacle=lines(queries.obstacle(cycle, typed)) if decides and not typed.is_struck else (),
         proposes=may(who, "funds.propose_strike", cycle.place_id, cycle.path),
         confirms=queries.may_confirm(who, cycle, typed),
-        decides=decides,
+        declines=queries.may_decline(who, cycle, typed),
         acts=ACT_WORDS,
     )
 
