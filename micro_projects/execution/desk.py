@@ -34,6 +34,7 @@ TITLES = {
     "verify_payment": N_("项目“%(project)s”：核对第%(title)s号请款"),
     "release_payment": N_("项目“%(project)s”：拨付第%(title)s号请款"),
     "confirm_reversal": N_("项目“%(project)s”：确认第%(title)s号付款已经冲回"),
+    "confirm_strike": N_("项目“%(project)s”：核对第%(title)s号分录的冲销，确认或者退回"),
     "request_again": N_("项目“%(project)s”：第%(title)s号付款被退回，重新请款"),
     "vary_officer": N_("项目“%(project)s”：确认变更"),
     "replace_finance": N_("项目“%(project)s”：决定要不要更换承接单位"),
@@ -51,6 +52,9 @@ def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
     """Where it is done: most on the project's page, what concerns one payment on the payment's."""
     if row.what == "confirm_speaker":
         return "projects.speaker", {"credit_code": row.code}
+    if row.what == "confirm_strike":
+        place, year, _number = row.code.rsplit("-", 2)
+        return "funds.strike", {"place": place, "year": int(year), "number": int(row.title)}
     if row.what == "confirm_reversal":
         return "projects.payment", {"code": row.code, "number": int(row.title)}
     return "projects.project", {"code": row.code}

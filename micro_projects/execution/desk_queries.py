@@ -10,8 +10,10 @@ from sqlalchemy import (
     ColumnElement,
     Executable,
     Select,
+    String,
     and_,
     case,
+    cast,
     exists,
     false,
     func,
@@ -26,6 +28,8 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
+from micro_projects.execution.funds.models import Posting, Strike
+from micro_projects.execution.funds.strikes.queries import select_tied
 from micro_projects.execution.payments.queries import select_tied_to_payee
 from micro_projects.execution.procurement.tie_queries import found_tied, mendings_barred
 from micro_projects.execution.project.asked_queries import has_interest
@@ -59,6 +63,8 @@ from micro_projects.web import acting
 
 OFFICES = frozenset({"worker", "officer", "finance", "district"})
 OF_ACCOUNT = ("answer_account", "decide_account")
+STRIKING = frozenset({"officer", "finance"})
+"""On whose desks a project's counter-entry waits."""
 
 
 class Row(NamedTuple):
@@ -126,9 +132,12 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
     )
     if "admin" in actor.roles:
         waits = waits.where(Wait.what.not_in(OF_PAYMENTS))
-    if "finance" not in actor.roles:
+    more = [_speakers_to_confirm(actor)] if "finance" in actor.roles else []
+    if actor.roles & STRIKING and "admin" not in actor.roles:
+        more.append(_strikes_to_confirm(actor))
+    if not more:
         return waits.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id).limit(limit)
-    both = union_all(waits.add_columns(Wait.id), _speakers_to_confirm(actor)).subquery()
+    both = union_all(waits.add_columns(Wait.id), *more).subquery()
     *shown, order = both.c
     return select(*shown).order_by(both.c.due_at.is_(None), both.c.due_at, order).limit(limit)
 
@@ -142,6 +151,22 @@ def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
         .where(change.confirmed.is_(None), change.proposed_by != actor.id)
         .where(change.new_id != actor.id, ~found_tied(actor.id))
         .where(in_or_below(change.path, actor.paths("finance")))
+    )
+
+
+def _strikes_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
+    """As waits, with the number of the posting as their title."""
+    about = (cast(Strike.number, String), null(), SubjectRow.code, Project.title)
+    here = [starts_with(SubjectRow.path, h.path) for h in actor.holdings if h.role in STRIKING]
+    tied = select_tied(Strike.contract_id).where(BidderTie.person_id == actor.id).exists()
+    return (
+        select(literal("confirm_strike"), *about, null(), Strike.id)
+        .select_from(Strike)
+        .join(Posting, and_(Posting.cycle_id == Strike.cycle_id, Posting.number == Strike.number))
+        .join(Project, Project.id == Posting.subject_id)
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .where(Strike.decided_at.is_(None), Strike.proposed_by != actor.id, or_(*here))
+        .where(~has_interest(actor.id), ~tied)
     )
 
 

@@ -12,6 +12,7 @@ from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 
 TOP_UP = N_("核对并确认追加拨款%(amount)s（%(document)s）")
+STRIKE = N_("核对追加拨款%(amount)s（%(document)s）的冲销，确认或者退回")
 FREEZE = N_("核对并确认冻结资金（%(document)s）")
 THAW = N_("核对并确认解冻资金（%(document)s）")
 
@@ -36,13 +37,13 @@ def _freezes(actor: Actor) -> list[DeskItem]:
 
 
 def _top_ups(actor: Actor) -> list[DeskItem]:
-    return [
-        DeskItem(
-            TOP_UP,
-            "funds.top_up",
-            {"place": one.code.rpartition("-")[0], "year": one.year, "number": one.top_up.number},
-            facts={"amount": one.top_up.amount, "document": one.top_up.document},
-        )
-        for one in top_ups.waiting()
-        if offices.may_confirm(actor, one.path, one.top_up.office, one.top_up.recorded_by)
-    ]
+    found = []
+    for (row, code, path, year), strike in top_ups.to_confirm():
+        cycle = {"place": code.rpartition("-")[0], "year": year}
+        facts = {"amount": row.amount, "document": row.document}
+        if strike is None:
+            if offices.may_confirm(actor, path, row.office, row.recorded_by):
+                found.append(DeskItem(TOP_UP, "funds.top_up", {**cycle, "number": row.number}, facts=facts))
+        elif offices.may_confirm(actor, path, "finance", strike.proposed_by) and "admin" not in actor.roles:
+            found.append(DeskItem(STRIKE, "funds.strike", {**cycle, "number": strike.number}, facts=facts))
+    return found

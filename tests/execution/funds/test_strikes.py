@@ -79,6 +79,13 @@ def struck(bank: Bank, second: str = "officer") -> None:
     db.session.rollback()
 
 
+def on_desks(bank: Bank) -> list[str]:
+    """Whose desk leads to the newest entry."""
+    link, visits = f'{MONEY}/strikes/{newest(bank)}"', Visits(bank.app, bank.clock)
+    everybody = ("finance", "officer", "officer2", "district", "worker1")
+    return [who for who in everybody if link in visits.browser(who).get("/desk").text]
+
+
 def statement(bank: Bank) -> Statement:
     return add_up(closing_queries.moved(bank.cycle_id))
 
@@ -329,4 +336,18 @@ def test_nobody_tied_to_the_firm_decides_whether_it_owes_again(bank: Bank, how: 
     for step in ("confirm", "decline"):
         assert "利害关系" in press(bank, "officer", step, 403)
     assert "提出冲销" not in read(bank, "officer", "/letters")
+    assert on_desks(bank) == ["officer2"]
     assert "已冲销" in press(bank, "officer2", "confirm")
+
+
+@pytest.mark.each_database
+def test_a_counter_entry_that_waits_is_on_the_desks_of_those_who_decide_it(bank: Bank) -> None:
+    bank.born()
+    arrived(bank, agreed(bank, 500), 500)
+    press(bank, "finance", "new")
+    assert on_desks(bank) == ["officer", "officer2"]
+    press(bank, "officer", "decline")
+    assert on_desks(bank) == []
+    confirm(bank, recorded(bank))
+    press(bank, "finance", "new")
+    assert on_desks(bank) == ["district"]

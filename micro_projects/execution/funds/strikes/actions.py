@@ -42,7 +42,7 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     """Finance says that the entry beginning with a posting was wrong, and why. Nothing moves yet."""
     permit(by, "funds.propose_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
-    require(typed.open is None, rules.OPEN, number=number)
+    require(typed.open is None, rules.OPEN_ALREADY, number=number)
     if refused := queries.obstacle(cycle, typed):
         raise refused
     require(reason.strip(), REASON_NEEDED)

@@ -14,8 +14,9 @@ STRUCK = Refusal("struck_already", N_("这笔登记已经冲销。"), N_("钱确
 OPEN = Refusal(
     "strike_open",
     N_("第%(number)d号分录的冲销还在等人确认。"),
-    N_("请先在资金账目页的“记错了怎么办”里确认或者退回这笔冲销。"),
+    N_("请财务或者街道专员先确认或者退回：在工作台上，或者从项目资金来源页的“记错了怎么办”进去。"),
 )
+OPEN_ALREADY = Refusal("strike_open", OPEN.why, N_("可以确认的同事已经收到来信。"))
 NOT_OPEN = Refusal("no_strike_open", N_("这笔登记没有等人确认的冲销。"), N_("请刷新页面，看现在的进展。"))
 OTHER_PERSON = Refusal(
     "strike_other_person",

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import Executable, func, select
+from sqlalchemy import Executable, func, null, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.funds.strikes.standing_queries import unstruck
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.top_ups.rules import NO_TOP_UP
@@ -54,15 +55,30 @@ class Waiting(NamedTuple):
 
 def waiting() -> Sequence[Waiting]:
     """All that wait in cycles that run, oldest first."""
-    return [Waiting(*row) for row in db.session.execute(*_waiting())]
+    return [one for one, strike in to_confirm() if strike is None]
+
+
+def to_confirm() -> Sequence[tuple[Waiting, Strike | None]]:
+    """They, and those whose counter-entry waits, with it: one statement."""
+    return [(Waiting(*row), strike) for *row, strike in db.session.execute(*_to_confirm())]
 
 
 @built_once
-def _waiting() -> Executable:
-    query = (
-        select(TopUp, SubjectRow.code, SubjectRow.path, Cycle.year)
+def _to_confirm() -> Executable:
+    doubted = (
+        select(Posting.voucher_id.label("top_up_id"), Strike.id.label("strike_id"))
+        .select_from(Strike)
+        .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
+        .where(Strike.decided_at.is_(None), Posting.act.concat("") == "top_up")  # begun with these, not the ledger
+    )
+    recorded = select(TopUp.id, null()).join(Cycle, Cycle.id == TopUp.cycle_id)
+    both = union_all(doubted, recorded.where(TopUp.state == "recorded", Cycle.state == "open")).subquery()
+    return (
+        select(TopUp, SubjectRow.code, SubjectRow.path, Cycle.year, Strike)
+        .select_from(both)
+        .join(TopUp, TopUp.id == both.c.top_up_id)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
         .join(Cycle, Cycle.id == TopUp.cycle_id)
-        .where(TopUp.state == "recorded", Cycle.state == "open")
+        .outerjoin(Strike, Strike.id == both.c.strike_id)
+        .order_by(TopUp.id)
     )
-    return query.order_by(TopUp.id)
