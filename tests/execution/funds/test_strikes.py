@@ -21,7 +21,7 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.execution.bank import queries as bank_queries
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.orders import actions as order_actions
-from micro_projects.execution.bank.statements import match_actions
+from micro_projects.execution.bank.statements import explain_queries, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.vouchers import queries as vouchers
 from micro_projects.execution.funds import queries as ledger
@@ -351,3 +351,29 @@ def test_a_counter_entry_that_waits_is_on_the_desks_of_those_who_decide_it(bank:
     confirm(bank, recorded(bank))
     press(bank, "finance", "new")
     assert on_desks(bank) == ["district"]
+
+
+@pytest.mark.each_database
+def test_money_that_was_struck_before_the_bank_showed_it_is_not_explained_away(bank: Bank) -> None:
+    bank.born().with_account()
+    arrived(bank, agreed(bank, 500), 500)
+    struck(bank)
+    lines = [Entry(bank.today(), Money.yuan(yuan), "某人") for yuan in (500, 70)]
+    bank.imported(csv_of(lines, Money.yuan(9_000)))
+    assert [one.line.amount for one in explain_queries.foreign(bank.place)] == [Money.yuan(70)]
+
+    def said(choice: str) -> list[bool]:
+        with act() as now:
+            rows = statement_queries.undecided_of([bank.account.id])
+            (line,) = (row.line for row in rows if row.line.amount == Money.yuan(500))
+            match_actions.settle(bank.as_("finance"), bank.place, bank.account, line, choice, "看过回单", now)
+        pages = (f"{MONEY}/strikes", f"{MONEY}/strikes/{number}")
+        found = ["银行却有同额进账" in read(bank, "", page) for page in pages]
+        with act() as now:
+            match_actions.undo_match(bank.as_("finance"), bank.place, line, "再看看", now)
+        return found
+
+    number = newest(bank)
+    assert said("other_money") == [True, True]
+    arrived(bank, 1, 500)
+    assert said(f"{bank.cycle.code}:{newest(bank)}") == [False, False]

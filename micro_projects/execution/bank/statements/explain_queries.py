@@ -18,6 +18,8 @@ from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.funds.strikes.queries import may_be
+from micro_projects.execution.funds.strikes.standing_queries import struck_sums
 from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
@@ -44,7 +46,7 @@ def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
     """Undecided lines that surely are no payment of a project, oldest first; `only`: which are looked at.
 
     Left to people, one by one: what names a payment or a firm that works here, came back, or is as much as something
-    the bank has not shown yet.
+    the bank has not shown yet, or as something struck at about that time.
     """
     accounts = queries.accounts(place.id)
     ids = [one.id for one in accounts]
@@ -64,8 +66,15 @@ def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
         and row.line.amount not in sums
         and not firms & {row.line.name_index, row.line.number_index}
     ]
-    refunds = _refunds(place.path) if any(one.line.amount > ZERO for one in found_) else {}
-    return [one for one in found_ if not _came_back(one.words, refunds.get(one.line.amount, []))]
+    if not any(one.line.amount > ZERO for one in found_):
+        return found_
+    refunds, struck = _refunds(place.path), struck_sums(place.path)
+    return [
+        one
+        for one in found_
+        if not _came_back(one.words, refunds.get(one.line.amount, []))
+        and not any(may_be(one.line, amount, at) for amount, at in struck)
+    ]
 
 
 def _refunds(path: str) -> dict[Money, list[str]]:

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, and_, func, select
+from sqlalchemy import Select, and_, exists, func, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people import queries as people
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.bank.models import OrderedPayment
+from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPayment, PayingAccount
 from micro_projects.execution.bank.queries import SHOWN
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.freezes import queries as freezes
@@ -25,6 +27,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.statements import another
 from micro_projects.web.access import may
+from micro_projects.web.show import ZONE
 
 
 class Part(NamedTuple):
@@ -151,6 +154,35 @@ def may_decline(by: Actor | None, cycle: Cycle, typed: Typed) -> bool:
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     return by.id == typed.open.proposed_by or by.id not in standing_aside(typed)
+
+
+def may_be(line: BankLine, amount: Money, at: datetime) -> bool:
+    """Whether a line of the bank may be the money that was recorded at that moment."""
+    return line.amount == amount and abs(line.booked_on - at.astimezone(ZONE).date()) <= rules.NEAR
+
+
+def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
+    """The numbers of those struck or doubted whose money may be a line that is no posting, whatever was said of it."""
+    those = [typed for typed in entries if typed.is_struck or typed.open]
+    if not those:
+        return set()
+    days = [typed.first.posting.at.astimezone(ZONE).date() for typed in those]
+    accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.above(cycle.path)))
+    posted = exists().where(
+        BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None), BankMatch.posting_id.is_not(None)
+    )
+    query = select(BankLine).where(
+        BankLine.account_id.in_(accounts),
+        BankLine.booked_on.between(min(days) - rules.NEAR, max(days) + rules.NEAR),
+        BankLine.amount.in_([typed.amount for typed in those]),
+        ~posted,
+    )
+    lines = db.session.scalars(query).all()
+    return {
+        typed.first.posting.number
+        for typed in those
+        if any(may_be(line, typed.amount, typed.first.posting.at) for line in lines)
+    }
 
 
 def obstacle(cycle: Cycle, typed: Typed) -> Refused | None:

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 from micro_projects.kernel.refusal import N_, Refusal
 
 TYPED = (("contribute", "committed"), ("reclaim", "pool"), ("top_up", "pool"))
 """What can be struck: the act, and the account that receives its first posting."""
 SHARING = ("contract", "reduce", "settle", "terminate", "reclaim")
 """Acts that bind a project's money or give it back by what each has in it."""
+NEAR = timedelta(days=60)
+"""A line of the bank that is as much as an entry, so long before or after it was recorded, may be its money."""
 
 NO_ENTRY = Refusal("no_typed_entry", N_("没有这笔可以冲销的登记。"), N_("请从资金账目页查找。"), 404)
 STRUCK = Refusal("struck_already", N_("这笔登记已经冲销。"), N_("钱确实到账的，请照银行回单重新登记。"))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 from sqlalchemy import ColumnElement, exists, select
@@ -9,6 +10,7 @@ from sqlalchemy import ColumnElement, exists, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
 from micro_projects.statements import another
 
 
@@ -29,6 +31,17 @@ def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
         counter.voucher_id == posted.id,
     )
     return ~struck.correlate_except(posted, counter)
+
+
+def struck_sums(path: str) -> list[tuple[Money, datetime]]:
+    """What was struck in a place and below it: how much, and when it had been recorded."""
+    query = (
+        select(Strike.amount, Posting.at)
+        .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
+        .join(SubjectRow, SubjectRow.id == Strike.cycle_id)
+        .where(Strike.confirmed.is_(True), SubjectRow.path.startswith(path, autoescape=True))
+    )
+    return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def doubted(project: SubjectRow) -> int | None:

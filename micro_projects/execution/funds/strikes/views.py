@@ -31,11 +31,13 @@ def strikes(place: str, year: int) -> Any:
     """What can be struck and what was, newest first; of one project."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     about = request.args.get("project", "")
+    entries = [one for one in queries.of_cycle(cycle.id) if about in ("", one.first.subject.code)][::-1]
     return render_template(
         "execution/funds/strikes.html",
         trail=trail(community, year),
         of={"place": place, "year": year},
-        entries=[one for one in queries.of_cycle(cycle.id) if about in ("", one.first.subject.code)][::-1],
+        entries=entries,
+        gainsaid=queries.gainsaid(cycle, entries),
         acts=ACT_WORDS,
     )
 
@@ -52,6 +54,7 @@ def strike(place: str, year: int, number: int) -> Any:
         trail=_trail(place, year),
         of={"place": place, "year": year, "number": number},
         typed=typed,
+        gainsaid=queries.gainsaid(cycle, [typed]),
         obstacle=lines(queries.obstacle(cycle, typed)) if decides and not typed.is_struck else (),
         proposes=may(who, "funds.propose_strike", cycle.place_id, cycle.path),
         confirms=queries.may_confirm(who, cycle, typed),
