@@ -19,6 +19,7 @@ from micro_projects.disclosure.redactions.rules import NEVER, NO_REDACTION, OFFI
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
+from micro_projects.kernel.subject import Subject
 from micro_projects.statements import built_once, in_or_below
 
 
@@ -187,6 +188,18 @@ def own_words(log_id: int, index: int) -> tuple[set[int], list[str]]:
     said = {name: part.body for name, part in content(log_id, index).items() if name.startswith("said-")}
     sizes = {one["size"] for one in listed if said.get(one["name"], b"") is None}
     return sizes, [body.decode() for body in said.values() if body is not None]
+
+
+def said_withheld(kind: str, subjects: Sequence[Subject], at: datetime) -> bool:
+    """Whether somebody's own words are withheld of what was disclosed of these subjects at an instant."""
+    of = [and_(LogEntry.subject_kind == one.kind, LogEntry.subject_id == one.id) for one in subjects]
+    query = (
+        select(LogEntry.kind)
+        .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
+        .where(or_(*of), LogEntry.issued_at == at)
+        .where(ContentPart.name.startswith("said-"), ContentPart.body.is_(None))
+    )
+    return kind in db.session.scalars(query).all()
 
 
 def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[str]]:

@@ -11,13 +11,15 @@ import pytest
 from execution.bank import test_refunds
 from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_top_up import DOCUMENT, confirm, pool, recorded
-from execution.projects.test_advance_back import ended, findings, finished, spent, verifies
+from execution.projects.test_advance_back import back, ended, findings, finished, spent, verifies
 from execution.projects.test_whose_turn import tied
 
 from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
 from makers.visits import Visits
+from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.open_data import producing
+from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.execution.bank import queries as bank_queries
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.orders import actions as order_actions
@@ -377,3 +379,23 @@ def test_money_that_was_struck_before_the_bank_showed_it_is_not_explained_away(b
     assert said("other_money") == [True, True]
     arrived(bank, 1, 500)
     assert said(f"{bank.cycle.code}:{newest(bank)}") == [False, False]
+
+
+@pytest.mark.each_database
+def test_a_reason_that_is_withheld_in_the_log_is_not_on_its_own_page_either(bank: Bank) -> None:
+    bank.paid_advance()
+    back(ProjectPages(bank), 1)
+    confirm(bank, recorded(bank))
+    struck(bank, "district")
+    for kind, page, why in (
+        ("money.reverse", f"/projects/{bank.code}/payments/1", "户名不符"),
+        ("money.strike", f"{MONEY}/strikes/{newest(bank)}", WHY),
+    ):
+        assert why in read(bank, "", page)
+        with act() as now:
+            entry = db.session.query(LogEntry).filter_by(kind=kind).one()
+            log = db.session.get_one(Log, entry.log_id)
+            row = redactions.request(bank.as_("officer"), entry, log, ["said-1"], "personal", "第四十七条", now)
+            redactions.confirm(bank.as_("district"), row, log, now)
+        shown = read(bank, "", page)
+        assert (why in shown, "已遮盖" in shown) == (False, True)
