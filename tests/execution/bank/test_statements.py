@@ -171,6 +171,26 @@ def test_the_same_statement_and_the_same_lines_are_known(bank: Bank) -> None:
     assert undecided(bank) == [Money(-1), Money(-2), Money(-3)]
 
 
+@pytest.mark.each_database
+def test_a_file_whose_balances_were_both_mistyped_is_brought_again(bank: Bank, client: Client) -> None:
+    bank.with_account()
+    bank.imported(csv_of([Entry(bank.today() - timedelta(days=1), Money.yuan(-1))], Money.yuan(101)))
+    people, file = People(client).as_("finance"), f"交易日期,金额,摘要\n{bank.today()},-5.00,手续费".encode()
+
+    def has_gap(opening: int) -> bool:
+        typed = {"opening": str(opening), "closing": str(opening - 5)}
+        people.post("/c/FT-LH/bank/statements/new", file=(io.BytesIO(file), "a.csv"), **typed)
+        db.session.rollback()
+        return difference_queries.coverage(bank.place.path).gap_after is not None
+
+    assert [has_gap(opening) for opening in (1_000, 100, 1_000, 100)] == [True, False, True, False]
+    assert undecided(bank) == [Money.yuan(-1), Money.yuan(-5)]
+    read = statement_file.read(file, bank.today(), Money.yuan(100), Money.yuan(95))
+    ready = statement_file.ready(bank.account, file, read.statements)
+    with refused("known_statement"), act() as now:
+        statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
+
+
 def test_a_statement_of_another_account_is_refused(bank: Bank) -> None:
     bank.with_account()
     entries = [Entry(bank.today(), Money(-1))]

@@ -71,6 +71,7 @@ def coverage(path: str) -> Coverage | None:
         select(PayingAccount, *covered)
         .outerjoin(BankStatement, BankStatement.account_id == PayingAccount.id)
         .where(PayingAccount.path.in_(people.above(path)))
+        .order_by(BankStatement.id)
     )
     of: dict[PayingAccount, list[Covered]] = {}
     rows: Sequence[Any] = db.session.execute(query).all()

@@ -76,12 +76,13 @@ def write_lines(
     for one in ready:
         require(one.digest not in known, refusals.KNOWN_STATEMENT, number=known.get(one.digest))
         fresh = [line for line in one.lines if line["mark"] not in there]
-        if one.lines and not fresh:
+        if one.lines and not fresh and not one.corrects:
             continue
         repeated = Money.sum(line["amount"] for line in one.lines if line["mark"] in there)
         there.update(line["mark"] for line in fresh)
         kept.append((_statement(by, place, account, one, first + len(kept), repeated, now), fresh))
-    require(not days or any(fresh for _one, fresh in kept), refusals.NOTHING_NEW, count=len(days))
+    new = any(fresh for _one, fresh in kept) or any(one.corrects for one in ready)
+    require(not days or new, refusals.NOTHING_NEW, count=len(days))
     return _keep(kept)
 
 

@@ -31,6 +31,8 @@ class Ready:
     wrapped: bytes
     lines: Sequence[dict[str, Any]]
     """Columns of `BankLine` but those that only the database knows."""
+    corrects: bool = False
+    """Whether its file came before, with other balances typed beside it."""
 
 
 def read(
@@ -61,8 +63,17 @@ def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> li
             _columns(wrapped, line, mark, number)
             for number, (line, mark) in enumerate(zip(one.lines, _marks(account, one), strict=True), 1)
         ]
-        made.append(Ready(one, digest, wrapped, lines))
+        own = _anew(account, one, digest) if len(found) == 1 else digest  # no balances are typed beside more
+        made.append(Ready(one, own, wrapped, lines, own != digest))
     return made
+
+
+def _anew(account: PayingAccount, one: Statement, digest: bytes) -> bytes:
+    """The digest under which the file came last, while its balances are those of then; else the next one."""
+    last: tuple[bytes, Money | None] = digest, None
+    while (opening := known_queries.opening(account.id, digest)) is not None:
+        last, digest = (digest, opening), hashlib.sha256(digest).digest()
+    return last[0] if last[1] == one.opening else digest
 
 
 def known(account: PayingAccount, found: Sequence[Statement]) -> int:

@@ -9,12 +9,19 @@ from sqlalchemy import select
 
 from micro_projects.execution.bank.models import BankLine, BankStatement
 from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
 
 
 def statements(account_id: int, digests: Sequence[bytes]) -> dict[bytes, int]:
     """The numbers of those statements that came from the same file."""
     query = select(BankStatement.digest, BankStatement.number).where(BankStatement.account_id == account_id)
     return {row[0]: row[1] for row in db.session.execute(query.where(BankStatement.digest.in_(digests)))}
+
+
+def opening(account_id: int, digest: bytes) -> Money | None:
+    """With which balance a file was brought in; None when it was not."""
+    query = select(BankStatement.opening).where(BankStatement.account_id == account_id)
+    return db.session.scalar(query.where(BankStatement.digest == digest))
 
 
 def last_used(account_ids: Sequence[int]) -> int | None:

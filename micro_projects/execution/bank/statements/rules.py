@@ -131,8 +131,12 @@ class Covered:
 
 
 def gap_after(statements: Sequence[Covered]) -> date | None:
-    """The day after which lines are missing: the next statement begins with more or less than was left."""
-    ordered = sorted(statements, key=lambda s: (s.since, s.until))
+    """The day after which lines are missing: the next statement begins with more or less than was left.
+
+    They are given as they came: of one that came again with other balances, the last counts.
+    """
+    standing = {(s.since, s.until, s.closing - s.opening): s for s in statements}
+    ordered = sorted(standing.values(), key=lambda s: (s.since, s.until))
     last = ordered[0] if ordered else None
     for one in ordered[1:]:
         assert last is not None
