@@ -218,7 +218,7 @@ def test_a_repayment_is_not_struck_while_a_contributors_share_of_it_is_ordered(b
     assert "已经列入付款单" in press(bank, "finance", "new", 409)
 
 
-def test_a_repayment_struck_after_the_final_account_is_not_taken_off_its_cost_twice(bank: Bank) -> None:
+def test_a_repayment_struck_after_the_final_account_is_not_taken_off_its_cost_twice(bank: Bank, tmp_path: Path) -> None:
     pages = ProjectPages(bank)
     ended(bank, pages, "replaced", 4_000)
     pages.press("finance", "/reclaim")
@@ -227,6 +227,24 @@ def test_a_repayment_struck_after_the_final_account_is_not_taken_off_its_cost_tw
     before = spent(bank)
     struck(bank)
     assert (spent(bank), "reclaim" in pages.waits(), findings()) == (before, True, [])
+    verifies(bank, tmp_path)
+
+
+def test_a_final_account_after_counter_entries_verifies(bank: Bank, tmp_path: Path) -> None:
+    pages = ProjectPages(bank)
+    bank.born().registered()
+    arrived(bank, agreed(bank, 5_000), 5_000)
+    struck(bank)
+    arrived(bank, 1, 2_000)
+    bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
+    bank.paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1).replaced()
+    pages.press("finance", "/reclaim")
+    struck(bank)
+    pages.next_firm("contractor1", 9_000)
+    finished(bank)
+    pages.press("finance", "/reclaim")
+    assert (spent(bank), open_data(bank)["paid_cny"], findings()) == (Money.yuan(13_200), "12840.00", [])
+    verifies(bank, tmp_path)
 
 
 @pytest.mark.parametrize("late", [True, False])
