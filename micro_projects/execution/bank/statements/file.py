@@ -69,11 +69,17 @@ def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> li
 
 
 def _anew(account: PayingAccount, one: Statement, digest: bytes) -> bytes:
-    """The digest under which the file came last, while its balances are those of then; else the next one."""
+    """The digest under which the file came last, while its balances are those of then; else the next one.
+
+    A file that is now read to other lines corrects no balance: it is known.
+    """
+    first = digest
     last: tuple[bytes, Money | None] = digest, None
     while (opening := known_queries.opening(account.id, digest)) is not None:
         last, digest = (digest, opening), hashlib.sha256(digest).digest()
-    return last[0] if last[1] == one.opening else digest
+    if last[1] in (None, one.opening):
+        return last[0]
+    return digest if known(account, [one]) == len(one.lines) else first
 
 
 def known(account: PayingAccount, found: Sequence[Statement]) -> int:
