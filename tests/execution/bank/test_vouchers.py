@@ -162,5 +162,7 @@ def test_an_invoices_day_and_tax_are_corrected_after_it_was_paid(bank: Bank) -> 
     cells = registered(one, "")
     assert (cells[1], cells[5]) == (bank.today().isoformat(), Money.yuan(233))
     columns = "payment_id, issued_on, reason, by_id, at"
-    again = f"INSERT INTO invoice_correction (tax, {columns}) SELECT 400000, {columns} FROM invoice_correction"
+    again = (
+        f"INSERT INTO invoice_correction (tax, {columns}) SELECT 400000, {columns} FROM invoice_correction"
+    )
     refused("invoice_correction_typed", again)

@@ -218,7 +218,9 @@ def test_a_repayment_is_not_struck_while_a_contributors_share_of_it_is_ordered(b
     assert "已经列入付款单" in press(bank, "finance", "new", 409)
 
 
-def test_a_repayment_struck_after_the_final_account_is_not_taken_off_its_cost_twice(bank: Bank, tmp_path: Path) -> None:
+def test_a_repayment_struck_after_the_final_account_is_not_taken_off_its_cost_twice(
+    bank: Bank, tmp_path: Path
+) -> None:
     pages = ProjectPages(bank)
     ended(bank, pages, "replaced", 4_000)
     pages.press("finance", "/reclaim")
@@ -413,7 +415,9 @@ def test_a_reason_that_is_withheld_in_the_log_is_not_on_its_own_page_either(bank
         with act() as now:
             entry = db.session.query(LogEntry).filter_by(kind=kind).one()
             log = db.session.get_one(Log, entry.log_id)
-            row = redactions.request(bank.as_("officer"), entry, log, ["said-1"], "personal", "第四十七条", now)
+            row = redactions.request(
+                bank.as_("officer"), entry, log, ["said-1"], "personal", "第四十七条", now
+            )
             redactions.confirm(bank.as_("district"), row, log, now)
         shown = read(bank, "", page)
         assert (why in shown, "已遮盖" in shown) == (False, True)

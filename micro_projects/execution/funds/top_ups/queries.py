@@ -69,7 +69,9 @@ def _to_confirm() -> Executable:
         select(Posting.voucher_id.label("top_up_id"), Strike.id.label("strike_id"))
         .select_from(Strike)
         .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
-        .where(Strike.decided_at.is_(None), Posting.act.concat("") == "top_up")  # begun with these, not the ledger
+        .where(
+            Strike.decided_at.is_(None), Posting.act.concat("") == "top_up"
+        )  # begun with these, not the ledger
     )
     recorded = select(TopUp.id, null()).join(Cycle, Cycle.id == TopUp.cycle_id)
     both = union_all(doubted, recorded.where(TopUp.state == "recorded", Cycle.state == "open")).subquery()
