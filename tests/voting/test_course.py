@@ -30,7 +30,7 @@ from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.opening import progress
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import actions as round_actions
-from micro_projects.voting.rounds import letters, queries, roots, telling
+from micro_projects.voting.rounds import keys, letters, queries, roots, telling
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import fill
@@ -424,6 +424,16 @@ def test_a_vote_that_an_outage_took_whole_is_held_whole(frozen: Story) -> None:
     frozen.to(back + timedelta(hours=10))
     told = select(Letter.msgid).where(Letter.person_id == frozen.actor("resident20").id)
     assert telling.LONGER in db.session.scalars(told).all()
+
+
+def test_a_back_up_reopens_no_vote_whose_key_is_gone(voting: Story) -> None:
+    first = voting.round.closes_at
+    voting.cast_many([[voting.codes[0]]] * 16)
+    keys.destroy(voting.round.code)  # it was counted after the back-up was made
+    outages.down(voting.clock, first + timedelta(days=5))
+    with act() as now:
+        round_actions.close_round(CLOCK_ACTOR, voting.round, now)
+    assert (voting.round.state, voting.round.closes_at) == ("closed", first)
 
 
 def test_a_vote_is_said_to_open_on_its_first_day(frozen: Story) -> None:

@@ -20,7 +20,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers.rules import NOT_KEPT_YET
-from micro_projects.voting.rounds import casting, enrolment, queries, receipts, rules, telling
+from micro_projects.voting.rounds import casting, enrolment, keys, queries, receipts, rules, telling
 from micro_projects.voting.rounds.casting_queries import with_epochs
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, SealedBallot
@@ -138,7 +138,9 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
 
 
 def _after_outages(round_: Round, now: datetime) -> datetime | None:
-    """From the days that were frozen, as late keepers moved them."""
+    """From the days that were frozen, as late keepers moved them. Nobody is called to cast what nothing can open."""
+    if not round_.keepers and not keys.is_kept(round_.code):
+        return None
     late = timedelta(days=keeper_queries.late_days(round_))
     closes = datetime.fromisoformat(json.loads(round_.frozen_json)["closes_at"])
     days = rules.EveryDay({}, frozenset(), frozenset(), ZONE, "")
