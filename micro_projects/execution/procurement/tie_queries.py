@@ -6,7 +6,7 @@ A member's relatives, and who holds a firm, are compared here and leave this fil
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 
 from sqlalchemy import ColumnElement, exists, or_, select
@@ -134,12 +134,24 @@ def found_tied(person_id: int) -> ColumnElement[bool]:
 
 def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
     """Whether somebody was `found_tied` to a firm, or is tied to it as it is now: three statements."""
-    query = select(Contractor, found_tied(person_id)).where(Contractor.id == firm_id)
-    firm, was = db.session.execute(query).one()
+    return _tied_to_any(person_id, Contractor.id == firm_id, now)
+
+
+def _tied_to_any(person_id: int, firms: ColumnElement[bool], now: datetime) -> bool:
+    was = {
+        row[0]: row[1] for row in db.session.execute(select(Contractor, found_tied(person_id)).where(firms))
+    }
     own = Overseer(person_id, "", alike.marks_of([person_id])[person_id])
-    return bool(was or ties(bidders([firm], now), [own]))
+    return any(was.values()) or bool(ties(bidders(list(was), now), [own]))
 
 
 def require_untied(person_id: int, firm_id: int | None, now: datetime) -> None:
     """Refuse who is tied to a firm: they vouch neither for its account nor for money that it paid back."""
     require(firm_id is None or not is_tied(person_id, firm_id, now), refusals.TIED_TO_FIRM)
+
+
+def require_untied_from_payees(person_id: int, request_ids: Collection[int | None], now: datetime) -> None:
+    """Refuse who is tied to a firm that one of these payments is for: they do not say whether the bank paid it."""
+    if ids := [one for one in request_ids if one is not None]:
+        payees = select(PaymentRequest.invoice_issuer).where(PaymentRequest.id.in_(ids))
+        require(not _tied_to_any(person_id, Contractor.credit_code.in_(payees), now), refusals.TIED_TO_FIRM)

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection
 from datetime import datetime
 
-from sqlalchemy import update
+from sqlalchemy import select, update
 
 from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
@@ -18,6 +19,7 @@ from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import OrderedPayment, PayingAccount, PaymentOrder
 from micro_projects.execution.bank.orders.files import Order, Party, Transfer
 from micro_projects.execution.bank.rules import ORDER
+from micro_projects.execution.procurement.tie_queries import require_untied_from_payees
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.machine import WRONG_STATE
@@ -130,6 +132,7 @@ def not_paid(
     there = [line for line in queries.in_order(order.id) if line.is_out]
     lines = [line for line in there if line.code in chosen and not line.is_shown]
     require(len(lines) == len(set(chosen)), refusals.SHOWN_OR_GONE)
+    require_untied_from_payees(by.id, [line.ordered.payment_id for line in lines], now)
     if len(lines) == len(there):
         order.reason = reason
         move(order, ORDER, "turn_down", by=by, at=now)
@@ -150,6 +153,10 @@ def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: dat
     """The bank never had it: its payments can be ordered anew."""
     permit(by, "bank.call_off_order", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
+    if order.state == "made" and _file_was_taken(order):
+        require_untied_from_payees(
+            by.id, [line.ordered.payment_id for line in queries.in_order(order.id)], now
+        )
     order.reason = reason
     move(order, ORDER, "call_off", by=by, at=now)
     db.session.execute(
@@ -158,3 +165,11 @@ def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: dat
         .values(dropped_at=now)
         .execution_options(synchronize_session=False)
     )
+
+
+def _file_was_taken(order: PaymentOrder) -> bool:
+    """Then the bank may have it, though nobody said so."""
+    taken = select(JournalEntry.id).where(
+        JournalEntry.subject_id == order.id, JournalEntry.act == "bank.take_file"
+    )
+    return db.session.scalar(taken.limit(1)) is not None

@@ -134,3 +134,10 @@ def said_together(match: BankMatch) -> Sequence[BankMatch]:
         BankMatch.sent_back, BankMatch.at == match.at, BankMatch.undone_at.is_(None)
     )
     return db.session.scalars(query).all()
+
+
+def paid_by(matches: Sequence[BankMatch]) -> Sequence[int]:
+    """The payments that went out, or came back, by what a line was matched to."""
+    query = select(PaymentRequest.id).join(Posting, Posting.voucher_id == PaymentRequest.id)
+    postings = Posting.id.in_([one.posting_id for one in matches if one.posting_id])
+    return db.session.scalars(query.where(postings, Posting.act.in_((*PAID_OUT, "reverse")))).all()

@@ -15,6 +15,7 @@ from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAcco
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements import back_queries, explain_actions, ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.procurement.tie_queries import require_untied_from_payees
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
@@ -99,6 +100,7 @@ def settle(
             next((m for m in open_movements(account) if m.key == choice), None), refusals.NOT_EQUAL
         )
         require(movement.amount == line.amount, refusals.NOT_EQUAL)
+        require_untied_from_payees(by.id, [one.payment_id for one in movement.parts or (movement,)], now)
         _match(by, [(line.id, movement)], reason, now)
     journal.write(by, "bank.settle", None, now, place=place.id, line=line.id, choice=choice)
 
@@ -127,6 +129,7 @@ def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: dateti
     require(reason.strip(), refusals.REASON_NEEDED)
     matched = found(statement_queries.matches([line.id]).get(line.id), refusals.NO_SUCH)
     said = [one.match for one in matched]
+    require_untied_from_payees(by.id, back_queries.paid_by(said), now)
     for match in back_queries.said_together(said[0]) if said[0].sent_back else said:
         match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
     db.session.flush()
