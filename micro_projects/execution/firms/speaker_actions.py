@@ -28,6 +28,7 @@ NAMED = N_(
 )
 NO_LONGER = N_("%(firm)s换了经办人，您不再替它报价、提交节点或请款。理由：%(reason)s")
 FROM_NOW = N_("从现在起由您经办%(firm)s的事。请核对单位信息和收款账户；要改收款账户，仍由财务回拨电话核实。")
+ALL_APART = N_("%(firm)s更换经办人要由财务确认，但现任的财务都要回避：请管理员再登记一位。")
 DECLINED = N_("%(firm)s的经办人没有更换，仍是原来的人。")
 
 NOT_A_CONTRACTOR = Refusal(
@@ -94,6 +95,9 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
     db.session.flush()
     journal.write(by, "project.propose_speaker", None, now, **_noted(change))
     inbox.send([firm.person_id], say(NAMED, firm=firm.name, reason=reason), _page(firm), now, at_once=True)
+    if tie_queries.whole_finance_tied(office.path, firm.id, now, aside=(by.id, new_id)):
+        told = {one.person_id for one in people.holders(office.path, now, ("finance", "officer", "admin"))}
+        inbox.send(told, say(ALL_APART, firm=firm.name), _page(firm), now, at_once=True)
     return change
 
 

@@ -155,3 +155,9 @@ def require_untied_from_payees(person_id: int, request_ids: Collection[int | Non
     if ids := [one for one in request_ids if one is not None]:
         payees = select(PaymentRequest.invoice_issuer).where(PaymentRequest.id.in_(ids))
         require(not _tied_to_any(person_id, Contractor.credit_code.in_(payees), now), refusals.TIED_TO_FIRM)
+
+
+def whole_finance_tied(path: str, firm_id: int, now: datetime, aside: Collection[int] = ()) -> bool:
+    """Whether a place has finance, and each of them is tied to a firm or stands `aside` otherwise."""
+    office = {one.person_id for one in people.holders(path, now, ("finance",))}
+    return bool(office) and all(one in aside or is_tied(one, firm_id, now) for one in office)

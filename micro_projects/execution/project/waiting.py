@@ -12,10 +12,10 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.payments.queries import reversal
-from micro_projects.execution.procurement.tie_queries import barred_from
+from micro_projects.execution.procurement.tie_queries import barred_from, whole_finance_tied
 from micro_projects.execution.project import asked_queries, queries, rules
 from micro_projects.execution.project.letters import ALL_APART, url
-from micro_projects.execution.project.models import Milestone, PaymentRequest, Project, Wait
+from micro_projects.execution.project.models import Contract, Milestone, PaymentRequest, Project, Wait
 from micro_projects.execution.project.rules import ASKS as ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
@@ -83,15 +83,23 @@ def begin(
 
 def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref_id: int) -> None:
     """Where a whole office stands aside, the step is on no desk: they, the officers and the administrator hear it."""
+    if what == "reclaim":  # the firm's to pay, but it is late until finance has recorded that
+        owing = db.session.get(Contract, ref_id) if ref_id else queries.newest_contract(project.id)
+        if owing and whole_finance_tied(project.path, owing.contractor_id, now):
+            _tell_all_apart(project, "finance", now)
     if what not in OF_OFFICES:
         return
-    held = people.holders(project.path, now, (holder, "officer", "admin"))
     roles = (holder, "officer") if what == "confirm_reversal" else (holder,)
-    office = {one.person_id for one in held if one.role in roles}
+    office = {one.person_id for one in people.holders(project.path, now, roles)}
     free = office - apart_from(project, what, ref_id, now)
     if office and all(what in OF_PAYMENTS and _administers(one, now) for one in free):
-        words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
-        inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)
+        _tell_all_apart(project, holder, now)
+
+
+def _tell_all_apart(project: Project, holder: str, now: datetime) -> None:
+    held = people.holders(project.path, now, (holder, "officer", "admin"))
+    words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
+    inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)
 
 
 def apart_from(project: Project, what: str, ref_id: int, now: datetime) -> set[int | None]:

@@ -16,11 +16,12 @@ from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import actions as firm_actions
+from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.payments import advance_actions, reversal_actions
 from micro_projects.execution.project import queries
 from micro_projects.web.acting import act
 from support.desks import desk_lines
-from support.terms import takes_office
+from support.terms import leaves, takes_office
 
 pytestmark = pytest.mark.founded
 
@@ -120,3 +121,49 @@ def test_who_takes_office_after_the_award_is_compared_too(
     visits, at = Visits(works.app, works.clock), f"/projects/{works.code}/payments/{number}/verify"
     visits.sends("resident10", at, 403)
     visits.sends("resident11", at)
+
+
+@pytest.mark.parametrize("replaced", [False, True])
+@pytest.mark.parametrize("alone", [False, True])
+def test_where_nobody_may_record_that_another_is_asked_for(
+    works: Works, pages: ProjectPages, replaced: bool, alone: bool
+) -> None:
+    works.to_execution().paid("advance", 4_000)
+    if replaced:
+        owns(works, "finance")
+    else:
+        tied(works, "finance")
+    if not alone:
+        takes_office(works.founded, "worker2", "finance", "FT-LH")
+    if replaced:
+        works.replaced()
+    else:
+        works.terminating()
+        pages.press("officer", "/terminate")
+    assert ("现任的财务都要回避" in pages.letters("admin")) is alone
+
+
+@pytest.mark.parametrize("login", ["resident10", "resident11"])
+def test_where_who_takes_over_an_office_is_tied_another_is_asked_for(
+    works: Works, pages: ProjectPages, login: str
+) -> None:
+    owns(works.born().registered(), "resident10").procuring().quoted().awarded().contracted().executing()
+    number = works.requested("advance", 4_000)
+    Visits(works.app, works.clock).sends("worker1", f"/projects/{works.code}/payments/{number}/verify")
+    leaves(works.founded, "finance", "finance")
+    takes_office(works.founded, login, "finance", "FT-LH")
+    assert ("现任的财务都要回避" in pages.letters("admin")) is (login == "resident10")
+
+
+@pytest.mark.parametrize("alone", [False, True])
+def test_where_nobody_may_confirm_its_speaker_another_is_asked_for(
+    works: Works, pages: ProjectPages, alone: bool
+) -> None:
+    tied(works.to_execution(), "finance")
+    takes_office(works.founded, "resident10", "contractor", "FT")
+    if not alone:
+        takes_office(works.founded, "worker2", "finance", "FT")
+    with act() as now:
+        firm = queries.contractor(credit(1))
+        speaker_actions.propose(works.as_("officer"), firm, "resident10", "原经办人离职", now)
+    assert ["再登记一位" in pages.letters(who) for who in ("admin", "officer")] == [alone, alone]
