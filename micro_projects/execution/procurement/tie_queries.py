@@ -161,3 +161,13 @@ def whole_finance_tied(path: str, firm_id: int, now: datetime, aside: Collection
     """Whether a place has finance, and each of them is tied to a firm or stands `aside` otherwise."""
     office = {one.person_id for one in people.holders(path, now, ("finance",))}
     return bool(office) and all(one in aside or is_tied(one, firm_id, now) for one in office)
+
+
+def tied_to_winner(project_id: int, person_ids: Collection[int], now: datetime) -> set[int]:
+    """Those of them who are tied to the firm that has a project's award, as it is now."""
+    award = queries.award(project_id) if person_ids else None
+    if award is None:
+        return set()
+    firm = db.session.get_one(Contractor, award.contractor_id)
+    they = [Overseer(one, "", marks) for one, marks in alike.marks_of(person_ids).items()]
+    return {tie.person for tie in ties(bidders([firm], now), they) if tie.person is not None}

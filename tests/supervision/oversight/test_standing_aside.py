@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from execution.projects.test_own_firm import owns
 from execution.projects.test_whose_turn import tied
 
 from makers.oversight import VOLUNTEERS, Watched
@@ -15,7 +16,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import desk, queries
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.models import Finding
-from micro_projects.supervision.oversight.supervisors import supervision_actions
+from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -150,3 +151,12 @@ def test_who_came_to_be_tied_after_the_answer_does_not_close_it_nor_keep_it_open
     works.pass_days(20)
     with act() as now:
         finding_actions.close(works.as_(second), finding, "好了", now)
+
+
+def test_who_is_tied_to_the_firm_is_not_seated_after_the_award(works: Watched) -> None:
+    (first, second), (tied_one, next_one, *_) = works.drawn().seated(), works.standing_by()
+    owns(works.registered(), tied_one).procuring().quoted().awarded()
+    with act() as now:
+        seat_actions.leave(works.as_(first), works.project, now)
+    assert tied_one not in works.seated() + works.standing_by()
+    assert set(works.seated()) == {second, next_one}

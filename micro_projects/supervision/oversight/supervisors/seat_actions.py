@@ -17,6 +17,7 @@ from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.execution.procurement.tie_queries import tied_to_winner
 from micro_projects.execution.project.asked_queries import standing_aside
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
@@ -153,6 +154,7 @@ def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) 
     seats = queries.seats(project.id)
     ready = {seat.person_id for seat in seats if seat.state == "reserve"} - _kept_out(project, now)
     if ready:
+        ready -= tied_to_winner(project.id, ready, now)
         ready -= seat_queries.full(ready, queries.supervision(project.id).load)
     silent = [seat.person_id for seat in seats if seat.state == "serving" and seat.state_since <= since]
     if silent and ready:
@@ -186,7 +188,8 @@ def _replace(by: Actor, project: Project, seats: Sequence[Supervisor], reason: s
 def _fill(by: Actor, project: Project, now: datetime) -> int:
     """Seat those standing by while a seat is free, as the rules say; how many. For one left free a lot is due."""
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
-    kept_out = _kept_out(project, now)
+    reserve = [who for who, seat in seats.items() if _waits(seat)]
+    kept_out = _kept_out(project, now) | tied_to_winner(project.id, reserve, now)
     for seat in seats.values():
         if seat.state == "reserve" and seat.person_id in kept_out:
             _end(by, seat, "conflict", now)
