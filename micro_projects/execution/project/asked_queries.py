@@ -20,6 +20,7 @@ from sqlalchemy import (
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people.models import Person
 from micro_projects.execution.project.machine import KEPT, MACHINE
 from micro_projects.execution.project.models import (
     AdvanceOwed,
@@ -98,21 +99,38 @@ def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
 
 def has_interest(person_id: int) -> ColumnElement[bool]:
     """Whether somebody is an author of the project of a row, lives with one, or was found tied to its firm."""
+    return or_(Project.proposal_id.in_(select_written(person_id)), _tied(BidderTie.person_id == person_id))
+
+
+def _tied(who: ColumnElement[bool]) -> ColumnElement[bool]:
     won, invited = another(Award, "won"), another(Procurement, "invited")
-    tied = exists().where(
+    return exists().where(
         won.project_id == Project.id,
         won.cancelled_at.is_(None),
         invited.project_id == Project.id,
         BidderTie.procurement_id == invited.id,
         BidderTie.contractor_id == won.contractor_id,
-        BidderTie.person_id == person_id,
+        who,
     )
-    return or_(Project.proposal_id.in_(select_written(person_id)), tied)
 
 
 def has_interest_in(person_id: int, project_id: ColumnElement[int]) -> ColumnElement[bool]:
-    """The same of one column (call ``has_interest``)."""
-    return exists().where(Project.id == project_id, has_interest(person_id)).correlate_except(Project)
+    """That somebody, or one of their household, is `interested` in the project of a column (call ``has_interest``)."""
+    reader = another(Person, "reader")
+    they = select(reader.id).where(reader.id == person_id)
+    home = select_households(they).union(they)
+    theirs = select(Contractor.id).where(Contractor.person_id.in_(home))
+    works = (
+        exists().where(
+            Award.project_id == Project.id, Award.cancelled_at.is_(None), Award.contractor_id.in_(theirs)
+        ),
+        exists().where(Contract.project_id == Project.id, Contract.contractor_id.in_(theirs)),
+        exists().where(Mending.project_id == Project.id, Mending.contractor_id.in_(theirs)),
+    )
+    part = or_(
+        Project.proposal_id.in_(select_written(person_id)), _tied(BidderTie.person_id.in_(home)), *works
+    )
+    return exists().where(Project.id == project_id, part).correlate_except(Project)
 
 
 def firms(project_id: int) -> set[str]:

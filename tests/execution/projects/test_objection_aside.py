@@ -68,3 +68,14 @@ def test_nor_is_a_member_of_the_panel(works: Works) -> None:
     for login in (first, second):
         assert (at in visits.opens(login, "/desk").html) is (login == second)
         assert (f"{at}/acknowledge" in visits.opens(login, at).html) is (login == second)
+
+
+def test_who_lives_with_somebody_tied_to_its_firm_has_no_task_either(works: Works) -> None:
+    visits = Objecting(works.to_execution().verified(1, 2).accepted())
+    leaves(works.founded, "officer2", "officer")
+    takes_office(works.founded, "resident12", "officer", "FT")
+    at = visits.objects("resident10", newest(works.project, "E3"), works.code)
+    assert at in visits.opens("resident12", "/desk").html
+    tied(works, "resident11")
+    assert "不能答复这件异议" in visits.opens("resident12", at).text
+    assert at not in visits.opens("resident12", "/desk").html
