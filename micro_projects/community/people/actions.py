@@ -245,6 +245,7 @@ def hold(
         person_id=person_id, role=role, place_id=place_id, from_on=from_on, until_on=until_on
     )
     db.session.add(holding)
+    ending.after_new_role(person_id, now)
     journal.write(by, "people.give_role", None, now, person=person_id, role=role, place=place_id)
     calls.emit("role_given", "person", holding, now)
     return holding

@@ -123,3 +123,38 @@ def test_and_when_the_counter_opens_the_account(visits, founded):
         by, entry = founded.actor("worker1", now), queries.entry_of(person)
         open_resident_account(by, founded.place(), entry, "xiulan", "x", now)
     assert not serves(visits, code)
+
+
+@pytest.mark.parametrize("by_message", [False, True])
+def test_a_workers_code_ends_when_the_resident_takes_an_office(visits, founded, by_message):
+    person = counter.add(visits)
+    code = sent(visits, person) if by_message else slip(founded, person)
+    counter.give(visits, NUMBER, "finance", from_on="2030-01-01")
+    assert not serves(visits, code)
+    assert "1 位有职务的人还没有账号" in visits.sees("admin", "/people/FT-LH")
+
+
+def test_so_does_one_that_was_asked_for_by_name_and_number(visits):
+    counter.add(visits)
+    counter.settle(visits, sms_url="http://127.0.0.1/never-asked")
+    visits.browser("").post("/register", data={"name": NAME, "national_id": NUMBER, "phone": PHONE})
+    counter.fresh()
+    got = []
+    send_due(visits.app, {"sms": lambda to, message: got.append(message.text)})
+    counter.give(visits, NUMBER, "finance")
+    assert not serves(visits, re.search(r"#([\w-]+)", got[0])[1])
+
+
+@pytest.mark.parametrize(
+    ("who", "place", "stays"),
+    [("admin", "QH", True), ("", "QH", True), ("worker2", "FT-LH", True), ("worker2", "QH", False)],
+)
+def test_a_slip_outlasts_an_office_that_its_printer_administers(visits, founded, who, place, stays):
+    counter.give(visits, "worker2", "admin")
+    drawn = activating.draw([counter.add(visits)])
+    with act() as now:
+        activating.put_in_force(
+            founded.actor(who, now) if who else CLOCK_ACTOR, founded.community, drawn, now
+        )
+    counter.give(visits, NUMBER, "finance", place)
+    assert serves(visits, *drawn.values()) == stays

@@ -1,4 +1,4 @@
-"""A code ends when what it was given for is over: its owner is in, or it went to where they are not."""
+"""A code ends when what it was given for is over: its owner is in or takes office, or it went astray."""
 
 from __future__ import annotations
 
@@ -7,9 +7,12 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, select, update
 
+from micro_projects.community.people import queries
+from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import PersonSecret
+from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 
 _AT_ONCE = 500
@@ -35,6 +38,20 @@ def end_sent(person_ids: Sequence[int], kinds: Sequence[str], now: datetime) -> 
     """The same for codes that went to an address of one of these kinds; a slip stays."""
     channels = [channel for channel, kind in ADDRESSES.items() if kind in kinds]
     end_codes(person_ids, now, Activation.channel.in_(channels))
+
+
+def after_new_role(person_id: int, now: datetime) -> None:
+    """Somebody's code ends unless whoever issued it could do so now, too. The caller's act is journalled."""
+    code = codes.last_code(person_id)
+    if code is None or code.used_at or code.ended_at or not codes.ties([person_id], now)[person_id].roles:
+        return
+    if code.issued_by is None:
+        stays = not code.channel  # the operator's slip; a message was asked for at /register
+    else:
+        issuer, place = queries.actor(code.issued_by, now), db.session.get_one(Place, code.place_id)
+        stays = bool(issuer and codes.helped_by(issuer, place.path, [person_id], now))
+    if not stays:
+        end_codes([person_id], now)
 
 
 def before_new_phones(indexes: Mapping[int, bytes | None], now: datetime) -> list[int]:
