@@ -1,4 +1,4 @@
-"""Which lines of a file of people are there already, so that a file brought again makes nothing twice."""
+"""Which lines of a file of people are there already, so that nothing is made twice; and which name a stranger."""
 
 from __future__ import annotations
 
@@ -9,7 +9,8 @@ from sqlalchemy import select
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.account_file import RoleLine
-from micro_projects.community.people.identity import recognised
+from micro_projects.community.people.alike import may_be_one_name
+from micro_projects.community.people.identity import AT_ONCE, recognised
 from micro_projects.community.people.models import Account, Person, RoleHolding
 from micro_projects.extensions import db
 from micro_projects.kernel.text import is_masked
@@ -39,6 +40,17 @@ def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
         if holder := holders[line.role, line.place_id, line.from_on, line.until_on].get(who):
             found[line] = holder
     return found
+
+
+def of_strangers(lines: Sequence[RoleLine]) -> set[str]:
+    """The identity numbers of these lines that are known under quite another name."""
+    numbers: set[str] = set()
+    for start in range(0, len(lines), AT_ONCE):
+        typed = {line.national_id: line.name for line in lines[start : start + AT_ONCE] if line.national_id}
+        known = queries.known(list(typed))
+        names = queries.secrets(list(known.values()), "name")
+        numbers |= {one for one in known if not may_be_one_name(typed[one], names.get(known[one], ""))}
+    return numbers
 
 
 def own_logins(there: Mapping[RoleLine, int]) -> set[str]:

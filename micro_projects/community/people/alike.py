@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from difflib import SequenceMatcher
 from unicodedata import normalize
 
 from sqlalchemy import select
@@ -17,6 +18,15 @@ KINDS = ("name", "phone", "address")
 def bare(value: str) -> str:
     """Without spaces, marks, width and case: ``0755-1`` and ``０７５５ 1`` are the same."""
     return "".join(c for c in normalize("NFKC", value).casefold() if c.isalnum())
+
+
+def may_be_one_name(typed: str, known: str) -> bool:
+    """Whether half of the shorter name agrees with the other. Masks and other ways of writing agree with anything."""
+    one, other = bare(typed).replace("某", ""), bare(known).replace("某", "")  # zh only
+    agree = sum(block.size for block in SequenceMatcher(None, one, other).get_matching_blocks())
+    if not (one + other).isascii():  # GB 2312 has two bytes for the common simplified characters alone
+        agree += max(sum(len(c.encode("gb2312", "ignore")) < 2 for c in name) for name in (one, other))
+    return 2 * agree >= min(len(one), len(other))
 
 
 def mark(kind: str, value: str) -> bytes:

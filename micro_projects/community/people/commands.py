@@ -144,6 +144,12 @@ def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dic
     done = account_file_queries.own_logins(there) - {line.login for line in good if line not in there}
     taken = queries.taken([row.cells.get("login", "").lower() for row in read.rows]) - done
     lines, faults = account_file.read(read.rows, known, taken, grids)
+    strangers = account_file_queries.of_strangers([line for line in good if line not in there])
+    faults += [
+        Fault(row.line, account_file.STRANGER, {})
+        for row in read.rows
+        if row.cells.get("national_id") in strangers
+    ]
     _say([note(one) for one in read.notes])
     _stop_at(sorted([*read.faults, *faults], key=lambda fault: fault.line))
     return lines, there

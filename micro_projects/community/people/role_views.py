@@ -11,6 +11,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.alike import may_be_one_name
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import AddAccount, CloseAccount, EndRole, GiveRole, ResetAccount
 from micro_projects.community.people.identity import Newcomer, person_for, recognised
@@ -96,7 +97,7 @@ def _who(form: GiveRole, at: datetime) -> int:
     """The person of an account, or of an identity number; with a name, somebody new. Nobody is made twice."""
     account = queries.account(form.login.data)
     if account is not None:
-        return account.person_id
+        return _named(account.person_id, form.name.data or "")
     try:
         number = kinds.IDENTITY.read(form.login.data, Written(str(form.login.label.text), typed=True))
         phone = kinds.PHONE.read(form.phone.data or "", Written(str(form.phone.label.text), typed=True))
@@ -104,8 +105,14 @@ def _who(form: GiveRole, at: datetime) -> int:
         raise Refused(rules.NO_ACCOUNT) from wrong
     said = Newcomer(form.name.data or "", number, phone)
     if said.name and sum(char.isdigit() for char in number) >= LEAST_DIGITS:
-        return person_for(me(), said, at)
-    return found(recognised([said])[0], rules.WHO_IS_IT)
+        return _named(person_for(me(), said, at), said.name)
+    return _named(found(recognised([said])[0], rules.WHO_IS_IT), said.name)
+
+
+def _named(person_id: int, name: str) -> int:
+    """That person, unless quite another name was typed: one wrong digit finds a stranger."""
+    require(may_be_one_name(name, queries.secret(person_id, "name") or ""), rules.OTHER_NAME)
+    return person_id
 
 
 @bp.post("/people/<place>/end")

@@ -78,6 +78,11 @@ WHO_IS_IT = Refusal(
     N_("请核对号码；是新来的人，请再填姓名和电话。"),
     422,
 )
+OTHER_NAME = replace(
+    WHO_IS_IT,
+    why=N_("这个账号或证件号码登记的是另一个姓名。"),
+    next=N_("请核对号码和姓名；确实是同一个人的，把姓名空着再提交。"),
+)
 NO_ENTRY = Refusal("no_entry", N_("名册上没有这一位。"), N_("可能已经移出；请回到名册查找。"), 404)
 SHARED_PHONE = Refusal(
     "shared_phone", N_("名册上有不止一位居民用这个电话。"), N_("请改填本人的证件号码或名册编号。"), 422

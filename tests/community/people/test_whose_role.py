@@ -1,0 +1,60 @@
+"""A slip in a number or an account gives no stranger an office: the name that is typed beside it counts."""
+
+from __future__ import annotations
+
+import pytest
+from click.testing import CliRunner
+
+from makers import counter
+from makers.counter import NUMBER
+from micro_projects.community.people import alike, commands, queries
+
+pytestmark = pytest.mark.founded
+
+
+def roles(visits, person):
+    counter.fresh()
+    return queries.actor(person, visits.clock.now()).roles
+
+
+@pytest.mark.parametrize("who", [NUMBER, "resident05"])
+def test_the_form_refuses_quite_another_name(visits, who):
+    resident = counter.add(visits)
+    person = resident if who == NUMBER else counter.person_of(who)
+    typed = {"login": who, "name": "欧阳立", "role": "finance", "from_on": "2026-01-01"}
+    page = visits.sends("admin", "/people/FT-LH/give", 422, **{f"giving-{k}": v for k, v in typed.items()})
+    assert "另一个姓名" in page
+    assert not roles(visits, person)
+    counter.give(visits, who, "finance", name=queries.names([person])[person])
+    assert roles(visits, person) == {"finance"}
+
+
+@pytest.mark.parametrize(("name", "code"), [("王建国", 2), ("王某某", 0), ("王秀蘭", 0)])
+def test_and_so_does_a_table(visits, tmp_path, name, code):
+    person, file = counter.add(visits), tmp_path / "staff.csv"
+    file.write_text(f"姓名,证件号码,职务,辖区,任期开始\n{name},{NUMBER},finance,FT-LH,2026-01-01\n", "utf-8")
+    with visits.app.test_request_context():
+        answer = CliRunner().invoke(commands.import_people, [str(file)])
+    assert answer.exit_code == code, answer.output
+    assert ("第 2 行：这个证件号码登记的是另一个姓名" in answer.stderr) == bool(code)
+    assert bool(roles(visits, person)) != bool(code)
+
+
+def test_a_name_may_be_masked_or_written_otherwise():
+    for typed in (
+        "张*",
+        "张**",
+        "张某某",
+        "张XX",
+        "*小伟",
+        "张 小伟",
+        "張小偉",
+        "张晓伟",
+        "Zhang Xiaowei",
+        "",
+    ):
+        assert alike.may_be_one_name(typed, "张小伟"), typed
+    for typed in ("李*", "李娜", "张建国", "李某"):
+        assert not alike.may_be_one_name(typed, "张小伟"), typed
+    assert alike.may_be_one_name("LEE, Anna", "Anna Lee")
+    assert not alike.may_be_one_name("Bob Stone", "Anna Lee")
