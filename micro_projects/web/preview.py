@@ -146,7 +146,9 @@ def publish(read: Sequence[str] | None = None) -> Iterator[datetime]:
 
 def _without_numbers(would: Sequence[WouldPublish]) -> None:
     """Refused when a telephone or identity number that somebody typed would be published."""
-    typed = [number for value in request.form.values() for number in contacts.numbers(value)]
+    typed = [
+        one for name, said in request.form.items() if name not in _OURS for one in contacts.numbers(said)
+    ]
     if typed:
         public = contacts.bare(canonical.dump([one.told() for one in would]).decode())
         contacts.require_none(*(number for number in typed if number in public))

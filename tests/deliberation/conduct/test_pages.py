@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import json
+import secrets
 import zipfile
 from datetime import timedelta
 
@@ -98,6 +99,18 @@ def test_from_a_report_to_shown_again(story: Story, client: Client) -> None:
     assert BAD in client.get(f"/proposals/{code}/discussion").text
     assert "申诉成立，已经恢复" in client.get("/c/FT-LH/words").text
     assert "处理、审计人员看过 1 次" in client.get("/c/FT-LH/words").text
+
+
+def test_a_code_that_reads_like_a_telephone_number_was_typed_by_nobody(story: Story, client: Client) -> None:
+    token = said(story, story.deliberating(), "脸皮厚")
+    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    with pytest.MonkeyPatch.context() as chance, act() as now:
+        chance.setattr(secrets, "token_hex", lambda size: "c15289870851f060")
+        review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+    sign_in(client, "moderator")
+    decide, hide = "/words/reviews/c15289870851f060/decide", {"outcome": "hide", "ground": "insult"}
+    assert client.post(decide, data=hide | {"reason": "请打15289870851。"}).status_code == 422
+    assert client.post(decide, data=hide | {"reason": "不合规定。"}).status_code == 303
 
 
 def test_who_is_spoken_of_or_decides_nothing_reads_no_report(story: Story, client: Client) -> None:
