@@ -40,11 +40,11 @@ def voting(story: Story) -> Story:
 
 
 @pytest.fixture
-def works(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Works:
+def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     """An open cycle, and a supervisor for every project."""
     made = Works(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     return made
 
 

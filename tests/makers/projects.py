@@ -15,7 +15,6 @@ from makers.proposals import TEXT, Story
 from micro_projects.clockwork import tick
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.preparing import prepare_photo
-from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as residents
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
@@ -35,7 +34,7 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
 from micro_projects.execution.project import actions, queries
-from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.models import BidderTie, Project
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import reply_actions as settlement_reply_actions
 from micro_projects.extensions import db
@@ -44,12 +43,14 @@ from micro_projects.kernel.money import Money
 from micro_projects.supervision.evaluations import answer_actions
 from micro_projects.supervision.evaluations import queries as evaluations
 from micro_projects.supervision.evaluations.answer_actions import Said
+from micro_projects.supervision.oversight import queries as oversight
+from micro_projects.supervision.oversight.models import Candidate
+from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries
 from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
 from support.kept import kept
 
 if TYPE_CHECKING:
-    import pytest
     from flask import Flask
 
     from micro_projects.demo.founding import Founded
@@ -74,6 +75,7 @@ class Works(Story):
     """A community's year with projects in it."""
 
     code: str = ""
+    overseen: bool = False
 
     @property
     def project(self) -> Project:
@@ -94,24 +96,36 @@ class Works(Story):
         db.session.rollback()
         db.session.expire_all()
 
-    def oversee(self, monkeypatch: pytest.MonkeyPatch) -> None:
-        """Oversight's part: one resident was drawn for every project; no finding, no hold."""
-        person = self._seat()
-        answers: Any = calls._answers
-        monkeypatch.setitem(answers, ("supervisors", "project"), lambda project_id: {person})
-        heard: Any = calls._listeners
-        for name in ("payment_holds", "open_findings", "project_funded", "supervisor_silent"):
-            monkeypatch.setitem(heard, (name, "project"), [])
+    def oversee(self) -> None:
+        """From now on `SUPERVISOR` is drawn for every project that is born."""
+        self.overseen = True
 
-    @kept
-    def _seat(self) -> int:
+    def seat(self, *logins: str) -> None:
+        """A lot among these alone, drawn a second later: all of them serve, nobody stands by, and no further lot is due.
+
+        The call, the tiers and the days between are `makers.oversight`'s story.
+        """
+        project, by = self.project, self.as_("moderator")
+        people = [self.as_(login).id for login in logins]
         with act() as now:
-            person = self.as_(SUPERVISOR).id
-            since = self.today()
-            people_actions.hold(
-                self.as_("admin"), self.founded.community, person, "supervisor", since, None, now
-            )
-        return person
+            call = oversight.supervision(project.id)
+            call.consent_until, call.load = now, 99
+            due = now + timedelta(seconds=1)
+            lot = lots.prepare(by, oversight.PURPOSE, project.subject, people, "福彩3D", due, now)
+            drawn = {
+                person: Candidate(lot_id=lot.id, person_id=person, tier="resident", **home._asdict())
+                for person, home in seat_queries.homes(project, "", people).items()
+            }
+            db.session.add_all(drawn.values())
+            seat_actions._disclose_population(project, lot, drawn, "", now)
+        self.clock.move_to(due)
+        with act() as now:
+            for login in ("worker1", "affairs"):
+                lots.enter_number(self.as_(login), lot, "385", now)
+            for seat in oversight.seats(project.id):
+                if seat.state == "reserve":
+                    seat_actions._seat(by, project, seat, now)
+            call.lot_due_at = None
 
     @kept
     def born(
@@ -129,6 +143,8 @@ class Works(Story):
             db.session.flush()
             calls.emit("proposal_approved", "proposal", proposal, self.as_("officer"), now)
         self.code = proposal.code
+        if self.overseen:
+            self.seat(SUPERVISOR)
         return self
 
     @kept
@@ -452,9 +468,22 @@ class Works(Story):
         return self
 
 
-def settled(app: Flask, clock: ManualClock, founded: Founded, patch: pytest.MonkeyPatch) -> Works:
+def tied(works: Works, login: str) -> None:
+    """Somebody is tied to the firm of contractor1, as an opening finds it."""
+    invitation, firm = (
+        queries.procurement(works.project.id),
+        queries.contractor_of(works.as_("contractor1").id),
+    )
+    assert invitation is not None
+    assert firm is not None
+    tie = {"contractor_id": firm.id, "person_id": works.as_(login).id, "role": "officer", "why": "phone"}
+    with act() as now:
+        db.session.add(BidderTie(procurement_id=invitation.id, at=now, **tie))
+
+
+def settled(app: Flask, clock: ManualClock, founded: Founded) -> Works:
     """A community with a project of four seats, done, paid and settled; who evaluates it is not drawn yet."""
     made = Works(app, clock, founded)
     made.begin()
-    made.oversee(patch)
+    made.oversee()
     return made.born().registered().to_the_end()

@@ -39,14 +39,10 @@ def _play(folder: Path, url: str) -> None:
     from micro_projects.demo.founding import again
     from support.staging import staged
 
-    with (
-        staged(folder / NAME, url, START) as stage,
-        pytest.MonkeyPatch.context() as patch,
-        stage.app.app_context(),
-    ):
+    with staged(folder / NAME, url, START) as stage, stage.app.app_context():
         works = Reported(stage.app, stage.clock, again())
         works.begin()
-        works.oversee(patch)
+        works.oversee()
         works.to_execution().paid("advance", 4_000).verified(1, 2)
         works.paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2)
         (folder / f"{NAME}-left").write_text(f"{works.cycle_id} {works.code} {works.now.isoformat()}")

@@ -180,10 +180,10 @@ def handed_in_again(works: Works, by: str) -> None:
     works.delivered(1)
 
 
-def test_a_look_at_one_delivery_does_not_pass_the_next(inside, clock, founded, monkeypatch, visits) -> None:
+def test_a_look_at_one_delivery_does_not_pass_the_next(inside, clock, founded, visits) -> None:
     works = Works(inside, clock, founded)
     works.begin()
-    works.oversee(monkeypatch)
+    works.oversee()
     works.to_execution().delivered(1)
     old = visits.opens(SUPERVISOR, f"/projects/{works.code}/milestones/1/inspect")
     handed_in_again(works, SUPERVISOR)

@@ -225,11 +225,11 @@ def test_nothing_that_an_officer_types_reads_as_a_decision_in_its_place(council:
 
 
 @pytest.fixture
-def building(council: Council, monkeypatch: pytest.MonkeyPatch) -> ProjectPages:
+def building(council: Council) -> ProjectPages:
     """A project whose work is being done."""
     works = Works(council.app, council.clock, council.founded)
     works.begin()
-    works.oversee(monkeypatch)
+    works.oversee()
     return ProjectPages(works.to_execution())
 
 

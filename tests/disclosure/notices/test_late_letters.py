@@ -22,10 +22,10 @@ PETITION = "请按信访来信登记"
 
 
 @pytest.fixture
-def works(inside, clock, founded, monkeypatch) -> Works:
+def works(inside, clock, founded) -> Works:
     made = Works(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     return made
 
 

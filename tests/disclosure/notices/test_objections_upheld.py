@@ -329,10 +329,10 @@ def test_d3_procedure_voids_the_round_and_it_is_held_again(inside, clock, founde
 
 
 @pytest.fixture
-def works(inside, clock, founded, monkeypatch) -> Works:
+def works(inside, clock, founded) -> Works:
     made = Works(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     return made
 
 

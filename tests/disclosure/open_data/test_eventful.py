@@ -34,11 +34,11 @@ pytestmark = pytest.mark.founded
 
 
 @pytest.fixture
-def works(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Works:
+def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     """Paid by two sources, paid twice since the bank sent it back, stopped, varied, late, settled."""
     works = Works(inside, clock, founded)
     works.begin()
-    works.oversee(monkeypatch)
+    works.oversee()
     works.registered().born()
     _contributed(works, 1_000)
     works.procuring().quoted(contractor1=16_000, contractor2=17_000).awarded().contracted().executing()

@@ -16,9 +16,9 @@ if TYPE_CHECKING:
 
 
 @pytest.fixture
-def bank(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Bank:
+def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     """The community, its cycle open, a supervisor drawn for every project."""
     made = Bank(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     return made

@@ -17,11 +17,11 @@ if TYPE_CHECKING:
 
 
 @pytest.fixture
-def works(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Works:
+def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     """The community, its cycle open, a supervisor drawn for every project."""
     made = Works(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     return made
 
 

@@ -25,7 +25,6 @@ from micro_projects.execution.bank import access as bank_access
 from micro_projects.execution.funds import access as funds_access
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
@@ -108,15 +107,14 @@ class Ring:
 
 
 @pytest.fixture
-def works(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Bank:
-    """Work has begun; one milestone was verified by other people; whoever is a supervisor was drawn for it."""
+def works(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
+    """Work has begun; one milestone was verified by other people; whoever of the ring can be is drawn for it."""
     made = Bank(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     made.to_execution().verified(1)
     made.with_account()
-    everybody = {made.as_(login).id for login in ("resident30", *THREE)}
-    monkeypatch.setitem(calls._answers, ("supervisors", "project"), lambda project_id: everybody)  # type: ignore[arg-type]
+    made.seat(*THREE[1:])  # the database seats nobody who speaks for the firm
     return made
 
 

@@ -392,14 +392,13 @@ def moment(
     inside: Flask,
     clock: ManualClock,
     founded: Founded,
-    monkeypatch: pytest.MonkeyPatch,
     databases: Databases,
     database_url: str,
 ) -> Moment:
     """A firm was awarded, and nothing signed yet."""
     works = Works(inside, clock, founded)
     works.begin()
-    works.oversee(monkeypatch)
+    works.oversee()
     works.born().registered().procuring().quoted().awarded()
     Purse.works, Purse.moment = works, Moment(inside, databases, database_url, clock)
     return Purse.moment

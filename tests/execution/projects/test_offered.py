@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from execution.projects.test_whose_turn import tied
 
 from makers.project_pages import ProjectPages
-from makers.projects import SUPERVISOR, Works
+from makers.projects import SUPERVISOR, Works, tied
 from makers.warranty import firm
 from micro_projects.community.people import actions as people_actions
 from micro_projects.execution import desk_queries

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import select
 
 from makers.project_pages import ProjectPages
-from makers.projects import Works, credit
+from makers.projects import SUPERVISOR, Works, credit
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as residents
 from micro_projects.community.people.rules import NO_ACCOUNT
@@ -25,9 +25,9 @@ from micro_projects.execution.payments import reversal_actions as reversals
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.project import asked_queries, queries
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, found
+from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.web.acting import act
 from support.statements import counted
 
@@ -79,15 +79,16 @@ def test_an_unchecked_request_is_not_paid(works: Works) -> None:
     assert unmet(works, number) == []
 
 
-def test_a_hold_alone_stops_a_payment(works: Works, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_hold_alone_stops_a_payment(works: Works) -> None:
     number = works.to_execution().requested("advance", 4_000)
     verified(works, number)
-    listeners: Any = calls._listeners
-    monkeypatch.setitem(
-        listeners, ("payment_holds", "project"), [lambda project_id: ["椅背松动，暂缓付款。"]]
-    )
-    assert unmet(works, number) == ["椅背松动，暂缓付款。"]
-    assert refused("payment_blocked", lambda now: released(works, now, number)) == "椅背松动，暂缓付款。"
+    with act() as now:
+        by = works.as_(SUPERVISOR)
+        finding = finding_actions.raise_finding(by, works.project.subject, "defect", "椅背松动", now)
+        finding_actions.hold_payments(by, finding, now)
+    (held,) = unmet(works, number)
+    assert f"{finding.code}“椅背松动”暂缓付款" in held
+    assert refused("payment_blocked", lambda now: released(works, now, number)) == held
 
 
 def test_who_had_a_hand_in_it_cannot_pay(works: Works) -> None:
@@ -170,9 +171,7 @@ def test_the_form_asks_once_for_the_open_variation(works: Works, pages: ProjectP
     assert sum("FROM variation" in one and "variation.state IN" in one for one in asked_) == 1
 
 
-def test_the_retention_waits_for_its_day_and_for_open_findings(
-    works: Works, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_the_retention_waits_for_its_day_and_for_open_findings(works: Works) -> None:
     works.to_execution().verified(1, 2).paid("milestone", 3_000, 1).paid("milestone", 7_000, 2)
     early = not_payable(works, 300)
     assert early == "项目还没有验收，质保期还没有开始。"
@@ -180,10 +179,15 @@ def test_the_retention_waits_for_its_day_and_for_open_findings(
     assert "质保期还没有满" in not_payable(works, 300)
     works.pass_days(400)
     assert "只有¥300.00" in not_payable(works, 301)
-    listeners: Any = calls._listeners
-    with monkeypatch.context() as patch:
-        patch.setitem(listeners, ("open_findings", "project"), [lambda project_id: [7]])
-        assert not_payable(works, 300) == ("还有1件发现事项或质保期内的问题没有办完。")
+    by = works.as_("affairs")
+    with act() as now:
+        finding = finding_actions.raise_finding(by, works.project.subject, "defect", "椅背松动", now)
+    assert (
+        not_payable(works, 300)
+        == f"发现事项{finding.code}还没有办完。还有1件发现事项或质保期内的问题没有办完。"
+    )
+    with act() as now:
+        finding_actions.drop(by, finding, "看错了", now)
     works.paid("retention", 300)
     assert ledger.balance(works.project.id, "retention") == Money(0)
 

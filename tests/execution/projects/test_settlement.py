@@ -274,9 +274,7 @@ def test_a_silent_firm_does_not_stop_the_council(works: Works) -> None:
 # -- what the contractor does not mend --------------------------------------------------------------------
 
 
-def test_another_firm_mends_from_the_retention_and_the_rest_is_released(
-    works: Works, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_another_firm_mends_from_the_retention_and_the_rest_is_released(works: Works) -> None:
     works.to_execution(advance=0)
     works.verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2).settled()
     officer, other = works.as_("officer"), queries.contractor_of(works.as_("contractor2").id)
@@ -286,7 +284,6 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(
             works.as_("affairs"), works.project.subject, "defect", "椅背断裂", now
         )
     defect = found.id
-    heard: Any = calls._listeners
 
     def order(yuan: int, firm: Any = other) -> Callable[[Any], Any]:
         words = (defect, firm, Money.yuan(yuan), "催了三次没有修")
@@ -296,7 +293,6 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(
         "no_such_defect",
         lambda now: retention_actions.order_mending(officer, works.project, 0, other, Money(1), "x", now),
     )
-    monkeypatch.setitem(heard, ("open_findings", "project"), [lambda project_id: [defect]])
     refused("contractor_has_time", order(100))
     works.pass_days(20)
     with act() as now:
@@ -324,7 +320,6 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(
     works.pass_days(400)
     with pytest.raises(Refused, match="not_payable"):
         works.requested("retention", 210)
-    monkeypatch.setitem(heard, ("open_findings", "project"), [])
     with act() as now:
         finding_actions.drop(works.as_("affairs"), found, "别的单位已经修好。", now)
     works.paid("retention", 210)

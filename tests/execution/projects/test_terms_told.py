@@ -30,10 +30,10 @@ def test_the_warranty_runs_from_the_day_of_first_use(works: Works) -> None:
     )
 
 
-def test_what_the_pack_does_without_is_not_spoken_of(inside, clock, founded, monkeypatch) -> None:
+def test_what_the_pack_does_without_is_not_spoken_of(inside, clock, founded) -> None:
     works, visits = Works(inside, clock, founded), Visits(inside, clock)
     works.begin(Pack(retention=0, penalty=0, penalty_most=0, advance=0))
-    works.oversee(monkeypatch)
+    works.oversee()
     works.born().registered().procuring().quoted().awarded()
     own = f"/projects/{works.code}"
     for said in (drafted(works, visits), visits.opens("officer", f"{own}/contract").text):

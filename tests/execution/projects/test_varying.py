@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
-
 import pytest
 
 from makers.pressing import published
@@ -12,12 +9,14 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.disclosure.open_data import producing
 from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import rescope_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
 
 pytestmark = pytest.mark.founded
 
@@ -31,14 +30,6 @@ def on_notice(pages: ProjectPages, yuan: int, number: int = 2) -> None:
     pages.vary(yuan, number)
     pages.carried()
     pages.press("officer", "/variation")
-
-
-@contextmanager
-def unchecked(module: object, name: str) -> Iterator[None]:
-    """As an earlier release, which did not do this."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(module, name, lambda *args, **named: None)
-        yield
 
 
 def states(works: Works) -> list[str]:
@@ -78,9 +69,12 @@ def test_what_is_on_notice_keeps_its_part_of_the_reserve(works: Works, pages: Pr
 def test_what_is_on_notice_and_cannot_be_posted_ends_with_its_reason(
     works: Works, pages: ProjectPages
 ) -> None:
+    other = works.born().project
     building(works.registered())
-    with unchecked(variation_actions, "require_within"):
-        on_notice(pages, 100_001)
+    on_notice(pages, 100_000)
+    facts = {"council": False, "days": 0, "fen": 100, "number": 1, "scope": False}
+    with act() as now:  # as an earlier release, which kept nothing for what was on notice
+        funds.add(works.as_("officer"), other.subject, Money.yuan(1), say("追加"), facts, now)
     works.pass_days(14)
     assert "已无法生效" in pages.read("", "/plan")
     assert "变更预备金不够了" in pages.read("", "/plan")

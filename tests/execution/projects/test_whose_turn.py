@@ -9,9 +9,8 @@ from datetime import datetime, timedelta
 import pytest
 
 from makers.project_pages import ProjectPages
-from makers.projects import SUPERVISOR, Works
+from makers.projects import SUPERVISOR, Works, tied
 from makers.visits import Visits
-from makers.warranty import firm
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
@@ -22,7 +21,7 @@ from micro_projects.execution import desk_queries
 from micro_projects.execution.acceptance import impression_actions
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.models import BidderTie, Wait
+from micro_projects.execution.project.models import Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
@@ -44,15 +43,6 @@ def disputed(works: Works, pages: ProjectPages) -> None:
 def insisted(pages: ProjectPages, answers: str) -> None:
     pages.press(answers, "/account/answer", work="没有少算")
     pages.press("contractor1", "/account/insist", text="有签证单")
-
-
-def tied(works: Works, login: str) -> None:
-    """As an opening finds it."""
-    invitation, person = queries.procurement(works.project.id), works.as_(login).id
-    assert invitation is not None
-    tie = {"contractor_id": firm(works, 1).id, "person_id": person, "role": "officer", "why": "phone"}
-    with act() as now:
-        db.session.add(BidderTie(procurement_id=invitation.id, at=now, **tie))
 
 
 def asked(pages: ProjectPages, login: str) -> tuple[bool, bool, bool]:

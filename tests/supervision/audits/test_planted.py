@@ -29,11 +29,11 @@ pytestmark = pytest.mark.founded
 
 
 @pytest.fixture
-def bank(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Bank:
+def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     """A community with a project at work, paid through a bank."""
     made = Bank(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     made.registered(2, 3)
     made.to_execution()
     made.with_account().confirmed()

@@ -25,11 +25,11 @@ pytestmark = pytest.mark.founded
 
 
 @pytest.fixture
-def works(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Works:
+def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     """¥16,000, varied by ¥500; ¥4,200 of it are done when another firm takes the rest for ¥5,000."""
     made = Works(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     pages = ProjectPages(made.to_execution())
     pages.vary(500)
     with act() as now:

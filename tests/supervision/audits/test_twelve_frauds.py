@@ -20,10 +20,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.unhung]
 
 
 @pytest.fixture
-def town(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Town:
+def town(inside: Flask, clock: ManualClock, founded: Founded) -> Town:
     """The year, played by the acts people take."""
     made = Town(inside, clock, founded)
-    made.oversee(monkeypatch)
+    made.oversee()
     return made.year()
 
 

@@ -22,11 +22,11 @@ pytestmark = pytest.mark.founded
 
 
 @pytest.fixture
-def bank(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Bank:
+def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     """A payment that three people signed within a minute."""
     made = Bank(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     made.to_execution().paid("advance", 4_000)
     made.clock.forward(timedelta(days=3))
     return made

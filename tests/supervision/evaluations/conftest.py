@@ -16,6 +16,6 @@ if TYPE_CHECKING:
 
 
 @pytest.fixture
-def works(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Works:
+def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     """A settled project."""
-    return settled(inside, clock, founded, monkeypatch)
+    return settled(inside, clock, founded)

@@ -6,6 +6,7 @@ import pytest
 from supervision.oversight.test_findings import kinds
 
 from makers.oversight import Watched
+from makers.projects import tied
 from makers.visits import Visits
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.models import Project
@@ -49,15 +50,15 @@ def test_an_answer_that_nobody_looked_at_in_time_holds_no_payment_afterwards(wor
     assert "下一笔付款已暂缓" in visits.presses(first, page, "/hold").text
 
 
-def test_supervisors_resign_until_a_new_lot_is_due(works: Watched, monkeypatch: pytest.MonkeyPatch) -> None:
-    at = f"/projects/{works.drawn().code}/oversight"
+def test_supervisors_resign_until_a_new_lot_is_due(works: Watched) -> None:
+    works.drawn().registered().procuring().quoted().awarded()
+    at = f"/projects/{works.code}/oversight"
     visits, (first, second), (kin, *others) = (
         Visits(works.app, works.clock),
         works.seated(),
         works.standing_by(),
     )
-    interested = {works.person(kin)}
-    monkeypatch.setitem(calls._answers, ("interested", "project"), lambda _id: interested)
+    tied(works, kin)
     assert "/leave" not in visits.presses(first, at, "/leave").html
     assert len(works.seated()) == 2
     assert kin not in works.seated() + works.standing_by()

@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 
 from makers.oversight import VOLUNTEERS, Watched
+from makers.projects import tied
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log import queries as notices
@@ -108,11 +109,12 @@ def test_who_came_to_handle_projects_after_consenting_is_not_in_the_lot(works: W
     assert works.person("resident11") not in queries.candidates(lot.id)
 
 
-def test_who_came_to_have_an_interest_before_the_draw_is_passed_over(works: Watched, monkeypatch) -> None:
+def test_who_came_to_have_an_interest_before_the_draw_is_passed_over(works: Watched) -> None:
     works.called()
+    works.registered().procuring().quoted().awarded()
     lot = works.prepared()
-    now_interested = works.person("resident13")
-    monkeypatch.setitem(calls._answers, ("interested", "project"), lambda _: {now_interested})
+    assert works.person("resident13") in queries.candidates(lot.id)
+    tied(works, "resident13")
     works.numbered(lot)
     assert "resident13" not in works.seated() + works.standing_by()
 

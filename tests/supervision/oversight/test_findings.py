@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 
 from makers.oversight import Watched
+from makers.projects import tied
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.execution.project import parties
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import actions, queries
@@ -81,10 +81,10 @@ def test_a_supervisor_of_another_project_raises_nothing(drawn: Watched) -> None:
     assert refusal(*do) == "not_serving"
 
 
-def test_a_supervisor_who_came_to_have_an_interest_acts_no_more(drawn: Watched, monkeypatch) -> None:
+def test_a_supervisor_who_came_to_have_an_interest_acts_no_more(drawn: Watched) -> None:
     first = drawn.seated()[0]
-    person = drawn.person(first)
-    monkeypatch.setitem(calls._answers, ("interested", "project"), lambda _: {person})
+    drawn.registered().procuring().quoted().awarded()
+    tied(drawn, first)
     do = (actions.raise_finding, drawn.as_(first), drawn.project.subject, "defect", "x")
     assert refusal(*do) == "interested"
 

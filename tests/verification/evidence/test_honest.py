@@ -40,10 +40,10 @@ Verify = Callable[[str], Any]
 
 
 @pytest.fixture
-def works(inside, clock, founded, monkeypatch) -> Works:
+def works(inside, clock, founded) -> Works:
     made = Works(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     return made
 
 
