@@ -163,13 +163,13 @@ def test_work_is_done_though_others_act_without_a_gap(story):
     assert not asked, "all that is due is read once, not for each thing"
 
 
-def test_by_a_running_clock_one_tick_does_it_all_and_ends(story, monkeypatch):
+def test_by_a_running_clock_one_tick_does_it_all_and_ends(story):
     story.seconded()
     draft = story.draft(who="resident02")
     leave_the_roll(story.founded, "resident07", story.now)
     story.clock.forward(timedelta(days=3 * 365))
     began = story.now
-    monkeypatch.setitem(story.app.extensions, "clock", Running(story.clock))
+    story.app.extensions["clock"] = Running(story.clock)
     tick(story.app)
     assert story.now - began < timedelta(milliseconds=MOST_ROUNDS), "each round reads the clock"
     assert tick(story.app) == 0

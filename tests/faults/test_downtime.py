@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 from flask import Flask
-from sqlalchemy import func, select
+from sqlalchemy import event, func, select
 
 from config import Settings
-from micro_projects import clockwork, doctor
+from micro_projects import doctor
 from micro_projects.app import create_app
 from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import DueWork, JournalEntry
@@ -21,7 +21,6 @@ from micro_projects.demo.founding import again
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.due import Due, Job
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.web.acting import act
@@ -68,31 +67,30 @@ def done_since(at: datetime) -> Sequence[DueWork]:
     return db.session.scalars(select(DueWork).where(DueWork.done_at > at)).all()
 
 
-def test_each_thing_once_and_in_order(
-    voted: Flask, clock: ManualClock, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    before, taken = clock.now(), []
-    do = clockwork._do
+def test_each_thing_once_and_in_order(voted: Flask, clock: ManualClock) -> None:
+    before, claimed = clock.now(), []
 
-    def noted(job: Job, due: Due) -> bool:
-        done = do(job, due)
-        taken.append((due.due_at, job.name, due.key, done))
-        return done
+    def note(mapper: object, connection: object, work: DueWork) -> None:
+        claimed.append((work.job, work.key))
 
-    monkeypatch.setattr(clockwork, "_do", noted)
     clock.forward(DOWN)
-    assert tick(voted) == sum(done for *_, done in taken)
+    event.listen(DueWork, "after_insert", note)
+    try:
+        done = tick(voted)
+    finally:
+        event.remove(DueWork, "after_insert", note)
     forget()
     works = done_since(before)
+    assert done == len(works)
     assert {"round.close", "round.reconcile", "round.unseal", "round.count", "round.destroy_key"} <= {
         w.job for w in works
     }
     assert len({w.due_at for w in works}) > 1, "nothing was due at different times"
     assert {w.done_at for w in works} == {clock.now()}
     assert all(w.due_at <= w.done_at for w in works)
-    done = [(at, name, key) for at, name, key, ok in taken if ok]
-    assert sorted(done) == sorted((w.due_at, w.job, w.key) for w in works)
-    assert [at for at, *_ in done] == sorted(at for at, *_ in done)
+    turn = {one: n for n, one in enumerate(claimed)}  # a claim that was rolled back gives way to the last
+    as_done = [w.due_at for w in sorted(works, key=lambda w: turn[w.job, w.key])]
+    assert as_done == sorted(as_done)
     assert tick(voted) == 0
     assert queries.round_or_404(ballot.ROUND).ballots == 30
     db.session.rollback()

@@ -7,11 +7,10 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from micro_projects.front import desks
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.money import Money
 from support.founded import PASSWORD
+from support.register import beside
 
 pytestmark = pytest.mark.founded
 
@@ -22,7 +21,7 @@ def sign_in(client, login):
 
 
 @pytest.fixture
-def some_items(clock, monkeypatch):
+def some_items(app, clock, monkeypatch):
     now = clock.now()
     items = [
         DeskItem("没有期限的事", "front.help_page", {}),
@@ -38,9 +37,7 @@ def some_items(clock, monkeypatch):
         ),
         DeskItem("没有页面的事", "nowhere.page", {}),
     ]
-    monkeypatch.setattr(calls, "kinds", lambda name: ["test"] if name == "desk" else [])
-    monkeypatch.setattr(desks, "calls", lambda name, kind, *args: items)
-    monkeypatch.setattr(desks.calls, "kinds", lambda name: ["test"], raising=False)
+    beside(monkeypatch, {("desk", "test"): lambda who, now: items})
     return items
 
 

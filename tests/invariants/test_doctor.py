@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 import sqlalchemy as sa
 from flask import Flask
 
-from micro_projects import doctor
+from micro_projects import doctor, packages
 from micro_projects.extensions import db
+from micro_projects.kernel.finding import Finding
+from support.ballot import stamp
 from support.work import at_most
 
 pytestmark = [pytest.mark.played, pytest.mark.slow]
@@ -117,52 +120,66 @@ CORRUPTIONS: dict[str, str] = {
 }
 
 
-def named(app: Flask) -> dict[str, list[str]]:
+def named(findings: Iterable[Finding]) -> dict[str, list[str]]:
     """What doctor finds, by the invariant it names."""
     found: dict[str, list[str]] = {}
-    for finding in doctor.examine(app):
+    for finding in findings:
         if finding.check == "holidays":  # nobody brought the next year's
             continue
         found.setdefault(finding.check.split()[0], []).append(finding.what)
     return found
 
 
+def checked() -> dict[str, list[str]]:
+    """doctor's checks of the data alone: comparing the tables with the models first takes longer than all of them."""
+    return named(
+        found for module in packages.modules("checks") for check in module.CHECKS for found in check()
+    )
+
+
 @pytest.fixture
-def examined(inside: Flask, monkeypatch: pytest.MonkeyPatch) -> Callable[[], dict[str, list[str]]]:
-    """doctor, on a database without a migration's mark: these are made from the models."""
-    monkeypatch.setattr(doctor.schema, "is_newest", lambda engine: True)
-    monkeypatch.setattr(doctor.migrating, "differences", lambda connection: [])
-    return lambda: named(inside)
+def examined(inside: Flask, database_url: str) -> Callable[[], dict[str, list[str]]]:
+    """doctor, on a database that is marked as migrated: these are made from the models."""
+    stamp(database_url)
+    return lambda: named(doctor.examine(inside))
 
 
-def guards_off() -> None:
-    """As somebody with the file would: every guard dropped, no check asked."""
+@contextmanager
+def guards_off() -> Iterator[None]:
+    """As somebody with the file would: every guard dropped, no check asked; afterwards the guards are put back."""
+    guards = (
+        "sqlite_master WHERE type = 'trigger' AND name NOT LIKE 'proposal_listed%'"  # these refuse nothing
+    )
+    were = [dict(row) for row in db.session.execute(sa.text(f"SELECT * FROM {guards}")).mappings()]
     db.session.execute(sa.text("PRAGMA ignore_check_constraints = ON"))
+    rewrite_schema(f"DELETE FROM {guards}")
+    yield
+    rewrite_schema("INSERT INTO sqlite_master VALUES (:type, :name, :tbl_name, :rootpage, :sql)", were)
+    db.session.remove()
+
+
+def rewrite_schema(statement: str, rows: list[dict[str, object]] | None = None) -> None:
     version = db.session.scalar(sa.text("PRAGMA schema_version"))
-    for statement in (
-        "PRAGMA writable_schema = ON",
-        "DELETE FROM sqlite_master WHERE type = 'trigger' AND name NOT LIKE 'proposal_listed%'",  # these refuse nothing
-        f"PRAGMA schema_version = {version + 1}",
-        "PRAGMA writable_schema = RESET",
-    ):
-        db.session.execute(sa.text(statement))
+    db.session.execute(sa.text("PRAGMA writable_schema = ON"))
+    db.session.execute(sa.text(statement), rows)
+    db.session.execute(sa.text(f"PRAGMA schema_version = {version + 1}"))
+    db.session.execute(sa.text("PRAGMA writable_schema = RESET"))
     db.session.commit()
 
 
 @pytest.mark.each_database
 def test_a_played_year_is_clean(examined: Callable[[], dict[str, list[str]]]) -> None:
+    assert examined() == {}
     with at_most(5_000_000):
-        assert examined() == {}
+        assert checked() == {}
 
 
 @pytest.mark.parametrize("broken", CORRUPTIONS)
-def test_each_corruption_is_named(broken: str, examined: Callable[[], dict[str, list[str]]]) -> None:
-    guards_off()
-    changed = db.session.execute(sa.text(CORRUPTIONS[broken]))
-    assert changed.rowcount > 0, "nothing was corrupted"  # type: ignore[attr-defined]
-    db.session.commit()
-    db.session.remove()
-    found = examined()
+def test_each_corruption_is_named(broken: str, inside: Flask) -> None:
+    with guards_off():
+        changed = db.session.execute(sa.text(CORRUPTIONS[broken]))
+        assert changed.rowcount > 0, "nothing was corrupted"  # type: ignore[attr-defined]
+    found = checked()
     assert set(found) == {broken.split()[0]}, found
 
 
@@ -181,15 +198,13 @@ def test_a_key_that_came_back_is_named(examined: Callable[[], dict[str, list[str
 
 
 def test_an_objection_that_was_open_is_named(examined: Callable[[], dict[str, list[str]]]) -> None:
-    guards_off()
-    db.session.execute(
-        sa.text(
-            "INSERT INTO objection (code, number, notice_id, subject_id, person_id, shielded, objector, standing, "
-            "affected, channel, text, received_at, entered_at, level, office, state, state_since) "
-            "SELECT code || '-O1', 1, id, NULL, (SELECT MIN(id) FROM person), 0, '张**', 'roll', '', 'web', '不对。', "
-            "posted_at, posted_at, 0, 'officer', 'received', posted_at FROM notice WHERE kind = 'D3'"
+    with guards_off():
+        db.session.execute(
+            sa.text(
+                "INSERT INTO objection (code, number, notice_id, subject_id, person_id, shielded, objector, standing, "
+                "affected, channel, text, received_at, entered_at, level, office, state, state_since) "
+                "SELECT code || '-O1', 1, id, NULL, (SELECT MIN(id) FROM person), 0, '张**', 'roll', '', 'web', '不对。', "
+                "posted_at, posted_at, 0, 'officer', 'received', posted_at FROM notice WHERE kind = 'D3'"
+            )
         )
-    )
-    db.session.commit()
-    db.session.remove()
     assert set(examined()) == {"2"}

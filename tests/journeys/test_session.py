@@ -22,10 +22,9 @@ from micro_projects.demo.founding import COMMUNITY, Founded
 from micro_projects.demo.meeting import first
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.acting import act
-from support.boards import HEARD, hang
+from support import boards
 
 pytestmark = pytest.mark.founded
 
@@ -34,10 +33,9 @@ TIED = "楼道里的旧报箱拆不拆"
 
 
 @pytest.fixture
-def proposal(app: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> str:
+def proposal(app: Flask, clock: ManualClock, founded: Founded) -> str:
     """A member's own proposal, which waits for the council."""
-    with app.app_context():
-        monkeypatch.setattr(calls, "_listeners", {**calls._listeners, HEARD: [hang]})
+    with app.app_context(), boards.at_once():
         story = Story(app, clock, founded).begin()
         made = story.deliberating(who=AUTHOR)
         with act() as now:

@@ -19,6 +19,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import Calls
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.acting import act
@@ -40,6 +41,7 @@ class Waiting:
     due: bool = True
     interested: set[int] = field(default_factory=set)
     decided: list[str] = field(default_factory=list)
+    amount: Money | None = None
 
     def agenda_due(self, place_id: int, now: datetime) -> list[AgendaDue]:
         """It waits, until it is told not to."""
@@ -51,11 +53,19 @@ class Waiting:
         """Remember the choice."""
         self.decided.append(choice)
 
-    def answer(self, calls: Calls, purpose: str, monkeypatch: Any) -> Waiting:
-        """Stand in for every package that has motions."""
+    def answer(self, calls: Calls, purpose: str, monkeypatch: Any, *, alone: bool = True) -> Waiting:
+        """Answer for a purpose; `alone`: and nothing else waits but what the council has of its own."""
         kept = {
-            k: f for k, f in calls._answers.items() if not k[0].startswith(("agenda_due", "motion_decided"))
+            (name, kind): function
+            for (name, kind), function in calls._answers.items()
+            if not (
+                alone
+                and name.startswith(("agenda_due", "motion_decided"))
+                and not kind.startswith("committee.")
+            )
         }
+        if self.amount is not None:
+            kept["motion_amounts", purpose] = lambda ids: dict.fromkeys(ids, self.amount)
         kept["agenda_due", purpose] = self.agenda_due
         kept["motion_decided", purpose] = self.motion_decided
         kept["interested", self.subject.kind] = lambda _: self.interested

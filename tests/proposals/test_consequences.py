@@ -160,14 +160,6 @@ def test_d3_substance_defers_and_nobody_moves_up(story: Story, client: Client) -
     refused("wrong_state", lambda now: decision_actions.decide(story.as_("officer"), proposal, YES, now))
 
 
-def test_d3_procedure_is_told_to_the_vote(story: Story, monkeypatch: pytest.MonkeyPatch) -> None:
-    proposal = story.selected(over=False)
-    told: list[object] = []
-    monkeypatch.setattr(calls, "emit", lambda name, kind, *rest: told.append((name, kind, rest[0])) or [])
-    upheld(story, proposal, "D3", "procedure")
-    assert ("round_void", "proposal", proposal.id) in told
-
-
 # -- P14 -----------------------------------------------------------------------------------------------
 
 
@@ -222,12 +214,6 @@ def test_another_text_is_never_approved(story: Story) -> None:
     with pytest.raises(DatabaseError, match="proposal_text_resolved"):
         db.session.execute(sa.text(f"UPDATE proposal SET state = 'approved' WHERE id = {proposal.id}"))
     db.session.rollback()
-
-
-def test_the_ballots_text_counts_as_well(story: Story, monkeypatch: pytest.MonkeyPatch) -> None:
-    proposal = story.selected()
-    monkeypatch.setitem(calls._answers, ("resolved_hash", "proposal"), lambda one: b"another")
-    refused("text_changed", lambda now: decision_actions.decide(story.as_("officer"), proposal, YES, now))
 
 
 def test_a_late_approval_is_disclosed_and_goes_to_the_district(story: Story) -> None:

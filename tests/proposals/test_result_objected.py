@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
-from sqlalchemy import literal, select
+from sqlalchemy import literal, select, text
 
 from makers import conditions
 from makers.objecting import Objecting, newest
@@ -69,6 +69,30 @@ def test_a_cycle_does_not_end_under_an_open_objection(year: Story) -> None:
     visits.decides(at, "procedure")
     year.pass_days(35)
     assert year.round.number == 2
+
+
+def test_a_fault_of_procedure_upheld_against_one_winner_is_told_to_the_vote(year: Story) -> None:
+    frozen(year)
+    notice = voted(year, 7, 7, 6)
+    round_id, winner = year.round.id, queries.by_code(year.codes[0])
+    assert winner.state == "selected"
+    with act() as now:
+        calls("objection_upheld", "proposal", winner.id, notice, "procedure", year.actor("officer2"), now)
+    assert rounds.by_id(round_id).state == "void"
+
+
+def test_nothing_is_approved_whose_text_was_another_on_the_ballot(year: Story) -> None:
+    frozen(year)
+    year.to(voted(year, 7, 7, 6).gate_unconfirmed_at)
+    changed, same = year.codes[:2]
+    with act():
+        db.session.execute(text("DROP TRIGGER round_project_fixed"))
+        db.session.execute(
+            text("UPDATE round_project SET text_hash = X'00' WHERE code = :code"), {"code": changed}
+        )
+    with pytest.raises(Refused, match="text_changed"):
+        voids.approve(year, changed)
+    voids.approve(year, same)
 
 
 def test_a_letter_found_after_the_cycle_ended_is_no_objection(year: Story) -> None:

@@ -8,6 +8,7 @@ from datetime import date, datetime
 
 import pytest
 import sqlalchemy as sa
+from deliberation.forums.test_hearing import answered, called, held
 from hypothesis import given
 from hypothesis import strategies as st
 from sqlalchemy.exc import DatabaseError
@@ -17,7 +18,6 @@ from makers.proposals import TEXT, Story
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import risk_actions
@@ -42,15 +42,6 @@ def refused(code: str, do: Callable[[datetime], object]) -> None:
 
 def state(proposal: Proposal) -> str:
     return next(line.state for line in condition_queries.of([proposal])[proposal.id] if line.kind == "risk")
-
-
-@pytest.fixture
-def hearing(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """What the forums say of hearings, so that each test says when one was held and its feedback disclosed."""
-    held: list[str] = []
-    answers = {**calls._answers, ("hearing_held", "proposal"): lambda one, since: held[-1] if held else None}
-    monkeypatch.setattr(calls, "_answers", answers)
-    return held
 
 
 scores = st.tuples(st.integers(0, 3), st.integers(1, 3))
@@ -106,7 +97,7 @@ def test_every_aspect_is_answered(story: Story) -> None:
     assert list(db.session.scalars(query)) == [proposal.code]
 
 
-def test_a_high_risk_waits_for_its_hearing(story: Story, hearing: list[str]) -> None:
+def test_a_high_risk_waits_for_its_hearing(story: Story) -> None:
     proposal = story.advanced(days=20)
     officer = story.as_("officer")
     with act() as now:
@@ -121,15 +112,16 @@ def test_a_high_risk_waits_for_its_hearing(story: Story, hearing: list[str]) -> 
     with pytest.raises(DatabaseError, match="proposal_conditions_met"):
         db.session.execute(sa.text(f"UPDATE proposal SET state = 'on_ballot' WHERE id = {proposal.id}"))
     db.session.rollback()
-    hearing.append("FT-LH-2026-F01")
+    held(story, hearing := called(story, proposal, "hearing"))
+    answered(story, hearing)
     assert state(proposal) == "hearing"  # held is not enough: after it the assessment is confirmed or revised
     with act() as now:
         row = risk_actions.confirm_risk(officer, proposal, now)
-    assert (row.hearing, state(proposal)) == ("FT-LH-2026-F01", "met")
+    assert (row.hearing, state(proposal)) == (hearing, "met")
     assert condition_queries.unmet(proposal) == []
 
 
-def test_a_hearing_for_one_text_and_the_next_text(story: Story, hearing: list[str]) -> None:
+def test_a_hearing_for_one_text_and_the_next_text(story: Story) -> None:
     proposal = story.deliberating()
     officer = story.as_("officer")
     with act() as now:

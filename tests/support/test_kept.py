@@ -5,6 +5,7 @@ from __future__ import annotations
 import importlib.util
 import multiprocessing
 import secrets
+import shutil
 import sqlite3
 from collections.abc import Callable
 from datetime import timedelta
@@ -170,7 +171,7 @@ def test_another_way_is_another_state(again, clock, monkeypatch):
     story.begin("one")
     assert len(Story.made) == 3
     story = again()
-    monkeypatch.setattr(journal, "new_subject", lambda *args, made=journal.new_subject: made(*args))
+    monkeypatch.setattr(shutil, "which", lambda *args, found=shutil.which: found(*args))
     story.begin("one")
     assert len(Story.made) == 4
 

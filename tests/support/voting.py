@@ -102,9 +102,9 @@ class Story:
         self.to(opens.astimezone(ZONE).replace(hour=9) + timedelta(days=1))
 
     @kept
-    def propose(self, title: str, yuan: int) -> Proposal:
+    def propose(self, title: str, yuan: int, who: str = "resident01") -> Proposal:
         """A proposal whose D1 is posted."""
-        cycle, author = self.cycle, self.actor("resident01")
+        cycle, author = self.cycle, self.actor(who)
         with act() as now:
             number = (db.session.scalar(select(func.max(Proposal.number))) or 0) + 1
             subject = journal.new_subject(

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import sys
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
+from types import CodeType
 
 
 @contextmanager
@@ -23,3 +25,20 @@ def at_most(lines: int) -> Iterator[None]:
     finally:
         sys.settrace(before)
     assert run <= lines, f"{run:,} lines"
+
+
+@contextmanager
+def called() -> Iterator[Counter[CodeType]]:
+    """How often each function is called meanwhile in this thread, by its `__code__`."""
+    seen: Counter[CodeType] = Counter()
+    before = sys.getprofile()
+
+    def note(frame, event, argument):
+        if event == "call":
+            seen[frame.f_code] += 1
+
+    sys.setprofile(note)
+    try:
+        yield seen
+    finally:
+        sys.setprofile(before)

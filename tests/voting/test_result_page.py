@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import re
+from inspect import unwrap
 from pathlib import Path
 from random import Random
 
 import pytest
 from werkzeug.test import TestResponse
 
+from micro_projects.voting.counting import count, explain
 from micro_projects.voting.groups import actions as group_actions
-from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.opening import explaining
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.opening.import_actions import import_round
@@ -20,6 +21,7 @@ from support import voids
 from support.client import Client
 from support.statements import counted
 from support.voting import Story
+from support.work import called
 
 HEAD = """META
 key;value
@@ -96,7 +98,7 @@ def test_ties_that_mattered_are_told_with_both_orders(story: Story, client: Clie
 
 
 def test_what_the_page_says_was_kept_when_it_was_counted(
-    story: Story, client: Client, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    story: Story, client: Client, tmp_path: Path
 ) -> None:
     """Nothing is counted to show it, however many ballots there are."""
     code = brought_in(story, tmp_path, "equalshares", BY_HAND, BALLOTS, 1_200)
@@ -104,9 +106,10 @@ def test_what_the_page_says_was_kept_when_it_was_counted(
     for line in queries.result(round_.id):
         assert line.allocation
         assert explaining.read(line.allocation.explanation).project == line.project.code
-    monkeypatch.setattr(count_queries, "counted", None)
-    monkeypatch.setattr(count_actions, "explain", None)
-    text(client.get(f"/rounds/{code}/result"))
+    with called() as ran:
+        text(client.get(f"/rounds/{code}/result"))
+    assert ran[explaining.read.__code__]
+    assert [one for one in (count_queries.counted, count, explain) if ran[unwrap(one).__code__]] == []
 
 
 @pytest.mark.parametrize("rule", ["greedy", "equalshares"])

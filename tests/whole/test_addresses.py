@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 import pytest
-from flask import Flask
+from flask import Flask, Request
+from werkzeug.datastructures import ImmutableMultiDict
 
-from micro_projects.web import paging
 from support.founded import PASSWORD
 from support.routes import addresses
 
@@ -22,8 +22,14 @@ _LAST = re.compile(r"\d+(?=\D*$)")
 def test_no_number_is_a_fault(app: Flask, login: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Every other key is tried where the first one was read: elsewhere the page is the same."""
     read: list[str] = []
-    after = paging.after
-    monkeypatch.setattr(paging, "after", lambda name="after": read.append(name) or after(name))
+
+    class Noting(ImmutableMultiDict):
+        def get(self, key, *more, **named):
+            if key == "after":
+                read.append(key)
+            return super().get(key, *more, **named)
+
+    monkeypatch.setattr(Request, "parameter_storage_class", Noting)
     client = app.test_client()
     client.inspect = False  # type: ignore[attr-defined]
     if login:

@@ -140,9 +140,11 @@ def test_a_form_is_sent_once_and_keeps_its_draft(browser: Any, site: str) -> Non
     assert page.is_checked("input[value='works']")
     assert page.input_value("#password") == ""
     Server.posts.clear()
-    page.click("text=提交提案")
-    page.click("text=提交提案", force=True)
-    page.wait_for_timeout(200)
+    page.evaluate("window.sent = []; addEventListener('submit', (one) => sent.push(!one.defaultPrevented))")
+    with page.expect_response("**/save"):
+        page.click("text=提交提案")
+        page.click("text=提交提案", force=True)
+    assert page.evaluate("sent") == [True, False]
     assert Server.posts == ["/save"]
     page.close()
 

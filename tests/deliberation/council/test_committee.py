@@ -13,7 +13,7 @@ from sqlalchemy import select, text
 from makers.council import Council, Waiting
 from makers.pressing import Person
 from micro_projects.community.letters.models import Letter
-from micro_projects.deliberation.council import answers, checks, desk, letters
+from micro_projects.deliberation.council import checks, desk, letters
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
@@ -57,13 +57,6 @@ def draft(council: Council, members: Any = range(1, 8), may: Any = ("project.var
     return done(committee_actions.draft, council.moderator, *args)
 
 
-def ours(calls_: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The committee's own purposes, beside what the test has waiting."""
-    kept = dict(calls_._answers)
-    kept.update({k: f for k, f in answers.ANSWERS.items() if str(k[1]).startswith("committee.")})
-    monkeypatch.setattr(calls_, "_answers", kept)
-
-
 def carry(council: Council) -> str:
     """The first item is opened, voted, declared, and the session closed."""
     council.open()
@@ -75,9 +68,8 @@ def carry(council: Council) -> str:
     return result
 
 
-def set_up(council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, **more: Any) -> None:
+def set_up(council: Council, waiting: Waiting, **more: Any) -> None:
     """A committee that the council has set."""
-    ours(calls, monkeypatch)
     waiting.due = False
     draft(council, **more)
     council.convene()
@@ -85,9 +77,7 @@ def set_up(council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, 
     assert carry(council) == "carried"
 
 
-def test_only_a_carried_motion_sets_it(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_only_a_carried_motion_sets_it(council: Council, waiting: Waiting) -> None:
     place = council.founded.place()
     for members in (range(1, 5), range(1, 11)):
         with refused("committee_size"):
@@ -98,7 +88,7 @@ def test_only_a_carried_motion_sets_it(
         done(committee_actions.draft, council.as_("admin"), place, [], [], LIMIT, date(2027, 1, 1))
     with refused("no_committee"):
         council.convene("讨论", committee=True)
-    set_up(council, waiting, monkeypatch)
+    set_up(council, waiting)
     today = council.now.astimezone(ZONE).date()
     there = committee_queries.in_force(place.id, today)
     assert there is not None
@@ -132,13 +122,9 @@ def test_it_decides_within_its_limits_and_reports(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     place = council.founded.place()
-    set_up(council, waiting, monkeypatch)
-    kept = {k: f for k, f in calls._answers.items() if k[1] != "proposal.advance"}
-    amount = {"is": Money(60_000_00)}
-    kept["agenda_due", "project.vary"] = waiting.agenda_due
-    kept["motion_decided", "project.vary"] = waiting.motion_decided
-    kept["motion_amounts", "project.vary"] = lambda ids: dict.fromkeys(ids, amount["is"])
-    monkeypatch.setattr(calls, "_answers", kept)
+    set_up(council, waiting)
+    waiting.amount = Money(60_000_00)
+    waiting.answer(calls, "project.vary", monkeypatch)
     waiting.due = True
     with refused("empty_agenda"):
         council.convene(committee=True)
@@ -154,7 +140,7 @@ def test_it_decides_within_its_limits_and_reports(
     again = client.post(form, data={"committee": "1", "venue": "会议室"})
     assert again.status_code == 422
     assert "提案一" not in again.text, "what was refused is shown for whom it was meant"
-    amount["is"] = Money(-40_000_00)
+    waiting.amount = Money(-40_000_00)
     assert "提案一" in client.get(f"{form}?committee=1").text
     council.convene(committee=True)
     assert [m.person_id for m in council.hall.members] == [council.member(n).id for n in range(1, 8)]
@@ -191,11 +177,8 @@ def test_fewer_than_five_of_it_pass_the_matter_back_to_the_council(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     place = council.founded.place()
-    set_up(council, waiting, monkeypatch)
-    kept = {k: f for k, f in calls._answers.items() if k[1] != "proposal.advance"}
-    kept["agenda_due", "project.vary"] = waiting.agenda_due
-    kept["motion_decided", "project.vary"] = waiting.motion_decided
-    monkeypatch.setattr(calls, "_answers", kept)
+    set_up(council, waiting)
+    waiting.answer(calls, "project.vary", monkeypatch)
     waiting.due = True
     council.convene(committee=True)
     council.open(7)
@@ -218,9 +201,7 @@ def test_fewer_than_five_of_it_pass_the_matter_back_to_the_council(
 
 
 @pytest.mark.each_database
-def test_the_database_keeps_the_limits_by_itself(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_the_database_keeps_the_limits_by_itself(council: Council, waiting: Waiting) -> None:
     drafted = draft(council)
     with pytest.raises(Exception, match="committee_by_motion"), act():
         db.session.execute(text("UPDATE committee SET state = 'in_force'"))
@@ -239,10 +220,8 @@ def test_the_database_keeps_the_limits_by_itself(
         )
 
 
-def test_its_sessions_without_quorum_do_not_lower_the_councils(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    set_up(council, waiting, monkeypatch, may=("free",))
+def test_its_sessions_without_quorum_do_not_lower_the_councils(council: Council, waiting: Waiting) -> None:
+    set_up(council, waiting, may=("free",))
     for _ in range(2):
         council.convene("楼道", committee=True)
         council.clock.forward(timedelta(days=5))
@@ -258,10 +237,8 @@ def test_its_sessions_without_quorum_do_not_lower_the_councils(
 
 
 @pytest.mark.parametrize("rest", ["lost", "put_off"])
-def test_each_part_of_a_divided_motion_is_reported(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, rest: str
-) -> None:
-    set_up(council, waiting, monkeypatch, may=("free",))
+def test_each_part_of_a_divided_motion_is_reported(council: Council, waiting: Waiting, rest: str) -> None:
+    set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)
     council.open(7)
     council.open_item()
@@ -282,10 +259,8 @@ def test_each_part_of_a_divided_motion_is_reported(
     assert ("第2部分“加装门禁。”未通过" in told) == (rest == "lost")
 
 
-def test_its_session_is_not_moved_past_its_time(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    set_up(council, waiting, monkeypatch, may=("free",))
+def test_its_session_is_not_moved_past_its_time(council: Council, waiting: Waiting) -> None:
+    set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)
     last, where = datetime(2027, 12, 30, 19, tzinfo=ZONE), ("二楼", "", "会议室漏水")
     with refused("no_committee"):
@@ -293,20 +268,16 @@ def test_its_session_is_not_moved_past_its_time(
     done(moving.move, council.moderator, council.session, last, *where)
 
 
-def test_its_session_is_on_the_desks_of_its_own_members_only(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    set_up(council, waiting, monkeypatch, may=("free",))
+def test_its_session_is_on_the_desks_of_its_own_members_only(council: Council, waiting: Waiting) -> None:
+    set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)
     council.begin()
     desks = [[item.what for item in desk.desk(council.member(n), council.now)] for n in (7, 8)]
     assert [desk.ATTEND in one for one in desks] == [True, False]
 
 
-def test_a_committee_that_was_replaced_holds_no_session(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    set_up(council, waiting, monkeypatch, may=("free",))
+def test_a_committee_that_was_replaced_holds_no_session(council: Council, waiting: Waiting) -> None:
+    set_up(council, waiting, may=("free",))
     later = council.convene("楼道", days=9, committee=True).code
     beside = council.convene("门禁", committee=True).code
     draft(council, range(8, 15), may=("free",))
@@ -328,10 +299,8 @@ def test_a_committee_that_was_replaced_holds_no_session(
 def test_its_pages_offer_only_what_was_left_to_it(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, free: bool
 ) -> None:
-    set_up(council, waiting, monkeypatch, may=("project.vary", *["free"] * free))
-    varied = Waiting(waiting.subject)
-    monkeypatch.setitem(calls._answers, ("agenda_due", "project.vary"), varied.agenda_due)
-    monkeypatch.setitem(calls._answers, ("motion_amounts", "project.vary"), lambda ids: {})
+    set_up(council, waiting, may=("project.vary", *["free"] * free))
+    Waiting(waiting.subject).answer(calls, "project.vary", monkeypatch, alone=False)
     council.convene(committee=True)
     waiting.due = True
     at, chair = f"/sessions/{council.code}", Person(council.app, "moderator")
@@ -345,9 +314,9 @@ def test_its_pages_offer_only_what_was_left_to_it(
 
 
 def test_its_sessions_are_cancelled_also_when_the_sub_district_decides_on_the_next(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+    council: Council, waiting: Waiting
 ) -> None:
-    set_up(council, waiting, monkeypatch, may=("free",))
+    set_up(council, waiting, may=("free",))
     later = council.convene("楼道", days=9, committee=True).code
     draft(council, range(8, 15))
     council.convene()
@@ -363,10 +332,8 @@ def test_its_sessions_are_cancelled_also_when_the_sub_district_decides_on_the_ne
     assert council.session.state == "cancelled"
 
 
-def test_no_check_in_begins_for_a_committee_that_was_replaced(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    set_up(council, waiting, monkeypatch, may=("free",))
+def test_no_check_in_begins_for_a_committee_that_was_replaced(council: Council, waiting: Waiting) -> None:
+    set_up(council, waiting, may=("free",))
     beside = council.convene("楼道", committee=True).code
     draft(council, range(8, 15))
     council.convene()

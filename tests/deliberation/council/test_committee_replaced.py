@@ -10,11 +10,9 @@ from makers.council import Council, Waiting
 pytestmark = pytest.mark.founded
 
 
-def seconded_before_replacing(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> tuple[str, str]:
+def seconded_before_replacing(council: Council, waiting: Waiting) -> tuple[str, str]:
     """A committee's session with a motion to vote on, and the council's that is called to replace it."""
-    set_up(council, waiting, monkeypatch, may=("free",))
+    set_up(council, waiting, may=("free",))
     sitting = council.convene("门禁", committee=True).code
     draft(council, range(8, 15), may=("free",))
     whole = council.convene().code
@@ -26,10 +24,8 @@ def seconded_before_replacing(
     return sitting, whole
 
 
-def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    sitting, whole = seconded_before_replacing(council, waiting, monkeypatch)
+def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(council: Council, waiting: Waiting) -> None:
+    sitting, whole = seconded_before_replacing(council, waiting)
     council.code = whole
     carry(council)
     council.code = sitting
@@ -39,10 +35,8 @@ def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(
 
 
 @pytest.mark.parametrize("form", ["open", "secret"])
-def test_its_running_vote_decides_nothing(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, form: str
-) -> None:
-    sitting, whole = seconded_before_replacing(council, waiting, monkeypatch)
+def test_its_running_vote_decides_nothing(council: Council, waiting: Waiting, form: str) -> None:
+    sitting, whole = seconded_before_replacing(council, waiting)
     council.call(form=form)
     council.vote(yes=range(1, 8))
     council.code = whole

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import json
 from datetime import timedelta
+from functools import partial
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from sqlalchemy import delete, select, text, update
+from sqlalchemy import delete, event, select, text, update
 
 from makers.council import Council, Waiting
 from micro_projects.community.journal.models import JournalEntry
@@ -171,14 +173,14 @@ def test_pages_and_polls_show_the_same(council: Council, waiting: Waiting) -> No
 
 
 def test_what_was_not_rung_is_found_within_seconds(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A crash between commit and memory, or another machine: the database is asked again."""
     council.convene()
     council.begin()
     client = council.app.test_client()
     tag = poll(client).json["tag"]
-    monkeypatch.setattr(live_bells.Bells, "ring", lambda self, code: None)
+    council.app.extensions["session_bells"] = live_bells.Bells(tmp_path / "of another machine")
     council.come(1)
     assert poll(client, tag).status_code == 304
     monkeypatch.setattr(live_watch, "TRUSTED", 0.0)
@@ -205,18 +207,21 @@ def test_two_processes_hear_each_other(council: Council) -> None:
     assert ours.mark("FT-LH-2026-S01") == theirs.mark("FT-LH-2026-S01") != before
 
 
-def test_a_bell_is_rung_after_the_commit_only(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_bell_is_rung_after_the_commit_only(council: Council, waiting: Waiting) -> None:
     council.convene()
-    heard: list[bool] = []
+    council.clock.move_to(council.session.starts_at)
+    mark = partial(live_bells.bells().mark, council.code)
+    before, committing = mark(), []
 
-    def hear(self: object, code: str) -> None:
-        heard.append(db.engine.connect().execute(select(SessionLive.version)).scalar_one() > 1)
+    def about_to_commit(connection: object) -> None:
+        committing.append(mark())
 
-    monkeypatch.setattr(live_bells.Bells, "ring", hear)
-    council.begin()
-    assert heard == [True]
+    event.listen(db.engine, "commit", about_to_commit)
+    with act() as now:
+        actions.begin(council.moderator, council.session, now)
+    event.remove(db.engine, "commit", about_to_commit)
+    rung = mark()
+    assert committing[-1] == before != rung
 
     def twice() -> None:
         with act() as now:
@@ -225,18 +230,20 @@ def test_a_bell_is_rung_after_the_commit_only(
 
     with pytest.raises(Refused):
         twice()
-    assert heard == [True]
+    with act():
+        pass  # nor with the next commit
+    assert mark() == rung
 
 
 def test_who_watches_is_remembered_for_few_sessions(
     council: Council, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(live_watch, "KEPT", 2)
-    monkeypatch.setattr(live_watch, "read", lambda code: (1, '{"state":"open"}'))
+    codes = [council.convene("楼道堆物", days=4 + n).code for n in range(5)]
     watch = live_watch.Watch(live_bells.bells())
-    for n in range(5):
-        watch.newest(f"X-{n}")
-    assert list(watch._known) == ["X-3", "X-4"]
+    for code in codes:
+        watch.newest(code)
+    assert list(watch._known) == codes[3:]
     assert not watch._asking
 
 

@@ -13,10 +13,10 @@ from micro_projects.deliberation.council.motions import vote_actions
 from micro_projects.deliberation.council.recusals import finding
 from micro_projects.deliberation.council.sessions import actions as sessions
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
 from micro_projects.web.acting import act
+from support.register import beside
 from support.statements import counted
 from support.voting import Story
 
@@ -113,12 +113,10 @@ def test_who_came_and_how_they_voted_is_written_at_once(story):
         assert sum(one.startswith(f"INSERT INTO {table} ") for one in asked) == 1
 
 
-def test_the_authors_of_two_proposals_of_one_title_are_both_told(story, monkeypatch):
+def test_the_authors_of_two_proposals_of_one_title_are_both_told(story):
     first = story.propose("加装路灯", 10_000)
     other = story.founded.actor("resident02", story.clock.now())
-    with monkeypatch.context() as patch:
-        patch.setattr(story, "actor", lambda _login: other)
-        second = story.propose("加装路灯", 20_000)
+    second = story.propose("加装路灯", 20_000, "resident02")
     notice = story.disclose("D2", [first, second])
     told = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/notices/{notice.code}"))
     assert sorted(told) == sorted({first.author_id, other.id})
@@ -131,7 +129,7 @@ def test_each_item_has_its_own_people_who_stand_aside(inside, clock, founded, mo
         founded.actor(f"council{n:02d}", clock.now()).id for n in (1, 5, 6)
     )  # 5 and 6: one household
     parties = {1: {one}, 2: {five}, 3: set(), 4: {five, six}}
-    monkeypatch.setitem(calls._answers, ("interested", "thing"), parties.get)
+    beside(monkeypatch, {("interested", "thing"): parties.get})
     every = [finding.Asked("thing", key, founded.community, 50) for key in parties]
     assert finding.grounds_of(every, {one, five, six}, clock.now().date()) == [
         {one: "interested"},

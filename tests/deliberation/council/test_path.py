@@ -2,21 +2,27 @@
 
 import pytest
 
-from makers.council import Council, Waiting
+from makers.conditions import opine
+from makers.council import Council
+from makers.proposals import Story
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.kernel.calls import calls
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.web.acting import act
+from support.register import beside
 
 pytestmark = pytest.mark.founded
 
 
 @pytest.mark.each_database
-def test_from_call_to_minutes(council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_from_call_to_minutes(council: Council, monkeypatch: pytest.MonkeyPatch) -> None:
     heard: list[object] = []
-    monkeypatch.setattr(
-        calls, "_listeners", {**calls._listeners, ("minutes_stood", "session"): [lambda *a: heard.append(a)]}
-    )
+    beside(monkeypatch, listens={("minutes_stood", "session"): lambda *a: heard.append(a)})
+    story = Story(council.app, council.clock, council.founded).begin()
+    proposal = story.deliberating()
+    with act() as now:
+        opine(story.as_("officer"), proposal, proposal.estimate, now)
     assert council.convene("楼道堆物怎么办").code == "FT-LH-2026-S01"
     council.open(16)
     council.open_item(1)
@@ -24,7 +30,7 @@ def test_from_call_to_minutes(council: Council, waiting: Waiting, monkeypatch: p
     assert council.call(1) == "voting"
     council.vote(1, yes=[1, 2, 4, 5, 6, 7, 8, 9], no=[10, 11], abstain=[12])
     assert council.declare(1) == "carried"
-    assert waiting.decided == ["carry"]
+    assert proposals.by_id(proposal.id).state == "advanced"
     motion = council.motion(1)
     assert (motion.base, motion.quorum, motion.entitled, motion.needed) == (20, 14, 15, 8)
     council.open_item(2)
@@ -50,5 +56,6 @@ def test_from_call_to_minutes(council: Council, waiting: Waiting, monkeypatch: p
         ("proposal.advance", "carry", 8, 2, 1),
         ("free", "lose", 8, 8, 0),
     ]
+    assert notices.newest(proposal.id, "D2") is not None
     kinds = [e.kind for e in notices.entries_of(session.ref)]
     assert kinds == ["session.called", "lot.prepared", "lot.drawn", "session.minutes"]

@@ -10,8 +10,11 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
+from makers.conditions import opine
 from makers.council import Council, Waiting
 from makers.pressing import Person
+from makers.project_pages import ProjectPages
+from makers.projects import Works, credit
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import map_queries
@@ -25,10 +28,13 @@ from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.points.actions import set_point
+from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
-FIRM = "91440300MA5EXAMPX1"
+FIRM = credit(1)
 
 
 @contextmanager
@@ -65,20 +71,29 @@ def test_metres_on_a_sphere(a: At, b: At, metres: float) -> None:
     assert not recusal_rules.is_near(a, None, 10**9)
 
 
-def test_found_by_household_kin_firm_and_distance(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def waits(council: Council, kind: str, there: At) -> None:
+    """A proposal of resident31 that lies `there` waits for the council, or a variation of its project does."""
+    works = Works(council.app, council.clock, council.founded)
+    works.begin()
+    if kind == "project":
+        proposal = proposals.by_id(works.born(who="resident31").project.proposal_id)
+    else:
+        proposal = works.deliberating(who="resident31")
+        done(opine, works.as_("officer"), proposal, proposal.estimate)
+    done(set_point, works.as_("worker1"), proposal, Where(tuple(there)))
+    if kind == "project":
+        ProjectPages(works.registered().procuring().quoted().awarded().contracted().executing()).vary(1_900)
+
+
+@pytest.mark.parametrize("kind", ["proposal", "project"])
+def test_found_by_household_kin_firm_and_distance(council: Council, kind: str) -> None:
     place = council.founded.place()
     author = council.as_("resident31").id
-    waiting.interested = {author}
     map_ = map_queries.in_force(place.id)
     assert map_ is not None
     extent = map_.map.extent
     there = At((extent.west + extent.east) // 2, (extent.south + extent.north) // 2)
-    known = dict(calls._answers)
-    known["site", "proposal"] = lambda _: tuple(there)
-    known["firms", "proposal"] = lambda _: {FIRM}
-    monkeypatch.setattr(calls, "_answers", known)
+    waits(council, kind, there)
     household = db.session.query(RollEntry).filter_by(person_id=author).one()
     mate = db.session.query(RollEntry).filter_by(person_id=council.member(1).id).one()
     with act():
@@ -101,14 +116,14 @@ def test_found_by_household_kin_firm_and_distance(
             At(there.lon, there.lat + off),
         )
     council.convene()
-    grounds = recusal_rules.GROUNDS
+    grounds, built = recusal_rules.GROUNDS, kind == "project"
     assert aside(council) == {
-        council.member(1).id: ("found", grounds["household"]),
-        council.member(3).id: ("found", grounds["kin"]),
-        council.member(5).id: ("found", grounds["firm"]),
+        council.member(1).id: ("found", grounds["household_party" if built else "household"]),
+        council.member(3).id: ("found", grounds["kin_party" if built else "kin"]),
+        **({council.member(5).id: ("found", grounds["firm"])} if built else {}),
         council.member(7).id: ("found", grounds["property"]),
     }
-    assert council.hall.count(council.item()).base == 17
+    assert council.hall.count(council.item()).base == (17 if built else 18)
     assert member_queries.next_aside(place.id, council.member(7).id)[0].reason == grounds["property"]
     said = "".join(one[1] for one in aside(council).values())
     assert not set("0123456789") & set(said)

@@ -15,11 +15,11 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.notices import actions
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
+from support.register import beside
 
 KIND = "notice_test"
 """A kind of subject only these tests know: they hear what happens to it."""
@@ -42,10 +42,9 @@ def heard(app, monkeypatch):
         ("interested", KIND): lambda i: told.interested.get(i, set()),
         ("describe", KIND): lambda ids: {i: Described(f"事项{i}", f"/t/{i}") for i in ids},
     }
-    monkeypatch.setattr(calls, "_answers", calls._answers | answers)
-    listeners = dict(calls._listeners)
-    listeners["gate_opened", KIND] = [lambda i, kind, by, now: told.opened.append((i, kind))]
-    monkeypatch.setattr(calls, "_listeners", listeners)
+    beside(
+        monkeypatch, answers, {("gate_opened", KIND): lambda i, kind, by, now: told.opened.append((i, kind))}
+    )
     return told
 
 

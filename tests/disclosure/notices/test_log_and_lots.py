@@ -19,13 +19,13 @@ from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.notices import lot_views, page_queries
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.lot import draw
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support.ballot import stamp
 from support.founded import PASSWORD
+from support.register import beside
 
 pytestmark = pytest.mark.founded
 
@@ -228,8 +228,7 @@ def test_two_people_enter_the_same_number_each_for_themself(story, lot):
 @pytest.mark.each_database
 def test_anybody_redraws_it_from_what_was_disclosed(story, lot, monkeypatch):
     told = []
-    listeners = calls._listeners | {("lot_drawn", "notice_test"): [lambda *a: told.append(a)]}
-    monkeypatch.setattr(calls, "_listeners", listeners)
+    beside(monkeypatch, listens={("lot_drawn", "notice_test"): lambda *a: told.append(a)})
     story.do(lots.enter_number, "worker1", lot, "0305")
     story.do(lots.enter_number, "moderator", lot, "0305")
     said = {}

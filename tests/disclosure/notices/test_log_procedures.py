@@ -16,7 +16,7 @@ from flask import Flask
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects import keeping, schema
+from micro_projects import keeping
 from micro_projects.app import create_app
 from micro_projects.commands import attach
 from micro_projects.community.people import queries as people
@@ -35,6 +35,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.tlog import cosignature, note
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
+from support.ballot import stamp
 from support.crowd import PATIENCE
 from support.databases import Databases
 
@@ -45,9 +46,9 @@ WITNESS = cosignature.Verifier(NAME, note.public_of(SEED))
 
 
 @pytest.fixture(autouse=True)
-def newest(monkeypatch: pytest.MonkeyPatch) -> None:
+def newest(database_url: str) -> None:
     """These databases are made from the models, without a migration's mark."""
-    monkeypatch.setattr(schema, "is_newest", lambda engine: True)
+    stamp(database_url)
 
 
 @pytest.fixture

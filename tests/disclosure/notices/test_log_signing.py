@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from itertools import product
 from pathlib import Path
 from typing import Any
 
 import pytest
 from flask import Flask
-from sqlalchemy import select, text
+from sqlalchemy import event, select, text
 from sqlalchemy.exc import DBAPIError
 
 from micro_projects.community.places import queries as places
@@ -18,11 +21,9 @@ from micro_projects.disclosure.log.models import Log, LogEntry, LogNode
 from micro_projects.disclosure.signing import checks as log_checks
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
-from micro_projects.disclosure.signing import signer as signing
 from micro_projects.disclosure.signing.models import LogAlarm, LogCheckpoint
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import TRIGGERS, db
-from micro_projects.kernel import kept_file
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
 from micro_projects.web.acting import act
@@ -297,22 +298,42 @@ class Power(BaseException):
     """It went."""
 
 
-def cut(monkeypatch: pytest.MonkeyPatch, where: str) -> None:
-    """The power goes as soon as the signer comes to `where`."""
+@contextmanager
+def cut(step: str, of: str) -> Iterator[None]:
+    """The power goes as soon as the system is asked for that step with such a file, or the database with such a row."""
+    real = getattr(os, step, None)
 
-    def gone(*args: Any, **kwargs: Any) -> None:
-        raise Power
+    def system(path: Any, *more: Any, **named: Any) -> Any:
+        if str(path).endswith(f".{of}.new"):
+            raise Power
+        return real(path, *more, **named)
 
-    module = log_keys if hasattr(log_keys, where) else signing
-    if where == "write":
-        module, where = kept_file, "keep"
-    monkeypatch.setattr(module, where, gone)
+    def database(connection: Any, cursor: Any, statement: str, *more: Any) -> None:
+        if statement.startswith(f"INSERT INTO {of} "):
+            raise Power
+
+    if real:
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr(os, step, system)
+            yield
+        return
+    event.listen(db.engine, step, database)
+    try:
+        yield
+    finally:
+        event.remove(db.engine, step, database)
 
 
-@pytest.mark.parametrize("where", ["make", "keep", "write", "_store"])
+@pytest.mark.parametrize(
+    ("step", "of"),
+    [
+        *product(("open", "replace"), ("key", "checkpoint")),
+        *product(("before_cursor_execute", "after_cursor_execute"), ("log_checkpoint",)),
+    ],
+)
 @pytest.mark.parametrize("first", [True, False], ids=["the first head", "a later head"])
 def test_after_a_crash_anywhere_the_next_pass_goes_on(
-    inside: Flask, folder: Path, monkeypatch: pytest.MonkeyPatch, where: str, first: bool
+    inside: Flask, folder: Path, step: str, of: str, first: bool
 ) -> None:
     if first:
         without_guards("DELETE FROM log_checkpoint")
@@ -321,9 +342,8 @@ def test_after_a_crash_anywhere_the_next_pass_goes_on(
             path.unlink()
     disclose()
     before = heads()
-    with monkeypatch.context() as patch:
-        cut(patch, where)
-        if where == "make" and not first:
+    with cut(step, of):
+        if of == "key" and not first:
             assert sign_due(inside) == 1
         else:
             with pytest.raises(Power):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import os
 from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
@@ -14,7 +15,7 @@ from sqlalchemy.exc import DBAPIError
 
 from makers import outages
 from makers.objecting import Objecting
-from micro_projects import keeping, schema, serving
+from micro_projects import keeping, serving
 from micro_projects.app import create_app
 from micro_projects.community.letters.models import Letter
 from micro_projects.cycles import actions as cycles
@@ -34,6 +35,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
+from support.ballot import stamp
 from support.disclosed import faults
 
 pytestmark = pytest.mark.founded
@@ -160,14 +162,9 @@ def test_nobody_else_may_ask(story):
         assert refused.value.refusal.code == "not_allowed"
 
 
-@pytest.fixture
-def no_mark(monkeypatch):
-    """These databases are made from the models, without a migration's mark."""
-    monkeypatch.setattr(schema, "is_newest", lambda engine: True)
-
-
-def test_restoring_withholds_again_before_anything_is_served(story, clock, tmp_path, databases, no_mark):
+def test_restoring_withholds_again_before_anything_is_served(story, clock, tmp_path, databases, database_url):
     """A back-up made before the part was withheld: `restore` itself takes it out again, without a tick."""
+    stamp(database_url)
     signing.sign_due(story.app)
     keeping.back_up(story.app, tmp_path / "copy")
     code = story.ask()
@@ -212,13 +209,13 @@ def test_serving_withholds_again_before_its_workers_are_there(story, tmp_path, m
     home = story.app.extensions["settings"].home
     (home / redaction_keeping.FILE).write_text(json.dumps(line) + "\n")
 
-    def first_worker(work, without) -> int:
+    def first_worker() -> int:
         with story.app.app_context():
             assert queries.content(story.log_id, story.index)["person-1"].body is None
             assert queries.case(code).redaction.state == "hidden"
         raise _Forked
 
-    monkeypatch.setattr(serving, "_fork", first_worker)
+    monkeypatch.setattr(os, "fork", first_worker)
     with pytest.raises(_Forked):
         serving.serve(story.app)
 

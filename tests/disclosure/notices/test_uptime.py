@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import socket
 from datetime import timedelta
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from threading import Thread
 
 import pytest
 from sqlalchemy import select, text
@@ -123,13 +125,22 @@ def test_nobody_there_is_not_served():
     assert not uptime_watch.is_served(port)
 
 
-def test_a_look_notes_it_once_a_minute(story, app, monkeypatch):
-    asked: list[int] = []
-    monkeypatch.setattr(uptime_watch, "is_served", lambda port: asked.append(port) or True)
-    watch = uptime_watch.Watch(app, 8123)
-    watch.look()
-    watch.look()
-    assert asked == [8123]
+def test_a_look_notes_it_once_a_minute(story, app):
+    asked: list[str] = []
+
+    class Pages(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            asked.append(self.path)
+            self.send_response(200)
+            self.end_headers()
+
+    with HTTPServer(("127.0.0.1", 0), Pages) as server:
+        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        watch = uptime_watch.Watch(app, server.server_port)
+        watch.look()
+        watch.look()
+        server.shutdown()
+    assert asked == ["/"]
     seen = uptime_queries.heartbeat("pages")
     assert seen is not None
     assert seen.seen_at == story.clock.now()

@@ -8,16 +8,16 @@ import json
 import tracemalloc
 import zipfile
 from datetime import UTC, datetime
-from functools import partial
 from typing import TYPE_CHECKING
 
 import pytest
 
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.open_data import district, producing
+from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.open_data.district import Cycle, archive
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from support import published_schemas as schemas
+from support.work import called
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -66,21 +66,25 @@ def test_it_is_sent_once_and_named_where_portals_look(client: Client) -> None:
     ]
 
 
-def test_ten_times_the_years_take_no_more_memory(inside: Flask, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ten_times_the_years_take_no_more_memory(inside: Flask) -> None:
     """Every year is the played one; each is read once, and given away before the next."""
     place = places.community("FT-LH")
-    data, read = producing.dataset(place, 2026), []
-    monkeypatch.setattr(district.producing, "dataset", lambda _place, year: read.append(year) or data)
-    made = partial(archive, place, newest=datetime(2026, 12, 1, tzinfo=UTC), in_words=False)
 
-    def most(years: range) -> int:
+    def made(years: int) -> None:
+        pieces = archive(
+            place, [Cycle(place, 2026)] * years, datetime(2026, 12, 1, tzinfo=UTC), in_words=False
+        )
+        assert sum(map(len, pieces)) > 10_000 * years
+
+    def most(years: int) -> int:
         tracemalloc.start()
-        size = sum(map(len, made([Cycle(place, year) for year in years])))
+        made(years)
         _, peak = tracemalloc.get_traced_memory()
         tracemalloc.stop()
-        assert size > 10_000 * len(years)
         return peak
 
-    few, many = most(range(2026, 2028)), most(range(2026, 2046))
-    assert read == [*range(2026, 2028), *range(2026, 2046)]
+    with called() as ran:
+        made(2)
+    assert ran[producing.dataset.__code__] == 2
+    few, many = most(2), most(20)
     assert many < few * 3 // 2

@@ -16,8 +16,8 @@ from micro_projects.execution.pages import course
 from micro_projects.execution.project import page_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.lot import Draw, redraw
+from micro_projects.neighbourhood.models import Matter
 from micro_projects.supervision.evaluations import checks, queries
 from micro_projects.web.acting import act
 
@@ -86,14 +86,14 @@ def test_the_answers_close_it_and_the_interval_is_published(works: Works) -> Non
     assert [finding for check in checks.CHECKS for finding in check()] == []
 
 
-def test_too_few_answers_show_nothing_and_solve_nothing(
-    works: Works, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    heard: list[Any] = []
-    listeners: Any = calls._listeners
-    monkeypatch.setitem(
-        listeners, ("project_unsolved", "project"), [lambda *said: heard.append(said[0].code)]
+def unsolved() -> list[Any]:
+    """The matters opened for what was not solved: about which project, and whose."""
+    return list(
+        db.session.execute(sa.select(Matter.about_id, Matter.reporter_id).where(Matter.kind == "unsolved"))
     )
+
+
+def test_too_few_answers_show_nothing_and_solve_nothing(works: Works) -> None:
     works.evaluating().answered(9)
     works.pass_days(16)
     assert works.project.state == "closed_with_reservations"
@@ -103,19 +103,14 @@ def test_too_few_answers_show_nothing_and_solve_nothing(
     made = queries.newest(works.project.id)
     assert made is not None
     assert (made.yes, made.satisfaction, made.solved) == (None, None, None)
-    assert heard == []  # nobody knows that it was not solved
+    assert unsolved() == []  # nobody knows that it was not solved
 
 
-def test_not_solved_is_told_to_whom_it_concerns(works: Works, monkeypatch: pytest.MonkeyPatch) -> None:
-    heard: list[Any] = []
-    listeners: Any = calls._listeners
-    monkeypatch.setitem(
-        listeners, ("project_unsolved", "project"), [lambda *said: heard.append(said[0].code)]
-    )
+def test_not_solved_is_told_to_whom_it_concerns(works: Works) -> None:
     works.evaluating().answered(5, 6)
     works.pass_days(16)
     assert works.project.state == "closed_with_reservations"
-    assert heard == [works.code]
+    assert unsolved() == [(works.project.id, works.project.author_id)]
 
 
 def test_the_number_that_nobody_enters_is_waited_for_in_public(works: Works) -> None:

@@ -12,6 +12,9 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.points.actions import set_point
+from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.models import Supervision
 from micro_projects.supervision.oversight.supervisors import seat_queries, supervision_actions
@@ -76,12 +79,11 @@ def test_the_call_keeps_the_packs_number(works: Watched) -> None:
     assert db.session.get_one(Supervision, works.project.id).load == works.cycle.pack.supervisor_load
 
 
-def test_somebody_of_the_projects_grid_is_seated_and_not_one_household_alone(
-    works: Watched, monkeypatch
-) -> None:
+def test_somebody_of_the_projects_grid_is_seated_and_not_one_household_alone(works: Watched) -> None:
     works.called()
     grid = places.code_of(people.entry_of(works.person(VOLUNTEERS[-1])).grid_id)
-    monkeypatch.setattr(seat_queries, "grid_of", lambda _project: grid)
+    with act() as now:
+        set_point(works.as_("resident01"), proposals.by_id(works.project.proposal_id), Where(grid=grid), now)
     works.numbered(works.prepared())
     known = seat_queries.drawn(works.project.id)
     seated = [known[works.person(login)].standing for login in works.seated()]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from fractions import Fraction
 from math import floor
 
@@ -99,19 +100,17 @@ def test_by_hand() -> None:
 
 
 @pytest.mark.parametrize("rule", SHARES)
-def test_a_sum_that_does_not_add_up_is_not_published(rule: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    from micro_projects.voting.counting.why import shares as explain_shares
-
+def test_a_sum_that_does_not_add_up_is_not_published(rule: str) -> None:
+    """The count's trace says that each purchase cost its supporters half of what it did."""
     counted = count(a_round(rule), Rule(rule), Ties("cost"))
     if explain(counted)["well"].shares.course != "spent":  # type: ignore[union-attr]
         return
-    wrong = {
-        name: type(flow)(flow.project, flow.votes, flow.start + 1, flow.paid, flow.left)
-        for name, flow in flows(counted).items()
-    }
-    monkeypatch.setattr(explain_shares, "flows", lambda _: wrong)
+    trace = counted.allocation.trace
+    assert trace is not None
+    halved = tuple(replace(one, price=one.price / 2) for one in trace.purchases)
+    wrong = replace(counted.allocation, trace=replace(trace, purchases=halved))
     with pytest.raises(RuntimeError, match="does not add up"):
-        explain(counted)
+        explain(replace(counted, allocation=wrong))
 
 
 def test_it_tells_how_many_are_explained() -> None:
