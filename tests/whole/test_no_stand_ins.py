@@ -1,0 +1,114 @@
+"""Tests run the product's own functions, and wait for something rather than for some time.
+
+A test may give a constant another value, and stand in for a library or the operating system. To make ours fail, give it
+a real cause; to count, `support/statements.py` and `support/work.py`; to answer or hear a call, `support/register.py`.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+
+import pytest
+
+from support.code import files, parsed
+
+OURS = ("micro_projects", "config", "wsgi")
+STAY = {
+    # these look at what every test does, and then call the real one
+    "support/asleep.py": {"clockwork.awake", "clockwork.due_of"},
+    "support/belonging.py": {"journal._row"},
+    "support/disclosed.py": {"disclosing._write"},
+    "support/pressed.py": {"journal._row"},
+    # the library's own hasher at its lowest cost
+    "support/quick.py": {"people._HASHER", "people._NOBODY"},
+    # the next test's database
+    "support/application.py": {"db.engines[None]"},
+    # these add to the register of calls, and take nothing from it
+    "support/register.py": {"calls._answers", "calls._listeners"},
+    "support/boards.py": {"calls._listeners"},
+    "support/open_round.py": {"calls._listeners[HEARD]"},
+    # the council's rules of order are tried on a motion of any purpose, without the months that lead to one;
+    # real motions: test_path.py, test_recusals.py and test_in_its_place.py of the council, and the journeys
+    "makers/council.py": {"calls._answers"},
+}
+
+
+def imported(tree: ast.Module) -> dict[str, str]:
+    """The top package that each imported name comes from."""
+    found = {}
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import | ast.ImportFrom):
+            for one in node.names:
+                module = getattr(node, "module", None) or one.name
+                found[(one.asname or one.name).split(".")[0]] = module.split(".")[0]
+    return found
+
+
+def root(node: ast.expr) -> str:
+    while isinstance(node, ast.Attribute | ast.Subscript):
+        node = node.value
+    return getattr(node, "id", "")
+
+
+def last(call: ast.Call) -> str:
+    return getattr(call.func, "attr", getattr(call.func, "id", ""))
+
+
+def replaced(tree: ast.Module) -> Iterator[str]:
+    """What is patched or assigned and may be a function of ours; a patch of what is not imported may be."""
+    source = imported(tree)
+    for node in ast.walk(tree):
+        said = ast.unparse(node) if isinstance(node, ast.Import | ast.ImportFrom) else ""
+        if "unittest" in said and "mock" in said:
+            yield "unittest.mock"
+        elif isinstance(node, ast.Attribute | ast.Subscript) and not isinstance(node.ctx, ast.Load):
+            if source.get(root(node)) in OURS and not root(node).isupper() and "." in ast.unparse(node):
+                yield ast.unparse(node)
+        elif isinstance(node, ast.Call) and len(node.args) > 1:
+            if last(node) not in ("setattr", "delattr", "setitem", "delitem"):
+                continue
+            on, name, value = node.args[0], ast.unparse(node.args[1]).strip("'"), node.args[-1]
+            constant = name.isupper() or isinstance(getattr(value, "value", None), int | float)
+            unknown = OURS[0] if isinstance(node.func, ast.Attribute) else ""
+            if source.get(root(on), unknown) in OURS and not constant:
+                yield f"{ast.unparse(on)}.{name}"
+
+
+def slept(node: ast.AST) -> Iterator[int]:
+    """Lines that let time pass, but for those in a loop: it asks another process again, until that is ready."""
+    if isinstance(node, ast.Call) and last(node) in ("sleep", "wait_for_timeout"):
+        yield node.lineno
+    if not isinstance(node, ast.While | ast.For):
+        for child in ast.iter_child_nodes(node):
+            yield from slept(child)
+
+
+def every() -> dict[str, ast.Module]:
+    paths = [path for path in files(".py", under=("tests",)) if path.parts[0] == "tests"]
+    return {str(path.relative_to("tests")): parsed(path) for path in paths}
+
+
+def test_no_function_of_ours_is_replaced() -> None:
+    assert {name: found for name, tree in every().items() if (found := set(replaced(tree)))} == STAY
+
+
+def test_nobody_sleeps() -> None:
+    assert {name: lines for name, tree in every().items() if (lines := list(slept(tree)))} == {}
+
+
+@pytest.mark.parametrize(
+    ("line", "found"),
+    [
+        ("monkeypatch.setattr(clockwork, 'tick', None)", True),
+        ("patch.setattr('micro_projects.clockwork.tick', other)", True),
+        ("patch.setitem(answers, ('site', 'proposal'), other)", True),
+        ("setattr(clockwork, 'tick', other)", True),
+        ("clockwork.tick = other", True),
+        ("from unittest import mock", True),
+        ("monkeypatch.setattr(clockwork, 'PACE', 0)", False),
+        ("monkeypatch.setattr(os, 'fork', other)", False),
+    ],
+)
+def test_a_replacement_is_known_however_it_is_written(line: str, found: bool) -> None:
+    assert any(replaced(ast.parse(f"import os\nfrom micro_projects import clockwork\n{line}"))) == found
