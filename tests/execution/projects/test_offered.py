@@ -88,7 +88,7 @@ def test_the_author_is_not_asked_to_quote(works: Works, pages: ProjectPages) -> 
             *links,
             form,
             desk_queries.to_quote(works.as_(login), works.now),
-            "邀请报价" in pages.letters(login),
+            "提交密封报价" in pages.letters(login),
         ]
 
     holds(works.born().registered(1), "resident01", "contractor")
