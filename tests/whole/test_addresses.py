@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
-from flask import Flask, Request
+from flask import Flask
 from werkzeug.datastructures import ImmutableMultiDict
 
 from support.founded import PASSWORD
@@ -22,20 +22,20 @@ _LAST = re.compile(r"\d+(?=\D*$)")
 def test_no_number_is_a_fault(app: Flask, login: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Every other key is tried where the first one was read: elsewhere the page is the same."""
     read: list[str] = []
+    get = ImmutableMultiDict.get
 
-    class Noting(ImmutableMultiDict):
-        def get(self, key, *more, **named):
-            if key == "after":
-                read.append(key)
-            return super().get(key, *more, **named)
+    def noting(values, key, *more, **named):
+        if key == "after":
+            read.append(key)
+        return get(values, key, *more, **named)
 
-    monkeypatch.setattr(Request, "parameter_storage_class", Noting)
+    monkeypatch.setattr(ImmutableMultiDict, "get", noting)
     client = app.test_client()
     client.inspect = False  # type: ignore[attr-defined]
     if login:
         client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
     with_number = {r.endpoint for r in app.url_map.iter_rules() if "<int:" in r.rule}
-    walked = 0
+    walked = paged = 0
     for endpoint, path in addresses(app):
         if path is None or endpoint == "front.readyz":
             continue
@@ -49,7 +49,9 @@ def test_no_number_is_a_fault(app: Flask, login: str, monkeypatch: pytest.Monkey
             status = client.get(tried).status_code  # an unexpected error reaches the test by itself
             assert status < 500, f"{tried}: {status}"
             walked += 1
+        paged += bool(read)
     assert walked > 500
+    assert paged, "no page was seen to read its key"
 
 
 @pytest.mark.parametrize("number", ["2147483648", "9" * 40])
