@@ -77,10 +77,10 @@ def test_a_refusal_does_not_stand_by_the_silence_of_the_office(
     assert proposal.state == state
 
 
-def test_the_end_of_a_project(council: Council, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_end_of_a_project(council: Council) -> None:
     works = Works(council.app, council.clock, council.founded)
     works.begin()
-    works.oversee(monkeypatch)
+    works.oversee()
     works.born().put_to_terminate()
     assert too_few(council) == "to_office"
     council.close()

@@ -15,7 +15,7 @@ from makers.oversight import Watched
 from makers.pictures import PDF, picture
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects import keeping, schema
+from micro_projects import keeping
 from micro_projects.app import create_app
 from micro_projects.community.files import actions as files
 from micro_projects.community.files import checks as file_checks
@@ -33,6 +33,7 @@ from micro_projects.proposals.photos import actions as photos
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from micro_projects.web.acting import act
+from support.ballot import stamp
 
 pytestmark = pytest.mark.founded
 ALT, NOTICE = "502室的王阿婆站在旁边", "/notices/FT-LH-2026-C1"
@@ -206,9 +207,9 @@ def test_nobody_describes_a_file_as_a_destroyed_one_is(works: Watched, pages: Vi
 
 
 def test_an_older_backup_does_not_bring_it_back(
-    works, pages, clock, tmp_path, databases, monkeypatch
+    works, pages, clock, tmp_path, databases, database_url
 ) -> None:
-    monkeypatch.setattr(schema, "is_newest", lambda engine: True)  # made from the models, without a mark
+    stamp(database_url)
     name = hung(works, pages)
     sign_due(works.app)
     keeping.back_up(works.app, tmp_path / "copy")

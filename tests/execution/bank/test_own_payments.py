@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 from execution.projects.test_own_firm import owns
-from execution.projects.test_whose_turn import tied
 
 from makers.bank import Bank, Entry, csv_of, refused
+from makers.projects import tied
 from makers.visits import Visits
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.orders import actions as order_actions

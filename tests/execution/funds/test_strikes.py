@@ -12,10 +12,10 @@ from execution.bank import test_refunds
 from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_top_up import DOCUMENT, confirm, pool, recorded
 from execution.projects.test_advance_back import back, ended, findings, finished, spent, verifies
-from execution.projects.test_whose_turn import tied
 
 from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
+from makers.projects import tied
 from makers.visits import Visits
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.open_data import producing
@@ -49,10 +49,10 @@ MONEY, WHY = "/c/FT-LH/2026/money", "多打了一个零"
 
 
 @pytest.fixture
-def bank(inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch) -> Bank:
+def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     made = Bank(inside, clock, founded)
     made.begin()
-    made.oversee(monkeypatch)
+    made.oversee()
     return made
 
 

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from execution.projects.test_whose_turn import tied
 from sqlalchemy import select
 
 from makers.objecting import Objecting, newest
-from makers.projects import Works
+from makers.projects import Works, tied
 from micro_projects.community.people.models import Account
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.objections import queries as objections

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from execution.projects.test_whose_turn import tied
 
 from makers.bank import NUMBERS, name, refused
 from makers.project_pages import ProjectPages
-from makers.projects import Works, credit
+from makers.projects import Works, credit, tied
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.execution import desk_queries

@@ -7,10 +7,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 import sqlalchemy as sa
-from execution.projects.test_whose_turn import tied
 
 from makers.pictures import PDF, picture
-from makers.projects import SUPERVISOR, credit
+from makers.projects import SUPERVISOR, credit, tied
 from makers.visits import Visits
 from micro_projects.community.files import queries as files
 from micro_projects.community.files.exif import Told

@@ -8,10 +8,9 @@ from typing import Any
 
 import pytest
 import sqlalchemy as sa
-from execution.projects.test_whose_turn import tied
 from sqlalchemy.exc import DBAPIError
 
-from makers.projects import Works
+from makers.projects import Works, tied
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import enrol

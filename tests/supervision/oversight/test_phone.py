@@ -7,11 +7,11 @@ from concurrent.futures import ThreadPoolExecutor
 from io import BytesIO
 
 import pytest
-from execution.projects.test_whose_turn import tied
 
 from makers.oversight import Watched
 from makers.pictures import picture
 from makers.project_pages import ProjectPages
+from makers.projects import tied
 from micro_projects.community.files import storage
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.project import queries as projects

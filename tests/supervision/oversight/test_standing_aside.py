@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 from execution.projects.test_own_firm import owns
-from execution.projects.test_whose_turn import tied
 
 from makers.oversight import VOLUNTEERS, Watched
+from makers.projects import tied
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry

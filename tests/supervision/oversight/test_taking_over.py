@@ -5,10 +5,10 @@ from __future__ import annotations
 import inspect
 
 import pytest
-from execution.projects.test_whose_turn import tied
 
 from makers import projects as project_makers
 from makers.oversight import VOLUNTEERS, Watched
+from makers.projects import tied
 from makers.visits import Visits
 from micro_projects import clockwork
 from micro_projects.community.people import actions as people_actions
