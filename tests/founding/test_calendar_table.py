@@ -10,8 +10,12 @@ import pytest
 from flask import Flask
 
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.actions import import_calendar
+from micro_projects.community.places.models import CalendarVersion
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
 from support.client import Client
 from support.first_day import NOTICE
 from support.founded import PASSWORD
@@ -57,6 +61,16 @@ def test_a_table_that_was_only_shown_counts_for_no_limit(inside: Flask, admin: C
     assert bring(admin, "日期,上班,名称,来源\n2026年11月10日,放假,台风,市政府通知\n").status_code == 303
     assert special() == places.calendar().days
     assert places.calendar().is_working_day(date(2026, 11, 9))
+
+
+@pytest.mark.postgres
+def test_the_release_before_can_still_add_an_edition(inside: Flask, founded: Founded) -> None:
+    with act() as now:
+        before = import_calendar(CLOCK_ACTOR, [], now).id
+        theirs = CalendarVersion(made_at=now, zone="Asia/Shanghai")  # numbered by the database
+        db.session.add(theirs)
+        db.session.flush()
+        assert theirs.id > before
 
 
 def test_a_whole_year_takes_the_other_days_away(inside: Flask, admin: Client) -> None:

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from sqlalchemy import extract, insert, literal, select
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
 from micro_projects.extensions import db
@@ -62,6 +63,7 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
     before = db.session.scalar(select(CalendarVersion.id).order_by(CalendarVersion.id.desc()).limit(1))
     # numbered here: a sequence would not give the number again that a preview showed
     version = CalendarVersion(id=(before or 0) + 1, made_at=now, zone=str(ZONE))
+    bulk.numbers(CalendarVersion, 1)  # the sequence keeps up, for machines of the release before
     db.session.add(version)
     db.session.flush()
     firsts = {line.on.year: line for line in reversed(lines)}
