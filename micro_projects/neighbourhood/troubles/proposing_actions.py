@@ -13,6 +13,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import found, require
 from micro_projects.neighbourhood import disclosing, letters, queries
@@ -32,6 +33,7 @@ from micro_projects.proposals.proposal.page_queries import decided_by_office
 from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT, LONGEST_TITLE, Text
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.access import permit
+from micro_projects.web.show import ZONE
 
 
 def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
@@ -42,9 +44,9 @@ def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     MACHINE.target(matter.state, "price")
     note(matter, "price", by, now, fit(text))
     move(matter, MACHINE, "price", by=by, at=now, office=matter.office)
-    matter.due_at = now + ASK_AGAIN
+    matter.due_at = until = midnight((now + ASK_AGAIN).astimezone(ZONE).date(), ZONE, later=1)
     db.session.flush()
-    throughout = bool(db.session.scalar(select(time_to_propose(matter.place_id, now + ASK_AGAIN))))
+    throughout = bool(db.session.scalar(select(time_to_propose(matter.place_id, until))))
     letters.to(queries.reporters(matter), letters.COSTLY if throughout else letters.COSTLY_WHILE, matter, now)
     disclosing.costly(matter, now, throughout=throughout)
 

@@ -9,6 +9,7 @@ from neighbourhood.test_pages import newest, signed_in, text
 
 from makers.troubles import Neighbourhood
 from micro_projects.cycles.pack import Pack
+from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -20,6 +21,7 @@ from micro_projects.proposals.proposal.queries import by_code
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.acting import act
+from micro_projects.web.preview import SEEN
 
 pytestmark = pytest.mark.founded
 
@@ -101,3 +103,13 @@ def test_where_the_council_resolves_nobody_reads_that_residents_chose(here: Neig
     for said in (letters, log):
         assert ("由居民选上" in said, "商议和投票" in said) == (False, False)
         assert "由居民议事会表决选上" in said
+
+
+def test_too_dear_is_published_by_a_second_press_that_comes_later(here: Neighbourhood, client) -> None:
+    at, officer = f"/matters/{here.trouble().code}/price", signed_in(client, "officer")
+    officer.confirms = False
+    shown = officer.post(at, data={"price-text": "两万多"})
+    (form,) = (one for one in Page(shown.request.url, 200, shown.text).forms if SEEN in one.offered)
+    here.clock.forward(timedelta(seconds=20))
+    assert officer.post(at, data=form.values).status_code == 303
+    assert newest().due_at >= here.now + timedelta(weeks=4)
