@@ -158,3 +158,13 @@ def test_a_slip_outlasts_an_office_that_its_printer_administers(visits, founded,
         )
     counter.give(visits, NUMBER, "finance", place)
     assert serves(visits, *drawn.values()) == stays
+
+
+def test_whose_slip_ended_with_an_office_is_sent_to_who_can_print_another(visits, founded):
+    person = counter.add(visits)
+    code, again = slip(founded, person), f"/people/FT-LH/slips/{queries.persons([person])[0].token}"
+    counter.give(visits, NUMBER, "mediator")
+    assert "有任职的，请找管理员" in visits.app.test_client().post("/activate", data={"code": code}).text
+    assert "位任职的人还没有账号" in visits.sees("admin", "/desk")
+    assert visits.browser("worker1").post(again).status_code == 403
+    assert visits.browser("admin").post(again).mimetype == "application/pdf"
