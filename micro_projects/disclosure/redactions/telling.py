@@ -27,10 +27,13 @@ def _encoded(element: _Encoded, compiler: SQLCompiler, **more: Any) -> str:
     return f"CAST({text} AS BLOB)" if compiler.dialect.name == "sqlite" else f"convert_to({text}, 'UTF8')"
 
 
-def told(text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str) -> ColumnElement[str]:
+def told(
+    text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str, *own: Any
+) -> ColumnElement[str]:
     """A column that was disclosed as a part about a subject; `WITHHELD` once none of those parts has it any more.
 
-    `kind` and `part` are how the entries' kind and the part's name begin.
+    `kind` and `part` are how the entries' kind and the part's name begin. `own` says which part is its own, where the
+    column may have changed since.
     """
     those = (
         exists()
@@ -40,6 +43,8 @@ def told(text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str) ->
         .correlate_except(LogEntry, ContentPart)
     )
     gone = and_(
-        text != "", those.where(ContentPart.body.is_(None)), ~those.where(ContentPart.body == _Encoded(text))
+        text != "",
+        those.where(ContentPart.body.is_(None), *own),
+        ~those.where(ContentPart.body == _Encoded(text)),
     )
     return case((gone, WITHHELD), else_=text)

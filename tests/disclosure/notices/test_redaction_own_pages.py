@@ -8,9 +8,12 @@ from deliberation.discussion.test_visits import SOON, planned
 from makers.oversight import Watched
 from makers.proposals import Story
 from makers.visits import Visits
+from micro_projects.community.people.actions import name_in_full
+from micro_projects.community.people.models import Person
 from micro_projects.deliberation.discussion.visits import actions as site_visits
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.redactions import queries
+from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
 from micro_projects.supervision.oversight import answers, rules
 from micro_projects.supervision.oversight.findings import actions as findings
@@ -77,3 +80,25 @@ def test_of_a_site_visit(inside, clock, founded, pages: Visits) -> None:
         assert text not in pages.sees("", at)
     planned(story, proposal)
     assert all(text in pages.sees("", at) for text in ("市政科", visit.leader))
+
+
+def test_who_is_named_in_full_since_a_visit_is_not_withheld_with_another(
+    inside, clock, founded, pages
+) -> None:
+    story = Story(inside, clock, founded).begin()
+    proposal, who = story.deliberating(), story.as_("resident30")
+    visit, at = planned(story, proposal), f"/proposals/{proposal.code}/visits"
+    with act() as now:
+        site_visits.join(who, visit, proposal, now)
+    clock.forward(SOON)
+    with act() as now:
+        found = site_visits.Found("堆满了东西。", [who.id], ["王阿婆"])
+        site_visits.report(story.as_("worker1"), visit, proposal, found, now)
+    masked = db.session.get_one(Person, who.id).public_name
+    withhold(pages, proposal.ref, "王阿婆")
+    with act():
+        name = name_in_full(who.id)
+    assert name != masked
+    assert f"{name}、（已遮盖）" in pages.sees("", at)
+    withhold(pages, proposal.ref, masked)
+    assert "（已遮盖）、（已遮盖）" in pages.sees("", at)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Executable, exists, func, select
+from sqlalchemy import ColumnElement, Executable, String, cast, exists, func, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
@@ -21,6 +21,7 @@ from micro_projects.deliberation.discussion.visits.models import (
     VisitPresent,
     VisitReport,
 )
+from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -77,8 +78,8 @@ def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
     return shown
 
 
-def _told(text: Any, part: str) -> ColumnElement[str]:
-    return telling.told(text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part)
+def _told(text: Any, part: str, *own: Any) -> ColumnElement[str]:
+    return telling.told(text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part, *own)
 
 
 def _fill(shown: dict[int, Visit]) -> None:
@@ -87,8 +88,11 @@ def _fill(shown: dict[int, Visit]) -> None:
         return
     for visit_id, person_id, name in db.session.execute(_joined(ids)):
         shown[visit_id].coming.append((person_id, name))
+    own = ContentPart.name == "person-" + cast(VisitPresent.number + 1, String)  # the first is who led it
+    named = func.coalesce(Person.public_name, VisitPresent.name)
     came = (
-        select(VisitPresent.visit_id, _told(func.coalesce(Person.public_name, VisitPresent.name), "person-"))
+        select(VisitPresent.visit_id, _told(named, "person-", own, LogEntry.issued_at == VisitReport.at))
+        .join(VisitReport, VisitReport.visit_id == VisitPresent.visit_id)
         .join(SiteVisit, SiteVisit.id == VisitPresent.visit_id)
         .outerjoin(Person, Person.id == VisitPresent.person_id)
         .where(VisitPresent.visit_id.in_(ids))
