@@ -149,7 +149,7 @@ ACTS: dict[str, dict[str, str]] = {
     "redaction": {
         "confirm": "redaction.confirm redaction.again",
         "decline": "redaction.decline redaction.again",
-        "restore": "redaction.decide_appeal",
+        "restore": "redaction.decide_appeal redaction.again",
         "destroy": "redaction.destroy",
     },
     "objection": {

@@ -212,16 +212,17 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
     for one in waiting:
         one.decided_by, one.decided_at, one.upheld = by.id, now, upheld
     journal.write(by, "redaction.decide_appeal", _ref(row), now, code=row.code, upheld=upheld)
-    if upheld:
-        journal.move(row, rules.MACHINE, "restore", by=by, at=now, code=row.code)
-        _restore(row)
     words = say(UPHELD if upheld else REJECTED, code=row.code)
-    _disclose(row, "redaction.appeal_decided", words, now, {"redaction": row.code, "upheld": upheld})
+    if upheld:
+        restore(by, row, now)
+    else:
+        _disclose(row, "redaction.appeal_decided", words, now, {"redaction": row.code, "upheld": False})
     _tell({one.person_id for one in waiting}, row, words, now)
 
 
-def _restore(row: Redaction) -> None:
-    """Put back exactly what was sealed: the database allows nothing else."""
+def restore(by: Actor, row: Redaction, now: datetime) -> None:
+    """Put back exactly what was sealed (the database allows nothing else), and say so: an appeal was upheld."""
+    journal.move(row, rules.MACHINE, "restore", by=by, at=now, code=row.code)
     content = queries.content(row.log_id, row.index)
     for sealed in queries.parts(row.id):
         if sealed.name == TEXT:
@@ -231,6 +232,8 @@ def _restore(row: Redaction) -> None:
         file_actions.unseal(file)
     db.session.flush()
     calls.emit("withheld", "disclosure", row.log_id, row.index)
+    words = say(UPHELD, code=row.code)
+    _disclose(row, "redaction.appeal_decided", words, now, {"redaction": row.code, "upheld": True})
 
 
 def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:

@@ -43,15 +43,18 @@ def keep(due: Due, now: datetime) -> None:
 
 
 def undone(now: datetime) -> Iterator[Due]:
-    """Redactions of the list that a restored database does not know."""
+    """Redactions of the list that a restored database does not know; what an appeal saved comes before destroying."""
     for line in keeping.undone(_home()):
-        yield Due(line["code"], now)
+        if line["state"] == "restored":
+            yield Due(f"{line['code']}:restored", datetime.fromisoformat(line["requested_at"]))
+        else:
+            yield Due(line["code"], now)
 
 
 def again(due: Due, now: datetime) -> None:
     """Carry one out again."""
     for line in keeping.undone(_home()):
-        if line["code"] == due.key:
+        if line["code"] == due.key.partition(":")[0]:
             keeping.again(line, now)
 
 

@@ -1,7 +1,8 @@
 """What was withheld, kept outside the database, so that an older back-up does not bring it back.
 
 ``HOME/withheld.jsonl``: a line per redaction and state, only ever appended to and flushed to the disk: codes, names
-of parts and files, no content. A restored database that still has something listed here has it withheld again.
+of parts and files, no content. A restored database that still has something listed here has it withheld again;
+one that still withholds what an appeal has saved since has it public again.
 """
 
 from __future__ import annotations
@@ -74,16 +75,29 @@ def keep(home: Path, row: Redaction) -> None:
 
 
 _PLAIN = ("ground", "reference", "office", "confirmed_office", "requested_by", "confirmed_by", "files")
-_INSTANTS = ("requested_at", "confirmed_at", "appeal_until", "due_at")
+_INSTANTS = ("requested_at", "confirmed_at", "appeal_until", "due_at", "state_since")
 
 
 def undone(home: Path) -> list[Line]:
     """Listed ones that this database does not know or has not carried out: it is older than they are."""
     if not (listed := lines(home)):
         return []
-    carried = set(db.session.scalars(select(Redaction.code).where(Redaction.state.in_(rules.SHOWN_STATES))))
+    query = select(Redaction.code, Redaction.state).where(Redaction.state.in_(rules.SHOWN_STATES))
+    carried = {row.code: row.state for row in db.session.execute(query)}
     newest = {line["code"]: line for line in listed if line["code"] not in carried and _entry(line)}
-    return [line for line in newest.values() if line["state"] in ("hidden", "destroyed")]
+    hidden = {line["code"]: line for line in listed if carried.get(line["code"]) == "hidden"}
+    saved = [line for line in hidden.values() if line["state"] == "restored" and _still_saved(line)]
+    return saved + [line for line in newest.values() if line["state"] in ("hidden", "destroyed")]
+
+
+def _still_saved(line: Line) -> bool:
+    """Not where an officer has that appeal to decide anew, or has done so; nor where more was withheld again."""
+    row = queries.case(line["code"]).redaction
+    since = _at(line.get("state_since")) or row.requested_at  # an older release did not list when
+    anew = any(one.decided_at is None or one.decided_at > since for one in queries.appeals(row.id))
+    others = [one.redaction for one in queries.of_entry(row.log_id, row.index)]
+    more = any(one.id > row.id and one.again_at for one in others)
+    return row.requested_at == _at(line["requested_at"]) and not anew and not more
 
 
 def was_destroyed(home: Path, row: Redaction) -> bool:
@@ -119,11 +133,14 @@ def carry_out(home: Path) -> int:
 
 
 def again(line: Line, now: datetime) -> None:
-    """Withhold once more what a restored back-up brought back, and disclose it anew; the clock."""
+    """Withhold once more what a back-up brought back, or restore what it withheld; disclosed anew. The clock."""
     if (entry := _entry(line)) is None:
         return  # nothing came back
     permit(CLOCK_ACTOR, "redaction.again", entry.place_id, entry.path)
     row = db.session.scalar(select(Redaction).where(Redaction.code == line["code"]))
+    if row is not None and line["state"] == "restored":
+        actions.restore(CLOCK_ACTOR, row, now)
+        return
     if row is None:
         if (earlier := queries.waiting(entry.log_id, entry.index)) is not None:  # it ended before the next
             journal.move(earlier, rules.MACHINE, "decline", by=CLOCK_ACTOR, at=now, code=earlier.code)

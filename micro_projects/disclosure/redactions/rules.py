@@ -10,10 +10,10 @@ from micro_projects.kernel.refusal import N_, Refusal
 MACHINE = Machine(
     "redaction",
     (
-        # the clock takes these two only once more, where an older back-up undid them (`keeping.again`)
+        # the clock takes these three only once more, where an older back-up undid them (`keeping.again`)
         step("requested", "confirm", "hidden", f"officer district {CLOCK}", "notices"),
         step("requested", "decline", "declined", f"officer district {CLOCK}", "notices"),
-        step("hidden", "restore", "restored", "officer district", "notices"),
+        step("hidden", "restore", "restored", f"officer district {CLOCK}", "notices"),
         step("hidden", "destroy", "destroyed", CLOCK, "notices"),
     ),
     finals=("declined", "restored", "destroyed"),

@@ -7,10 +7,13 @@ from datetime import timedelta
 
 import pytest
 from disclosure.notices.test_redaction import LAW, Story
+from sqlalchemy import select
 
 from micro_projects.community.journal.checks import transitions
-from micro_projects.disclosure.redactions import keeping, queries
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import actions, keeping, queries
 from micro_projects.extensions import db
+from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
 
@@ -105,3 +108,44 @@ def test_what_is_withheld_under_a_code_that_was_lost_is_listed_too(story):
     story.tick()
     line = keeping.lines(story.app.extensions["settings"].common)[-1]
     assert (line["code"], line["parts"]) == (code, ["text"])
+
+
+def upheld_since(story: Story) -> str:
+    """The database has a redaction in force; the list knows that an appeal against it was upheld."""
+    home = story.app.extensions["settings"].common
+    story.confirm(code := story.ask("person-1", "text"))
+    story.tick()
+    (line,) = keeping.lines(home)
+    story.clock.forward(timedelta(hours=1))
+    with (home / keeping.FILE).open("a") as file:
+        file.write(
+            json.dumps(line | {"state": "restored", "state_since": story.clock.now().isoformat()}) + "\n"
+        )
+    story.clock.forward(timedelta(hours=1))
+    return code
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("by_restore", [True, False], ids=["by restore", "by a late tick"])
+def test_what_an_appeal_saved_since_the_backup_is_public_again_and_not_destroyed(story, by_restore):
+    code = upheld_since(story)
+    if by_restore:
+        assert keeping.carry_out(story.app.extensions["settings"].common) == 1
+    story.clock.move_to(story.row(code).appeal_until + timedelta(days=1))
+    story.tick()
+    assert story.row(code).state == "restored"
+    assert queries.content(story.log_id, story.index)["person-1"].body == "张三".encode()
+    kinds = db.session.scalars(select(LogEntry.kind).where(LogEntry.kind.startswith("redaction")))
+    assert sorted(kinds) == ["redaction", "redaction.appeal_decided"]
+    assert [*story.findings(), *transitions()] == []
+
+
+def test_an_appeal_that_is_open_in_the_backup_is_decided_anew_by_an_officer(story):
+    code, home = upheld_since(story), story.app.extensions["settings"].common
+    with act() as now:
+        actions.appeal(story.by("resident01"), queries.case(code).redaction, "应当公开。", now)
+    assert keeping.carry_out(home) == 0
+    with act() as now:
+        actions.decide_appeal(story.by("officer2"), queries.case(code).redaction, False, now)
+    story.tick()
+    assert story.row(code).state == "hidden"
