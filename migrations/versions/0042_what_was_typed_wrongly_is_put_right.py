@@ -172,6 +172,9 @@ def upgrade() -> None:
 
 def downgrade() -> None:
     """Back from it."""
+    new = "SELECT (SELECT COUNT(*) FROM strike) + (SELECT COUNT(*) FROM invoice_correction)"
+    if op.get_bind().execute(sa.text(new)).scalar():
+        raise ValueError("an entry was struck or an invoice corrected, which the older version does not know")
     drop(GUARDED + REPLACED)
     if op.get_context().dialect.name != "sqlite":
         for name, table, *_ in LATER:

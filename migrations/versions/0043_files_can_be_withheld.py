@@ -100,6 +100,8 @@ def upgrade() -> None:
 
 def downgrade() -> None:
     """Back from it."""
+    if op.get_bind().execute(sa.text("SELECT COUNT(*) FROM redaction WHERE files <> ''")).scalar():
+        raise ValueError("a redaction names files, which the older version would serve again")
     drop(GUARDED + REPLACED)
     if op.get_context().dialect.name != "sqlite":
         for name, table, *_ in LATER:

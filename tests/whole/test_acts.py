@@ -22,6 +22,7 @@ WITHOUT = {
     "supervision/oversight/findings/actions.py may_answer": "a question, for showing the form",
     "supervision/oversight/findings/actions.py may_review": "a question, for showing the form",
     "supervision/oversight/visits/actions.py require_serving": "itself a guard: who serves on this project",
+    "community/people/requests/actions.py require_own_number": "itself a guard: who knows the account's number",
     "community/people/actions.py set_anew": "by whoever operates the machine",
     "community/people/actions.py signed_in": "signing in is for everybody",
     "community/people/account_file_actions.py take_up": "by whoever operates the machine",

@@ -15,7 +15,7 @@ from makers.oversight import Watched
 from makers.pictures import PDF, picture
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects import keeping
+from micro_projects import keeping, migrating
 from micro_projects.app import create_app
 from micro_projects.community.files import actions as files
 from micro_projects.community.files import checks as file_checks
@@ -204,6 +204,15 @@ def test_nobody_describes_a_file_as_a_destroyed_one_is(works: Watched, pages: Vi
     sent = {"severity": "note", "text": "螺丝松了", "photo": (io.BytesIO(picture()), "a.jpg")}
     who, at = works.drawn().seated()[0], f"/findings/new/project/{works.project.code}"
     assert "还没有写" in pages.sends(who, at, 422, alt=DESTROYED_ALT, **sent)
+
+
+def test_going_back_to_a_version_that_would_serve_it_is_refused(works, pages, database_url) -> None:
+    hung(works, pages)
+    pages.sends("district", ask(pages, NOTICE) + "/confirm")
+    db.session.rollback()
+    stamp(database_url)
+    with pytest.raises(ValueError, match="would serve again"):
+        migrating.downgrade(db.engine, "0042")
 
 
 def test_an_older_backup_does_not_bring_it_back(

@@ -17,6 +17,7 @@ from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
 from makers.projects import tied
 from makers.visits import Visits
+from micro_projects import migrating
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.redactions import actions as redactions
@@ -36,6 +37,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support import published_schemas as schemas
+from support.ballot import stamp
 from support.plain_sql import refused, sql
 
 if TYPE_CHECKING:
@@ -128,6 +130,15 @@ def test_a_contribution_with_a_zero_too_many_is_struck_and_recorded_anew(bank: B
     assert (told["contributed_cny"], told["planning"]["budget"]["amount"]["amount"]) == ("2000.00", 20_000)
     assert findings() == []
     verifies(bank, tmp_path)
+
+
+def test_going_back_to_a_version_that_knows_none_is_refused(bank: Bank, database_url: str) -> None:
+    arrived(bank.born(), agreed(bank, 500), 500)
+    struck(bank)
+    stamp(database_url)
+    with pytest.raises(ValueError, match="was struck"):
+        migrating.downgrade(db.engine, "0041")
+    assert sql("SELECT COUNT(*) FROM strike").scalar() == 1
 
 
 def test_an_agreement_of_which_nothing_stands_can_fall_or_have_the_same_sum_again(bank: Bank) -> None:
