@@ -29,7 +29,6 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.funds.models import Posting, Strike
-from micro_projects.execution.funds.strikes.queries import select_tied
 from micro_projects.execution.payments.queries import select_tied_to_payee
 from micro_projects.execution.procurement.tie_queries import found_tied, mendings_barred
 from micro_projects.execution.project.asked_queries import has_interest
@@ -158,7 +157,8 @@ def _strikes_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
     """As waits, with the number of the posting as their title."""
     about = (cast(Strike.number, String), null(), SubjectRow.code, Project.title)
     here = [starts_with(SubjectRow.path, h.path) for h in actor.holdings if h.role in STRIKING]
-    tied = select_tied(Strike.contract_id).where(BidderTie.person_id == actor.id).exists()
+    owing = (Contract.id == Strike.contract_id, Contractor.id == Contract.contractor_id)
+    tied = exists().where(*owing, found_tied(actor.id))
     return (
         select(literal("confirm_strike"), *about, null(), Strike.id)
         .select_from(Strike)

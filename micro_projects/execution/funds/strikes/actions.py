@@ -75,8 +75,8 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
 
 def _to_ask(by: Actor, cycle: Cycle, typed: Typed, now: datetime) -> set[int]:
     """Finance and the officers; the district of a further grant, and where all of them stand aside."""
-    apart = {by.id, *queries.standing_aside(typed)}
     held = people.holders(cycle.path, now, ("finance", "officer", "district"))
+    apart = {by.id, *(one.person_id for one in held if queries.stands_aside(one.person_id, typed, now))}
     free = [one for one in held if one.person_id not in apart]
     near = {one.person_id for one in free if one.role != "district" and typed.first.posting.act != "top_up"}
     return near or {one.person_id for one in free if one.role == "district"}
@@ -87,8 +87,8 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
     made = found(typed.open, rules.NOT_OPEN)
-    require(by.id not in queries.standing_aside(typed), HAS_INTEREST)
-    require(queries.may_confirm(by, cycle, typed), rules.OTHER_PERSON)
+    require(not queries.stands_aside(by.id, typed, now), HAS_INTEREST)
+    require(queries.may_confirm(by, cycle, typed, now), rules.OTHER_PERSON)
     accounts.require_own_hand(by, now)
     if refused := queries.obstacle(cycle, typed):
         raise refused
@@ -123,7 +123,7 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
     made = found(typed.open, rules.NOT_OPEN)
-    require(queries.may_decline(by, cycle, typed), HAS_INTEREST)
+    require(queries.may_decline(by, cycle, typed, now), HAS_INTEREST)
     require(reason.strip(), REASON_NEEDED)
     made.decided_by, made.decided_at, made.confirmed, made.decided_reason = by.id, now, False, reason.strip()
     db.session.flush()

@@ -20,8 +20,9 @@ from micro_projects.execution.funds.freezes.rules import FROZEN
 from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeMove, Posting, Strike, TopUp
 from micro_projects.execution.funds.strikes import rules
 from micro_projects.execution.funds.strikes.standing_queries import stands
+from micro_projects.execution.procurement.tie_queries import is_tied
 from micro_projects.execution.project import asked_queries
-from micro_projects.execution.project.models import BidderTie, Contract, Procurement, Project
+from micro_projects.execution.project.models import Contract, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -123,39 +124,29 @@ def one(cycle_id: int, number: int) -> Typed:
     )
 
 
-def may_confirm(by: Actor | None, cycle: Cycle, typed: Typed) -> bool:
+def may_confirm(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
     """Another person than who proposed it; of a further grant the other office, as when it came in."""
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     office = typed.first.posting.act != "top_up" or by.holds(frozenset({"district"}), cycle.path)
-    return office and by.id != typed.open.proposed_by and by.id not in standing_aside(typed)
+    return office and by.id != typed.open.proposed_by and not stands_aside(by.id, typed, now)
 
 
-def standing_aside(typed: Typed) -> set[int]:
-    """Who decides no waiting counter-entry: whoever has an interest in its project or is tied to the firm that owes."""
+def stands_aside(person_id: int, typed: Typed, now: datetime) -> bool:
+    """Whether somebody has an interest in a waiting counter-entry's project, or is tied to the firm that would owe."""
     if typed.open is None or typed.first.posting.act == "top_up":
-        return set()
-    tied = db.session.scalars(select_tied(typed.open.contract_id)) if typed.open.contract_id else ()
-    return {*asked_queries.standing_aside(typed.first.subject.id), *tied}
+        return False
+    if person_id in asked_queries.standing_aside(typed.first.subject.id):
+        return True
+    owing = db.session.get(Contract, typed.open.contract_id) if typed.open.contract_id else None
+    return owing is not None and is_tied(person_id, owing.contractor_id, now)
 
 
-def select_tied(contract_id: Any) -> Select[Any]:
-    """Who was found tied to the firm of a contract, also of one that ended; of an id or of a column."""
-    return (
-        select(BidderTie.person_id)
-        .select_from(Contract)
-        .join(Procurement, Procurement.project_id == Contract.project_id)
-        .join(BidderTie, BidderTie.procurement_id == Procurement.id)
-        .where(Contract.id == contract_id, BidderTie.contractor_id == Contract.contractor_id)
-        .where(BidderTie.person_id.is_not(None))
-    )
-
-
-def may_decline(by: Actor | None, cycle: Cycle, typed: Typed) -> bool:
+def may_decline(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
     """Who proposed it, and whoever of the offices does not stand aside."""
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
-    return by.id == typed.open.proposed_by or by.id not in standing_aside(typed)
+    return by.id == typed.open.proposed_by or not stands_aside(by.id, typed, now)
 
 
 def is_withheld(typed: Typed) -> bool:

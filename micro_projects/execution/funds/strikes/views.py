@@ -18,6 +18,7 @@ from micro_projects.execution.funds.forms import WhyStrike
 from micro_projects.execution.funds.rules import ACT_WORDS
 from micro_projects.execution.funds.strikes import actions, queries, rules
 from micro_projects.kernel.refusal import require
+from micro_projects.web import acting
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none
 from micro_projects.web.forms import Form
@@ -58,8 +59,8 @@ def strike(place: str, year: int, number: int) -> Any:
         withheld=queries.is_withheld(typed),
         obstacle=lines(queries.obstacle(cycle, typed)) if decides and not typed.is_struck else (),
         proposes=may(who, "funds.propose_strike", cycle.place_id, cycle.path),
-        confirms=queries.may_confirm(who, cycle, typed),
-        declines=queries.may_decline(who, cycle, typed),
+        confirms=queries.may_confirm(who, cycle, typed, acting.now()),
+        declines=queries.may_decline(who, cycle, typed, acting.now()),
         acts=ACT_WORDS,
     )
 
