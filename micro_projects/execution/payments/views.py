@@ -81,7 +81,8 @@ def payment(code: str, number: int) -> Any:
         reversal=reversal,
         why_withheld=at and redactions.said_withheld("money.reverse", [whole.project.ref], at),
         stands_aside=lambda: (
-            me().id in waiting.apart_from(whole.project, "confirm_reversal", line.request.id, now())
+            "admin" in me().roles
+            or me().id in waiting.apart_from(whole.project, "confirm_reversal", line.request.id, now())
         ),
         may=lambda name: may(by, name, whole.project.place_id, whole.project.path),
         states=PAYMENT_STATES,

@@ -92,7 +92,7 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
     roles = (holder, "officer") if what == "confirm_reversal" else (holder,)
     office = {one.person_id for one in people.holders(project.path, now, roles)}
     free = office - apart_from(project, what, ref_id, now)
-    if office and all(what in OF_PAYMENTS and _administers(one, now) for one in free):
+    if office and all(what in OF_PAYMENTS and administers(one, now) for one in free):
         _tell_all_apart(project, holder, now)
 
 
@@ -110,7 +110,7 @@ def apart_from(project: Project, what: str, ref_id: int, now: datetime) -> set[i
     return apart
 
 
-def _administers(person_id: int, now: datetime) -> bool:
+def administers(person_id: int, now: datetime) -> bool:
     """In whatever place: who gives out accounts has no hand in a payment."""
     who = people.actor(person_id, now)
     return who is not None and "admin" in who.roles

@@ -76,6 +76,15 @@ def test_so_is_the_reversal_of_its_payment(works: Works, pages: ProjectPages, re
     pages.press("officer", "/payments/1/reverse/confirm")
 
 
+def test_an_administrator_is_nowhere_asked_to_confirm_a_reversal(works: Works, pages: ProjectPages) -> None:
+    works.to_execution().paid("advance", 4_000)
+    takes_office(works.founded, "officer2", "admin", "FT")
+    pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
+    for login, asked in (("officer", True), ("officer2", False)):
+        assert ("confirm_reversal" in on_desk(works, login)) is asked
+        assert ("/reverse/confirm" in pages.opens(login, "/payments/1").html) is asked
+
+
 def test_where_nobody_may_confirm_a_reversal_another_is_asked_for(works: Works, pages: ProjectPages) -> None:
     works.to_execution().paid("advance", 4_000)
     for login in ("officer", "officer2"):

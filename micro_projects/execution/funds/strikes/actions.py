@@ -18,6 +18,7 @@ from micro_projects.execution.funds.strikes import queries, rules
 from micro_projects.execution.funds.strikes.queries import Typed
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.project.refusals import HAS_INTEREST
+from micro_projects.execution.project.waiting import administers
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -77,7 +78,7 @@ def _to_ask(by: Actor, cycle: Cycle, typed: Typed, now: datetime) -> set[int]:
     """Finance and the officers; the district of a further grant, and where all of them stand aside."""
     held = people.holders(cycle.path, now, ("finance", "officer", "district"))
     apart = {by.id, *(one.person_id for one in held if queries.stands_aside(one.person_id, typed, now))}
-    free = [one for one in held if one.person_id not in apart]
+    free = [one for one in held if one.person_id not in apart and not administers(one.person_id, now)]
     near = {one.person_id for one in free if one.role != "district" and typed.first.posting.act != "top_up"}
     return near or {one.person_id for one in free if one.role == "district"}
 

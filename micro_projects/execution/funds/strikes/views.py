@@ -59,7 +59,7 @@ def strike(place: str, year: int, number: int) -> Any:
         withheld=queries.is_withheld(typed),
         obstacle=lines(queries.obstacle(cycle, typed)) if decides and not typed.is_struck else (),
         proposes=may(who, "funds.propose_strike", cycle.place_id, cycle.path),
-        confirms=queries.may_confirm(who, cycle, typed, acting.now()),
+        confirms=queries.may_confirm(who, cycle, typed, acting.now()) and "admin" not in me().roles,
         declines=queries.may_decline(who, cycle, typed, acting.now()),
         acts=ACT_WORDS,
     )
