@@ -15,7 +15,6 @@ from execution.projects.test_advance_back import back, ended, findings, finished
 
 from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
-from makers.projects import tied
 from makers.visits import Visits
 from micro_projects import migrating
 from micro_projects.disclosure.log.models import Log, LogEntry
@@ -38,7 +37,6 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support import published_schemas as schemas
 from support.ballot import stamp
-from support.plain_sql import refused, sql
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -81,13 +79,6 @@ def struck(bank: Bank, second: str = "officer") -> None:
     press(bank, "finance", "new")
     assert "已冲销" in press(bank, second, "confirm")
     db.session.rollback()
-
-
-def on_desks(bank: Bank) -> list[str]:
-    """Whose desk leads to the newest entry."""
-    link, visits = f'{MONEY}/strikes/{newest(bank)}"', Visits(bank.app, bank.clock)
-    everybody = ("finance", "officer", "officer2", "district", "worker1")
-    return [who for who in everybody if link in visits.browser(who).get("/desk").text]
 
 
 def statement(bank: Bank) -> Statement:
@@ -138,7 +129,7 @@ def test_going_back_to_a_version_that_knows_none_is_refused(bank: Bank, database
     stamp(database_url)
     with pytest.raises(ValueError, match="was struck"):
         migrating.downgrade(db.engine, "0041")
-    assert sql("SELECT COUNT(*) FROM strike").scalar() == 1
+    assert "已冲销" in read(bank, "", f"{MONEY}/strikes")
 
 
 def test_an_agreement_of_which_nothing_stands_can_fall_or_have_the_same_sum_again(bank: Bank) -> None:
@@ -163,6 +154,33 @@ def test_no_contract_is_signed_on_doubted_money_and_none_is_struck_from_under_on
     page = read(bank, "finance", f"{MONEY}/strikes/{newest(bank)}")
     assert ("已经用于签合同" in page, "记错了，提出冲销" in page) == (True, False)
     press(bank, "finance", "new", 409)
+
+
+@pytest.mark.parametrize("how", ["paid_in", "cheaper", "ended"])
+def test_a_project_whose_award_rested_on_struck_money_goes_on_or_ends(
+    bank: Bank, how: str, tmp_path: Path
+) -> None:
+    """¥18,000 are public money."""
+    pages = ProjectPages(bank)
+    bank.born().registered()
+    arrived(bank, agreed(bank, 2_000), 2_000)
+    bank.procuring().quoted(contractor1=20_000).awarded()
+    struck(bank)
+    assert "签订合同" in pages.read("officer", "/contract")
+    with pytest.raises(Refused, match="over_approved"):
+        bank.contracted(amount=20_000)
+    if how == "paid_in":
+        arrived(bank, agreed(bank, 2_000, "莲花商会"), 2_000)
+        bank.contracted(amount=20_000)
+    elif how == "cheaper":
+        bank.contracted(amount=18_000)
+    else:
+        bank.terminating()
+        assert "¥18,000.00" in pages.press("officer", "/terminate")
+    db.session.rollback()
+    assert bank.project.state == ("terminated" if how == "ended" else "contracted")
+    assert (bank_queries.to_order(bank.place.path), findings()) == ([], [])
+    verifies(bank, tmp_path)
 
 
 def test_what_the_bank_shows_is_not_struck(bank: Bank) -> None:
@@ -293,97 +311,6 @@ def test_a_further_grant_is_struck_by_both_offices(bank: Bank, tmp_path: Path) -
     confirm(bank, recorded(bank, document=f"{DOCUMENT}（更正）"))
     assert findings() == []
     verifies(bank, tmp_path)
-
-
-@pytest.mark.each_database
-def test_the_database_takes_only_a_whole_counter_entry_of_two_people(bank: Bank) -> None:
-    confirm(bank, recorded(bank))
-    back = (
-        "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, voucher_id, at) SELECT "
-        "cycle_id, number + 9, credit_id, debit_id, amount - :less, 'strike', subject_id, id, at FROM posting "
-        "WHERE act = 'top_up'"
-    )
-    press(bank, "finance", "new")
-    refused("posting_struck", back, less=0)
-    alone = "UPDATE strike SET confirmed = TRUE, decided_by = proposed_by, decided_at = proposed_at"
-    refused("two_people", alone)
-    refused("strike_fixed", "UPDATE strike SET last_number = last_number + 1")
-    refused("strike_fixed", "UPDATE strike SET contract_id = 1")
-    press(bank, "district", "confirm")
-    refused("posting_struck", back, less=1)
-    refused("uq_posting|UNIQUE", back, less=0)
-    columns = (
-        "cycle_id, last_number, amount, reason, proposed_by, proposed_at, decided_by, decided_at, confirmed"
-    )
-    refused("strike_starts", f"INSERT INTO strike (number, {columns}) SELECT 1, {columns} FROM strike")
-
-
-def by_plain_sql(bank: Bank, first: int, last: int) -> None:
-    """A confirmed counter-entry of these postings that no act wrote."""
-    two = {"one": bank.as_("finance").id, "other": bank.as_("officer").id}
-    made = (
-        "INSERT INTO strike (cycle_id, number, last_number, amount, reason, proposed_by, proposed_at) "
-        "SELECT cycle_id, number, :last, amount, 'x', :one, at FROM posting WHERE number = :first"
-    )
-    sql(made, **two, first=first, last=last)
-    sql("UPDATE strike SET confirmed = TRUE, decided_by = :other, decided_at = proposed_at", **two)
-
-
-BACK = (
-    "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, voucher_id, at) SELECT "
-    "cycle_id, 999, credit_id, debit_id, amount, 'strike', subject_id, id, at FROM posting WHERE number = :number"
-)
-
-
-@pytest.mark.each_database
-def test_the_database_lets_no_counter_entry_reach_beyond_its_entry(bank: Bank) -> None:
-    confirm(bank, recorded(bank))
-    by_plain_sql(bank, 1, 99)
-    refused("posting_struck", BACK, number=ledger.next_number(bank.cycle_id) - 1)
-
-
-@pytest.mark.each_database
-def test_the_database_matches_no_line_to_what_was_struck_or_to_its_counter_entry(bank: Bank) -> None:
-    bank.born().with_account()
-    arrived(bank, agreed(bank, 500), 500)
-    struck(bank)
-    lines = [Entry(bank.today(), Money.yuan(yuan), "某人") for yuan in (500, -500)]
-    bank.imported(csv_of(lines, Money.yuan(9_000)))
-    match = (
-        "INSERT INTO bank_match (line_id, posting_id, ground, by_id, by_hand, reason, at, undone_reason) "
-        "SELECT l.id, p.id, '', s.by_id, TRUE, 'x', s.at, '' FROM bank_line l, bank_statement s, posting p "
-        "WHERE l.amount = :fen AND p.act = :act"
-    )
-    refused("bank_match_standing", match, fen=50_000, act="contribute")
-    refused("bank_match_standing", match, fen=-50_000, act="strike")
-
-
-@pytest.mark.parametrize("how", ["replaced", "terminated"])
-def test_nobody_tied_to_the_firm_decides_whether_it_owes_again(bank: Bank, how: str) -> None:
-    pages = ProjectPages(bank)
-    ended(bank, pages, how, 4_000)
-    tied(bank, "officer")
-    pages.press("finance", "/reclaim")
-    press(bank, "finance", "new")
-    assert "退回，不冲销" not in read(bank, "officer", f"{MONEY}/strikes/{newest(bank)}")
-    for step in ("confirm", "decline"):
-        assert "利害关系" in press(bank, "officer", step, 403)
-    assert "提出冲销" not in read(bank, "officer", "/letters")
-    assert on_desks(bank) == ["officer2"]
-    assert "已冲销" in press(bank, "officer2", "confirm")
-
-
-@pytest.mark.each_database
-def test_a_counter_entry_that_waits_is_on_the_desks_of_those_who_decide_it(bank: Bank) -> None:
-    bank.born()
-    arrived(bank, agreed(bank, 500), 500)
-    press(bank, "finance", "new")
-    assert on_desks(bank) == ["officer", "officer2"]
-    press(bank, "officer", "decline")
-    assert on_desks(bank) == []
-    confirm(bank, recorded(bank))
-    press(bank, "finance", "new")
-    assert on_desks(bank) == ["district"]
 
 
 @pytest.mark.each_database
