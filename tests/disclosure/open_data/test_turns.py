@@ -206,3 +206,16 @@ def test_of_two_equal_advances_an_earlier_bundle_gave_back_the_older() -> None:
     log = owing_alike("money.terminate").move("money.reclaim", ("paid", "pool", 1_000))
     for data, firm in ((log.data, A), (replace(log.data, firms_mixed=True), B)):
         assert data.lives[CODE].transactions[-1].firm == firm
+
+
+def test_an_advance_whose_repayment_was_struck_is_guessed_to_be_owed_again() -> None:
+    """B owes ¥1,000 and A ¥800; neither entry says whose advance it was."""
+    log = Log().proposed().awarded(B, 1).contracted(B, "合1")
+    pay(log, B, 1, "advance", 1_000).move("money.replace", ("contracted", "committed", 8_000))
+    pay(log.awarded(A, 2, 8_000).contracted(A, "合2", 8_000, 0), A, 2, "advance", 800)
+    log.move("money.replace", ("contracted", "committed", 7_200))
+    log.move("money.reclaim", ("paid", "pool", 1_000))
+    log.move("money.strike", ("pool", "paid", 1_000), struck=[log.posting])
+    log.move("money.reclaim", ("paid", "pool", 1_000))
+    firms = {row["contractor_name"]: row["paid_cny"] for row in rows(log, "firms")}
+    assert firms == {A["name"]: "800.00", B["name"]: "0.00"}
