@@ -124,3 +124,13 @@ def _utc(at: datetime) -> datetime:
 def midnight(day: date, zone: ZoneInfo, later: int = 0) -> datetime:
     """0:00 local of a day, or of the one `later` days after it: 24:00 of a day is ``later=1``."""
     return datetime.combine(day + timedelta(days=later), time.min, zone)
+
+
+def rounded_up(at: datetime, minutes: int = 1) -> datetime:
+    """The first instant from `at` on that is a whole number of so many minutes: pages show no seconds."""
+    return at + (datetime.fromtimestamp(0, UTC) - at) % timedelta(minutes=minutes)
+
+
+def days_ahead(now: datetime, days: int) -> datetime:
+    """A time to name as so many whole days ahead, with a quarter of an hour or more to spare for typing it."""
+    return rounded_up(now + timedelta(days=days, minutes=15), 15)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
@@ -22,6 +22,7 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import GONE, IS_GONE
@@ -127,7 +128,7 @@ def _require_whole(plan: Plan, now: datetime, pack: Pack) -> None:
         rules.called_in_time(now, plan.starts_at, pack.convene_days),
         refusals.TOO_LATE,
         days=pack.convene_days,
-        earliest=now + timedelta(days=pack.convene_days),
+        earliest=days_ahead(now, pack.convene_days),
     )
     require(any(part == "moderator" and name for part, name in plan.parts), refusals.NO_MODERATOR)
     require(any(part == "notes" and name for part, name in plan.parts), refusals.NO_MODERATOR)

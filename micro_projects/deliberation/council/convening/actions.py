@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import select
@@ -31,6 +31,7 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
@@ -97,7 +98,7 @@ def convene(
         rules.called_in_time(now, starts_at, pack.convene_days),
         refusals.TOO_LATE_TO_CALL,
         days=pack.convene_days,
-        earliest=now + timedelta(days=pack.convene_days),
+        earliest=days_ahead(now, pack.convene_days),
     )
     due, out = _chosen(waiting(place.id, board, now), order or {}, left_out or {})
     wanted = [r.topic for r in required] + [t for t in topics if t]

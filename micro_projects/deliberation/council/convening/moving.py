@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
@@ -20,6 +20,7 @@ from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence
@@ -45,7 +46,7 @@ def move(
     days = cycles.pack_of(session.place_id).convene_days
     if starts_at != session.starts_at:
         in_time = rules.called_in_time(now, starts_at, days)
-        require(in_time, refusals.TOO_LATE_TO_CALL, days=days, earliest=now + timedelta(days=days))
+        require(in_time, refusals.TOO_LATE_TO_CALL, days=days, earliest=days_ahead(now, days))
         committee_limits.require_runs(session, starts_at.astimezone(ZONE).date())
         apology_actions.drop(session)
     session.starts_at, session.venue, session.online = starts_at, venue, online

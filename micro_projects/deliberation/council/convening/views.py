@@ -24,6 +24,7 @@ from micro_projects.deliberation.council.convening.actions import DueMotion
 from micro_projects.deliberation.council.sessions import queries, wording
 from micro_projects.deliberation.council.sessions.forms import Convene, Supplement
 from micro_projects.deliberation.council.sessions.rules import FREE
+from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, now
@@ -62,7 +63,7 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
     meets = board is not None and bool(form.committee.data)
     due = convening_actions.waiting(community.id, board if meets else None, now())
     required = [] if meets else queries.unmet(community.id)
-    left, earliest = [], now() + timedelta(days=pack.convene_days)
+    left, earliest = [], days_ahead(now(), pack.convene_days)
     if not meets and form.topics.data is None and request.method != "POST":
         listed = {one.topic for one in required}
         left = [topic for topic in convening_queries.topics_left(community.id) if topic not in listed]

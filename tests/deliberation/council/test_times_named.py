@@ -1,0 +1,71 @@
+"""A time that a page names is one that holds, also where the clock runs and is between two minutes."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime, timedelta
+
+import pytest
+from deliberation.council.test_pages import AT, People
+
+from makers.council import Council
+from micro_projects.deliberation.forums import actions as forums
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
+
+pytestmark = pytest.mark.founded
+NEW, ODD, TYPING = "/c/FT-LH/sessions/new", timedelta(seconds=40, microseconds=7), timedelta(minutes=3)
+WHERE = {"venue": "二楼会议室", "topics": "楼道堆物怎么办"}
+
+
+def named(page: str, after: str) -> datetime:
+    """The time that follows these words, as it is read."""
+    said = re.search(after + r"(?:\d+年)?(\d+)月(\d+)日 周. (\d\d):(\d\d)", page)
+    assert said is not None
+    month, day, hour, minute = map(int, said.groups())
+    return datetime(2026, month, day, hour, minute, tzinfo=ZONE)
+
+
+def typed(at: datetime) -> str:
+    return f"{at:%Y-%m-%dT%H:%M}"
+
+
+def test_a_session_is_called_for_the_earliest_time_that_its_form_names(council: Council) -> None:
+    people = People(council)
+    council.clock.forward(ODD)
+    earliest = named(people.get("moderator", NEW), "最早可以在")
+    council.clock.forward(TYPING)
+    people.post("moderator", NEW, starts_at=typed(earliest), **WHERE)
+
+
+def test_a_session_is_called_and_moved_to_the_time_that_a_refusal_asks_for(council: Council) -> None:
+    people = People(council)
+    for path, more in ((NEW, {}), (AT + "/move", {"reason": "会议室另有用处"})):
+        council.clock.forward(ODD + timedelta(hours=1))
+        refused = people.post("moderator", path, 422, starts_at="2026-03-04T19:00", **WHERE, **more)
+        council.clock.forward(TYPING)
+        people.post("moderator", path, starts_at=typed(named(refused, "请把开会时间改到")), **WHERE, **more)
+
+
+def test_a_forum_is_called_for_the_time_that_a_refusal_asks_for(council: Council) -> None:
+    def call(at: datetime) -> None:
+        plan = forums.Plan(
+            form="talk",
+            topic=WHERE["topics"],
+            starts_at=at,
+            venue=WHERE["venue"],
+            method="每人三分钟。",
+            chosen="open",
+            places=2,
+            responsible="committee",
+            parts=(("moderator", "林主持"), ("notes", "周记录")),
+        )
+        with act() as now:
+            forums.call(council.as_("worker1"), council.founded.place(), plan, now)
+
+    council.clock.forward(ODD)
+    with pytest.raises(Refused) as refused:
+        call(council.now + timedelta(days=2))
+    council.clock.forward(TYPING)
+    call(refused.value.facts["earliest"].replace(second=0, microsecond=0))
