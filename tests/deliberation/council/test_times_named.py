@@ -69,3 +69,14 @@ def test_a_forum_is_called_for_the_time_that_a_refusal_asks_for(council: Council
         call(council.now + timedelta(days=2))
     council.clock.forward(TYPING)
     call(refused.value.facts["earliest"].replace(second=0, microsecond=0))
+
+
+def test_the_dice_are_entered_from_the_minute_that_the_minutes_name(council: Council) -> None:
+    people = People(council)
+    council.convene("楼道堆物")
+    council.open()
+    council.close()
+    council.clock.forward(ODD)
+    people.post("moderator", AT + "/lot", source="", due_at="")
+    council.clock.move_to(named(people.get("moderator", AT + "/minutes"), "点数；"))
+    people.post("moderator", AT + "/lot-number", number="352164")

@@ -30,6 +30,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.clock import rounded_up
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import may, permit
 from micro_projects.web.sentence import say
@@ -111,7 +112,7 @@ def name_lot(by: Actor, session: CouncilSession, source: str, due_at: datetime |
     require(due_at is None or due_at > now, refusals.NUMBER_PAST)
     people = _drawable(halls.hall(session), minutes)
     require(len(people) > rules.SIGNERS, refusals.LOT_NAMED)
-    return _prepare(by, session, minutes, people, source or DICE, due_at or now + SOON, now)
+    return _prepare(by, session, minutes, people, source or DICE, due_at or rounded_up(now + SOON), now)
 
 
 def _prepare(
