@@ -162,7 +162,7 @@ def _disclosure(entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[
     return Disclosure(
         log,
         entry.index,
-        entry.issued_at,
+        entry.issued_at.replace(microsecond=0),  # as its leaf says it: `verify` knows no more
         entry.kind,
         kind,
         code,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import io
+import re
 from collections.abc import Callable
 from datetime import timedelta
 from pathlib import Path
@@ -243,3 +244,19 @@ def test_a_bundle_written_anew_keeps_no_cosignatures_of_the_one_before(
     beside.write_text("of an earlier head")
     assert CliRunner().invoke(evidence, [YEAR, "-o", str(tmp_path / "b.zip")]).exit_code == 0
     assert not beside.exists()
+
+
+def test_what_was_disclosed_between_two_seconds_verifies_also_as_it_was_dated_earlier(
+    works: Works, verify: Verify, tmp_path: Path
+) -> None:
+    works.born().registered()
+    works.clock.forward(timedelta(microseconds=230_811))
+    assert verify(works.procuring().code)["findings"] == []
+    with ZipFile(tmp_path / "bundle.zip") as opened:
+        files = {name: opened.read(name) for name in opened.namelist()}
+    name, dated = "data/ocds-releases.json", rb'("datePublished": "[^"+]*)(:[0-9]{2})\+'
+    for seconds, faults in ((rb"\2.230811", set()), (b":59.230811", {("readable", "table_other")})):
+        other = re.sub(dated, rb"\1" + seconds + b"+", files[name])
+        assert other != files[name]
+        changed = zipped(with_manifest(files | {name: other}, works.code), tmp_path / "b.zip")
+        assert found(asked(changed)[1]) == faults

@@ -31,6 +31,8 @@ _OTHERS = (FOLDER, "logs/", "verifier/")
 DESCRIBED = ("dictionary.csv", "dictionary.json")
 """What a version says of its own columns: no fact of the log."""
 _NOTICE = re.compile(rf"-({'|'.join(KINDS)})(\.[0-9]+)?")
+_FRACTION = re.compile(rb'("datePublished": "[0-9T:-]{19})\.[0-9]{6}')
+"""Earlier versions dated documents to the microsecond, the log only to the second."""
 _WRONG = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 """What facts of another form lead to."""
 
@@ -53,7 +55,7 @@ def tables(case: Case) -> Iterator[Line]:
     given: dict[str, bytes] = {}
     for path in paths:
         try:
-            given[path.removeprefix(FOLDER)] = found.read(path)
+            given[path.removeprefix(FOLDER)] = _FRACTION.sub(rb"\1", found.read(path))
         except Broken as broken:
             yield broken.fault
     data = _dataset(case, given)
