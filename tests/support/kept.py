@@ -78,7 +78,7 @@ class Stand:
         self.made_for = application.own(self.settings)
         with app.app_context():
             self.engine = db.engine
-        self.at = f"{origin} {boards.hung()}" if (origin := databases.origins.get(self.url)) else ""
+        self.at = databases.origins.get(self.url) or ""
         self.mark = self._written()
         self.process = os.getpid()
         self.waiting = ""
@@ -114,7 +114,7 @@ class Stand:
         except (naming.Nameless, RecursionError):
             return ""
         return hashlib.sha256(
-            f"{self.at} {self.made_for} {naming.source(maker)} {said}".encode()
+            f"{self.at} {boards.hung()} {self.made_for} {naming.source(maker)} {said}".encode()
         ).hexdigest()[:24]
 
     def arrive(self) -> None:

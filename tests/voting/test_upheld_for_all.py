@@ -61,7 +61,8 @@ def test_what_stood_on_one_sheet_stands_on_one_again(story: Story, client, outco
     assert notices.entry_of(second).supersedes == first.log_index
     facts = json.loads(parts(second)["facts"])
     assert [one["proposal"] for one in facts["proposals"]] == [one.code for one in made]
-    assert facts["correction"] == ("属实。" if outcome == "fact" else None)
+    correction = facts["correction"] and parts(second)[facts["correction"]["part"]].decode()
+    assert correction == ("属实。" if outcome == "fact" else None)
     assert f"3件提案的{words}" in client.get(f"/notices/{second.code}").text
     story.wait_for("D1", made)
     story.pass_days(1)

@@ -287,6 +287,7 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
     elif code:
         query = query.where(RollEntry.code == code)
     else:
-        ways = ways_of(db.session.get_one(Round, round_id).place_id, household)
+        round_ = db.session.get(Round, round_id)
+        ways = ways_of(round_.place_id if round_ else 0, household)
         query = query.where(of_its_place(round_id), RollEntry.household.in_(ways))
     return [Voter(*row) for row in db.session.execute(query.order_by(RollEntry.id).limit(50))]

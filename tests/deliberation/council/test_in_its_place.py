@@ -147,11 +147,13 @@ def test_who_decided_confirms_it_only_where_the_sub_district_has_nobody_else(
     assert council.motion().state == "denied"
 
 
-def test_a_review_whose_time_ran_out_is_closed_by_any_officer(council: Council) -> None:
+def test_who_refused_does_not_come_to_deny_its_review_by_waiting(council: Council) -> None:
     contested(council, "review")
     council.clock.forward(timedelta(days=60))
-    assert asked(council) == ["officer", "officer2"]
-    decides(council, "officer", False)
+    assert asked(council) == ["officer2"]
+    with pytest.raises(Refused, match="own_decision"):
+        decides(council, "officer", False)
+    decides(council, "officer2", False)
     assert council.motion().state == "denied"
 
 
