@@ -9,9 +9,8 @@ from micro_projects.deliberation.forums import queries
 from micro_projects.deliberation.forums.models import Forum, ForumPoint
 from micro_projects.disclosure.facts.own_parts import person, said, take_apart
 from micro_projects.disclosure.redactions.queries import select_withheld_of
+from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.extensions import db
-
-WITHHELD = "（已遮盖）"  # zh only
 
 
 def called(hosts: Iterable[tuple[str, str]], invited: Iterable[tuple[str, str]]) -> dict[str, Any]:

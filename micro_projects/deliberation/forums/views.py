@@ -12,6 +12,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.forums import actions, part_actions, queries, rules, telling
 from micro_projects.deliberation.forums.blueprint import bp
 from micro_projects.deliberation.forums.forms import Call, SignUp
+from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, me_or_none, now
@@ -118,7 +119,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
         parts=queries.parts(own.id),
         points=queries.points(own.id),
         rows=rows,
-        told=lambda text: telling.WITHHELD if text in gone else text,
+        told=lambda text: WITHHELD if text in gone else text,
         inside=len(inside),
         came=queries.came(rows),
         mine=mine,

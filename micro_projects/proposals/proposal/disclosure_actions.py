@@ -21,6 +21,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import post_notice, require_gate, shut_gates
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.redactions import queries as redactions
+from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -158,7 +159,6 @@ def _shown(notice: Notice) -> list[tuple[int, ProposalVersion]]:
 
 
 OWN_WORDS = tuple(name for name, about in SAID.items() if about.own)
-WITHHELD = "（已遮盖）"  # zh only
 
 
 def supplement(
