@@ -45,7 +45,9 @@ ASK_COMES_AFTER_DISTRICT = N_(
     "提案《%(title)s》区里不予审定。议事会要提请区里复议的，应在%(until)s前表决，请列入下一次会议。"
 )
 URGENT = N_("“%(title)s”等不到投票，街道已按应急立项。下次议事会要决定是否追认，请先看一看。")
-CARRIED = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")
+CARRIED = N_("“%(title)s”按应急立项，由您经办。公示期满以后开工，请先准备好。")
+CARRIED_BEFORE = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")
+"""As letters of earlier versions say it; they are read in English too."""
 RATIFIED = N_("议事会追认了应急立项“%(title)s”。")
 NOT_RATIFIED = N_("议事会没有追认应急立项“%(title)s”；本周期不能再按应急立项。")
 BY_OFFICE = {

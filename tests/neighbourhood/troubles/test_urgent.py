@@ -12,6 +12,7 @@ from makers.objecting import Objecting, newest
 from makers.troubles import Neighbourhood
 from micro_projects import doctor
 from micro_projects.community.letters.models import Letter
+from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import handling
@@ -297,3 +298,16 @@ def test_nobody_is_told_that_residents_chose_it(here: Neighbourhood, client) -> 
         assert "按应急立项" in told
     page = text(client.get(f"/matters/{matter.code}"))
     assert ("已经立项" in page, "居民选上" in page) == (True, False)
+
+
+def test_nobody_is_promised_one_day_where_the_notice_runs_longer(here: Neighbourhood, client) -> None:
+    here.begin(Pack(notice_days={**Pack().notice_days, "E8": 5}))
+    offered = text(signed_in(client, "officer").get(f"/matters/{here.trouble('路灯不亮').code}"))
+    ordered(here, client)
+    notice = text(client.get(f"/notices/{here.cycle.code}-E8"))
+    asked = select(Letter.msgid).where(Letter.person_id == here.as_("worker1").id)
+    letters = "".join(db.session.scalars(asked))
+    assert "公示 5 个工作日" in notice
+    assert [("公示期满" in said, "公示一天" in said) for said in (offered, notice, letters)] == [
+        (True, False)
+    ] * 3
