@@ -10,8 +10,10 @@ from sqlalchemy import ColumnElement, and_, case, func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.conduct import queries as conduct
+from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO
 from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.neighbourhood.queries import OPEN, stands, unseen
 from micro_projects.neighbourhood.rules import HOLDING
@@ -151,10 +153,15 @@ def _lines(
 
 
 def around(trouble: Matter) -> tuple[int, bool]:
-    """How many neighbours said that they have the same, and whether its community has an open cycle."""
+    """How many neighbours said that they have the same, and whether an open cycle there has an urgent reserve left."""
     of_place = select(Cycle.id).join(SubjectRow, SubjectRow.id == Cycle.id)
+    of_place = of_place.join(LedgerAccount, LedgerAccount.owner_id == Cycle.id)
     is_open = of_place.where(
-        SubjectRow.place_id == trouble.place_id, SubjectRow.kind == Cycle.KIND, Cycle.state == "open"
+        SubjectRow.place_id == trouble.place_id,
+        SubjectRow.kind == Cycle.KIND,
+        Cycle.state == "open",
+        LedgerAccount.kind == "urgent_reserve",
+        LedgerAccount.balance > ZERO,
     ).exists()
     row = db.session.execute(
         select(func.count(Matter.id), is_open).where(Matter.joined_id == trouble.id)

@@ -311,3 +311,10 @@ def test_nobody_is_promised_one_day_where_the_notice_runs_longer(here: Neighbour
     assert [("公示期满" in said, "公示一天" in said) for said in (offered, notice, letters)] == [
         (True, False)
     ] * 3
+
+
+@pytest.mark.parametrize("reserve", [0, 1])
+def test_it_is_offered_only_where_a_reserve_can_pay(here: Neighbourhood, client, reserve: int) -> None:
+    here.begin(Pack(urgent_reserve=reserve))
+    own = f"/matters/{here.trouble().code}"
+    assert (f"{own}/urgent" in signed_in(client, "officer").get(own).text) == bool(reserve)
