@@ -96,3 +96,12 @@ def test_an_urgent_project_leaves_what_a_winner_needs(adopted: Story) -> None:
     with pytest.raises(Refused, match="urgent_too_dear"):
         urge(adopted, 2_001)
     urge(adopted, 2_000)
+
+
+def test_a_rule_that_never_goes_beyond_the_budget_has_no_allowance(story: Story, client) -> None:
+    story.open_cycle(pool=100_000_00, caps=CAPS, overshoot=400, rule="mes")
+    story.advance({"长者饭堂": 50_000})
+    round_ = story.freeze()
+    assert (round_.overshoot, funds.promised(story.cycle.id)) == (0, Money(0))
+    for address in ("/c/FT-LH/2026", f"/rounds/{round_.code}"):
+        assert "最后一项可超出预算的比例" not in client.get(address).text

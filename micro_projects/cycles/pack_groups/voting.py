@@ -29,6 +29,8 @@ UNITS = {"resident": N_("一人一票"), "household": N_("一户一票")}
 _VOTED = "resolve_by=residents"
 _LEAST = (_VOTED, "rule=greedy_threshold")
 _SEALED = (_VOTED, "channels=web channels=booth channels=letter_code")
+_BEYOND = (_VOTED, " ".join(f"rule={rule}" for rule in RULES if rule != "mes"))
+"""Equal shares alone spend nothing but the shares."""
 
 VOTING = Group(
     "voting",
@@ -144,7 +146,7 @@ VOTING = Group(
             1_000,
             SHARE,
             N_("超得多了，预算就没有意义。"),
-            (_VOTED,),
+            _BEYOND,
         ),
         Entry(
             "min_turnout",

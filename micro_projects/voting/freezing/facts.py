@@ -10,6 +10,7 @@ from sqlalchemy import func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.pack_rules import fits
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
@@ -42,7 +43,7 @@ def frozen(cycle: Cycle, subject: SubjectRow, lines: Sequence[RoundProject]) -> 
         "least_floor": pack.min_score_floor,
         "least_share": pack.min_score_share,
         "add_step": pack.add_step,
-        "overshoot": rules.overshoot(pack.overshoot, budget, _urgent_reserve(cycle)),
+        "overshoot": _allowance(cycle, budget),
         "ties": ["cost", "lot"],
         "number_source": NUMBER_SOURCE,
         "unit": pack.unit,
@@ -69,9 +70,16 @@ def budget_of(cycle: Cycle) -> Money:
 def most_for_one(cycle: Cycle) -> Money:
     """The most that one project could get in a round frozen now: with the allowance, where that can be used."""
     pack, budget = cycle.pack, budget_of(cycle)
-    if pack.resolve_by == "council" or pack.rule == "mes" or pack.ballot_form == "budgeted":
+    if pack.ballot_form == "budgeted":
         return budget
-    return budget + pack.share(rules.overshoot(pack.overshoot, budget, _urgent_reserve(cycle)), budget)
+    return budget + pack.share(_allowance(cycle, budget), budget)
+
+
+def _allowance(cycle: Cycle, budget: Money) -> int:
+    """In basis points; none where nothing could use it, so that the urgent reserve is not kept for it."""
+    if not fits(cycle.pack, "overshoot"):
+        return 0
+    return rules.overshoot(cycle.pack.overshoot, budget, _urgent_reserve(cycle))
 
 
 def _urgent_reserve(cycle: Cycle) -> Money:
