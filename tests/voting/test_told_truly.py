@@ -265,3 +265,17 @@ def test_where_the_council_resolves_nobody_is_called_to_a_booth_or_sent_a_code(
     sign_in("worker1")
     assert "这一轮没有投票点" in client.post(f"{own}/booths", data=booth).text
     assert "这一轮不能用投票信投票" in client.post(f"{own}/letters/one", data={"entry": entry}).text
+
+
+@pytest.mark.parametrize(
+    ("channels", "where"), [("web booth", "投票点"), ("web booth letter_code", "社区窗口")]
+)
+def test_who_has_no_phone_is_sent_where_ballots_are_taken(
+    story: Story, client, sign_in, channels: str, where: str
+) -> None:
+    story.open_cycle(channels=channels)
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    sign_in("resident01")
+    assert f"可以在手机上投，也可以到{where}投。" in client.get("/letters").text

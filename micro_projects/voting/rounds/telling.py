@@ -22,6 +22,7 @@ from micro_projects.web.sentence import say
 
 BEGAN = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投，也可以到社区窗口投。")
 BEGAN_ON_WEB = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投。")
+BEGAN_WITH_BOOTHS = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投，也可以到投票点投。")
 BEGAN_AT_COUNTER = N_("%(place)s的居民投票开始了，到%(closes)s为止。请带身份证到社区窗口投。")
 LAST = N_("%(place)s的居民投票到%(closes)s截止，还没有投的请抓紧。")
 LAST_BEFORE = N_("%(place)s的居民投票到%(closes)s截止，您还没有投票。")
@@ -45,7 +46,8 @@ RESULT_IS_NEWS = timedelta(days=7)
 def began(round_: Round, now: datetime) -> None:
     """Voting began."""
     place = db.session.get_one(Place, round_.place_id)
-    text = BEGAN_ON_WEB if round_.channels == "web" else BEGAN if round_.on_web else BEGAN_AT_COUNTER
+    without_counter = {"web": BEGAN_ON_WEB, "web booth": BEGAN_WITH_BOOTHS}
+    text = without_counter.get(round_.channels, BEGAN if round_.on_web else BEGAN_AT_COUNTER)
     sentence = say(text, place=place.name, closes=round_.closes_at)
     delivery.announce(place, round_.ref, FIRST, sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
 
