@@ -9,6 +9,7 @@ from flask import g
 
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections.actions import Said, file_objection
+from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.acting import act
 
@@ -81,3 +82,11 @@ def test_the_list_does_not_promise_a_day_that_is_past(story, client):
     assert "投票名单最早在" in lede(client, address)
     story.to(story.clock.now() + timedelta(days=60))
     assert "以后，有提案条件齐备就冻结投票名单" in lede(client, address)
+
+
+def test_the_list_says_that_it_does_not_wait_for_its_day_when_all_is_there(story, client):
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000})
+    assert "都齐备了就不再等" in lede(client, f"/c/FT-LH/{story.year}/conditions")
+    day = condition_queries.freeze_by(story.cycle)
+    assert story.freeze().state_since < day
