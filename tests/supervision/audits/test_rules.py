@@ -167,3 +167,8 @@ def test_scope_and_term() -> None:
     assert rules.term_ok(DAY + timedelta(days=1), DAY)
     assert not rules.term_ok(DAY, DAY)
     assert not rules.term_ok(DAY + timedelta(days=367), DAY)
+
+
+@pytest.mark.parametrize("fen", [0, 100_00])
+def test_where_every_variation_goes_to_the_council_none_is_flagged(fen: int) -> None:
+    assert flag_rules.varied([project(1, varied=Money(fen), variations=1, council_from=0)]) == []

@@ -167,7 +167,7 @@ def varied(projects: Iterable[Project]) -> list[Varied]:
 
 
 def _much_varied(sum_: int, limit: int) -> bool:
-    return limit * VARIED <= sum_ <= limit * 100 or sum_ >= limit * MUCH
+    return limit > 0 and (limit * VARIED <= sum_ <= limit * 100 or sum_ >= limit * MUCH)
 
 
 def dear(projects: Sequence[Project]) -> list[Dear]:

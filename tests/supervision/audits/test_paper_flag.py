@@ -1,0 +1,30 @@
+"""The share of paper is a sign only where voters had the choice."""
+
+from __future__ import annotations
+
+import pytest
+
+from micro_projects.supervision.audits.flags import queries as flag_queries
+from support import papers
+from support.voting import Story
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.mark.parametrize(
+    ("channels", "compared"),
+    [("web paper", True), ("web booth", True), ("paper", False), ("web letter_code", False)],
+)
+def test_only_rounds_with_both_ways_are_compared(
+    inside, clock, founded, channels: str, compared: bool
+) -> None:
+    story = Story(inside, clock, founded)
+    story.open_cycle(channels=channels, receipts=False, min_turnout=0)
+    story.advance({"长者饭堂": 60_000})
+    story.to(story.freeze().opens_at)
+    if story.round.on_web:
+        story.cast("resident01", *story.codes)
+    else:
+        papers.handed_in(story, ["resident01"])
+    round_ = story.close()
+    assert list(flag_queries.channels([round_.path])) == [round_.code] * compared
