@@ -127,10 +127,10 @@ def _feed(key: tuple[object, ...], where: _Where, name: str) -> File:
 
 
 def firms(district: Place, ending: str) -> File:
-    """What each firm was paid, over the whole district; refused (404) in any other format and before anybody was."""
+    """What each firm was paid, over the whole district; refused (404) in any other format."""
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, district.code, queries.district_state())
-    return found(_firms(key, _Where(district), found(FIRMS.get(ending) and ending, NO_FILE)), NO_FILE)
+    return _firms(key, _Where(district), found(FIRMS.get(ending) and ending, NO_FILE))
 
 
 FIRMS: dict[str, Callable[[Dataset], bytes]] = {
@@ -141,11 +141,11 @@ FIRMS: dict[str, Callable[[Dataset], bytes]] = {
 
 
 @lru_cache(maxsize=6)
-def _firms(key: tuple[object, ...], where: _Where, ending: str) -> File | None:
+def _firms(key: tuple[object, ...], where: _Where, ending: str) -> File:
     with seat():
         data = producing.of_district(where.place)
-        body = FIRMS[ending](data) if data else None
-    return File(body, hashlib.sha256(body).hexdigest(), data.newest) if data and body else None
+        body = FIRMS[ending](data)
+    return File(body, hashlib.sha256(body).hexdigest(), data.newest)
 
 
 def catalog() -> File:

@@ -83,10 +83,9 @@ PAYING = (
 """What tells who was paid how much, and whose advance came back."""
 
 
-def of_district(place: Place) -> Dataset | None:
-    """What was paid below a place, over all its communities and years; None before the first project."""
-    told = queries.of_place(place.path, PAYING, MOST_PAID)
-    return Dataset(where(place, 0), told) if told else None
+def of_district(place: Place) -> Dataset:
+    """What was paid below a place, over all its communities and years."""
+    return Dataset(where(place, 0), queries.of_place(place.path, PAYING, MOST_PAID))
 
 
 def where(place: Place, year: int) -> Where:

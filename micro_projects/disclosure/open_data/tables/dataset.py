@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from datetime import date, datetime
+from datetime import UTC, date, datetime
 from functools import cached_property
 from typing import Any
 
@@ -38,7 +38,7 @@ class Dataset:
     @cached_property
     def newest(self) -> datetime:
         """When the newest disclosure was made: the data's own time, never the clock's."""
-        return max(d.at for d in self.told)
+        return max((d.at for d in self.told), default=datetime.fromtimestamp(0, UTC))
 
     @property
     def as_of(self) -> date:

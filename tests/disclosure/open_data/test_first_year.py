@@ -1,0 +1,19 @@
+"""A district that has no project yet has every file that its pages name."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.proposals import Story
+
+pytestmark = pytest.mark.founded
+
+
+def test_before_any_firm_was_paid_their_table_is_empty(inside, clock, founded, client) -> None:
+    Story(inside, clock, founded).begin()
+    assert "/open-data/firms.zh.csv" in client.get("/open-data").text
+    for ending in ("csv", "zh.csv"):
+        answer = client.get(f"/open-data/firms.{ending}")
+        assert (answer.status_code, len(answer.text.splitlines())) == (200, 1)
+    assert client.get("/open-data/firms.json").json["rows"] == []
+    assert client.get("/open-data/firms.xml").status_code == 404
