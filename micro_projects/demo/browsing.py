@@ -17,5 +17,6 @@ class _Apart(httpx.WSGITransport):
 
 
 def browser(app: Flask) -> httpx.Client:
-    """A fresh browser before the application, without a socket."""
-    return httpx.Client(transport=_Apart(app=app), base_url=app.extensions["settings"].base_url)
+    """A fresh browser before the application, without a socket. Stories go by the Chinese words of pages."""
+    base_url = app.extensions["settings"].base_url
+    return httpx.Client(transport=_Apart(app=app), base_url=base_url, headers={"Accept-Language": "zh"})

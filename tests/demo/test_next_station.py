@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+from dataclasses import replace
 
 import pytest
 from flask import Flask
@@ -60,3 +61,9 @@ def test_with_a_clock_that_was_set_nobody_is_offered_the_next_station(app: Flask
     with pytest.raises(Refused, match="demo_clock_set"):
         moving.begin(app, "FT-ML")
     assert moving.played(app.extensions["settings"].home) is None
+
+
+def test_the_story_reads_chinese_pages_where_english_is_usual(app: Flask) -> None:
+    app.extensions["settings"] = replace(app.extensions["settings"], locale="en")
+    with browser(app) as client:
+        assert Visitor(client, "").get("/open-data").heading == "开放数据"
