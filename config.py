@@ -41,7 +41,7 @@ class Settings:
     """SECRET_KEY: signs sessions and forms; made and kept in HOME in development, required in production."""
     base_url: str
     """BASE_URL: how people reach this server, https in production; its host is the log's origin and the only accepted
-    host. A Chinese domain name is given as it is read."""
+    host. No path: pages lie at the root. A Chinese domain name is given as it is read."""
     clock: str
     """CLOCK: a demo clock, see kernel.clock; refused in production."""
     storage_url: str
@@ -254,14 +254,15 @@ def _check(s: Settings) -> None:
 
 
 def _address_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
+    url = urlsplit(s.base_url)
     return (
         (
-            urlsplit(s.base_url).scheme in ("http", "https") and urlsplit(s.base_url).hostname,
+            url.scheme in ("http", "https") and url.hostname and not (url.path or url.query or url.fragment),
             "BASE_URL",
-            f"is {s.base_url!r}; give an address such as https://projects.example.cn",
+            f"is {s.base_url!r}; give an address such as https://projects.example.cn, nothing after the host",
         ),
         (
-            not s.production or urlsplit(s.base_url).hostname not in ("127.0.0.1", "localhost"),
+            not s.production or url.hostname not in ("127.0.0.1", "localhost"),
             "BASE_URL",
             "is needed in production: the address people type, such as https://projects.example.cn",
         ),

@@ -69,3 +69,10 @@ def test_production_is_https_only(tmp_path: object) -> None:
     with pytest.raises(WrongSetting, match="needs https"):
         from_environment(real | {"MICRO_PROJECTS_BASE_URL": "http://projects.example.cn"})
     assert from_environment(real | {"MICRO_PROJECTS_BASE_URL": "https://projects.example.cn"}).production
+
+
+@pytest.mark.parametrize("more", ["/projects", "/?from=city", "/#top"])
+def test_an_address_below_which_no_page_lies_is_named(tmp_path: object, more: str) -> None:
+    told = {"MICRO_PROJECTS_HOME": str(tmp_path), "MICRO_PROJECTS_BASE_URL": f"https://example.cn{more}"}
+    with pytest.raises(WrongSetting, match=r"BASE_URL.*nothing after the host"):
+        from_environment(told)
