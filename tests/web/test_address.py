@@ -76,3 +76,16 @@ def test_an_address_below_which_no_page_lies_is_named(tmp_path: object, more: st
     told = {"MICRO_PROJECTS_HOME": str(tmp_path), "MICRO_PROJECTS_BASE_URL": f"https://example.cn{more}"}
     with pytest.raises(WrongSetting, match=r"BASE_URL.*nothing after the host"):
         from_environment(told)
+
+
+@pytest.mark.founded
+@pytest.mark.parametrize("proxies", [1, 2])
+def test_https_is_believed_of_the_nearest_proxy_however_many_there_are(
+    app: Flask, settings: Settings, clock: ManualClock, proxies: int
+) -> None:
+    made = create_app(replace(settings, base_url="https://example.cn", trusted_proxies=proxies), clock)
+    as_nginx = {"X-Forwarded-For": "192.0.2.1, 192.0.2.2", "X-Forwarded-Proto": "https"}
+    answer = made.test_client().get(
+        "/open-data/catalog.jsonld", base_url="http://example.cn", headers=as_nginx
+    )
+    assert answer.json["@id"] == "https://example.cn/open-data/catalog.jsonld"
