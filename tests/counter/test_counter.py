@@ -69,6 +69,16 @@ def test_what_was_typed_or_scanned_is_told_by_its_form():
     assert rules.names("杨军\r\n\n  李四 ；王五、赵六") == ["杨军", "李四", "王五", "赵六"]
 
 
+@pytest.mark.parametrize("community", ["FTF-LH", "FT2-LH", "FT2-LH2", "NS-SZDXCXLH", "NS-SZDXCXLHKJYQ"])
+def test_a_code_on_paper_is_known_whatever_the_founding_called_its_community(community):
+    for code in (f"{community}-2026-{n:03d}" for n in range(1, 200)):
+        assert rules.scanned(code) == Scanned("subject", code)
+
+
+def test_a_slip_that_ends_like_a_year_is_a_slip():
+    assert rules.scanned("ABCD-EFG5-2029") == Scanned("slip", "ABCDEFG52029")
+
+
 def test_a_worker_searches_opens_and_seconds_in_three_presses(client, story):
     sign_in(client)
     assert client.get("/counter").headers["Location"] == COUNTER
