@@ -6,6 +6,7 @@ import re
 from collections.abc import Container
 
 from micro_projects.community.places.naming import bare
+from micro_projects.kernel.text import narrowed
 
 _ENGLISH = {
     "district": "%s District",
@@ -19,7 +20,7 @@ def code(level: str, name: str, above: str, taken: Container[str]) -> str:
     """A code nobody has: LJ for 临江区, WJ-LY for 柳荫社区 in WJ, WJ-LY-G1 for its 第1网格."""  # zh only
     if level == "grid":
         number = re.search(r"\d+", name)
-        first = f"{above}-G{number[0].lstrip('0') or '0'}" if number else f"{above}-G{_letters(name)}"
+        first = f"{above}-G{int(number[0])}" if number else f"{above}-G{_letters(name)}"
     else:
         first = _letters(bare(level, name))
         first = f"{above}-{first}" if level == "community" else first
@@ -49,5 +50,5 @@ def english(level: str, name: str) -> str:
     own = bare(level, name)
     number = re.search(r"\d+", own)
     if level == "grid" and number:
-        return _ENGLISH[level] % number[0]
+        return _ENGLISH[level] % narrowed(number[0])
     return _ENGLISH[level] % "".join(_syllables(own)).capitalize()

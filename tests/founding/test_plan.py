@@ -372,3 +372,8 @@ def test_a_term_that_has_ended_is_pointed_out(last: str, said: list[int]) -> Non
     rows = staff()
     rows[4][6] = f"2023.1.1-{last}"
     assert [one.facts["count"] for one in of(people=rows).taken_as if "已经结束" in one.why] == said
+
+
+def test_a_grid_numbered_on_a_chinese_keyboard_has_a_plain_code() -> None:
+    (grid,) = of([*PLACES[:2], ("福田坊街道", "莲花社区", "第０１网格")]).of_level("grid")
+    assert (grid.code, grid.name_en) == ("FTF-LH-G1", "Grid 01")
