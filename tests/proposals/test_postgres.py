@@ -1,10 +1,11 @@
 """The same story on PostgreSQL: guards, the clock's questions and the pages' statements."""
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
 
-from makers.proposals import Story
+from makers.proposals import TEXT, Story
 from micro_projects.proposals.proposal import page_queries
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
@@ -25,3 +26,8 @@ def test_from_draft_to_a_late_approval(story: Story, client: Client) -> None:
     with act() as now:
         decision_actions.decide(story.as_("district"), proposal, ruling, now)
     assert proposal.state == "approved"
+
+
+def test_a_title_is_found_in_small_letters_too(story: Story, client: Client) -> None:
+    story.submitted(replace(TEXT, title="楼道换LED灯"))
+    assert "楼道换LED灯" in client.get("/c/FT-LH/2026/proposals?q=led").text

@@ -125,7 +125,7 @@ def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[
     query = select(Contractor, until).where(Contractor.id > after).order_by(Contractor.id).limit(limit)
     if words:
         query = query.where(
-            Contractor.name.contains(words, autoescape=True)
+            Contractor.name.icontains(words, autoescape=True)
             | Contractor.credit_code.startswith(words.upper(), autoescape=True)
         )
     return [(row[0], row[1]) for row in db.session.execute(query)]

@@ -178,7 +178,7 @@ def listing(
     if kind:
         query = query.where(Proposal.kind == kind)
     if words:
-        found = Proposal.title.contains(words, autoescape=True)
+        found = Proposal.title.icontains(words, autoescape=True)
         query = query.where(or_(found, SubjectRow.code == words.upper()))
     return [Line(*row) for row in db.session.execute(query, given)]
 

@@ -93,7 +93,7 @@ def search(words: str, kind: str = "", place_id: int | None = None) -> list[List
         rows = _candidates(mine, kind, place_id)
         texts = [similar_rules.Text(r.past.project_id, r.past.title, r.past.wish) for r in rows.values()]
         return [rows[key] for _likeness, key in similar_rules.ranked(mine, texts)]
-    query = _narrowed(_listed(), kind, place_id).where(PastProject.title.contains(words, autoescape=True))
+    query = _narrowed(_listed(), kind, place_id).where(PastProject.title.icontains(words, autoescape=True))
     rows_found = db.session.execute(query.order_by(PastProject.project_id.desc()).limit(MOST))
     return [Listed(*row) for row in rows_found]
 

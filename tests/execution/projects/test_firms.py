@@ -204,3 +204,10 @@ def test_what_a_terminated_project_left_undone_was_not_done_in_time(works: Works
     firm = queries.contractor(credit(1))
     record = firm_records.records([firm.id])[firm.id]
     assert (record.steps, record.late) == (2, 1)  # it said its side; the first milestone was overdue
+
+
+@pytest.mark.each_database
+def test_a_firm_is_found_in_small_letters_too(works: Works, client: Client) -> None:
+    with act() as now:
+        firm_actions.register_contractor(works.as_("contractor4"), works.firm(4, name="青禾LED照明公司"), now)
+    assert "青禾LED照明公司" in client.get("/contractors?q=led").text
