@@ -24,7 +24,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.web.acting import act, me_or_none
 from micro_projects.web.once import FIRST, ONCE, PAGE
-from micro_projects.web.security import same_site
+from micro_projects.web.security import referring_path, same_site
 from micro_projects.web.sentence import Sentence
 
 SEEN, BACK, FROM = "preview-seen", "preview-back", "preview-from"
@@ -212,11 +212,6 @@ def init(app: Flask) -> None:
 def _fields(error: Unseen) -> list[tuple[str, str]]:
     """What the page sends again: all that was typed, the files by name, and the digest."""
     typed = [(k, v) for k, v in request.form.items(multi=True) if k not in _OURS and not k.endswith(KEPT)]
-    came = request.form.get(FROM) or _path(request.referrer) or request.path
+    came = request.form.get(FROM) or referring_path() or request.path
     first = [(FIRST, g.sent)] if "sent" in g else []
     return [*typed, *g.get("preview_files", {}).items(), *first, (FROM, came), (SEEN, error.digest)]
-
-
-def _path(referrer: str | None) -> str:
-    base = request.host_url
-    return "/" + referrer.removeprefix(base) if referrer and referrer.startswith(base) else ""

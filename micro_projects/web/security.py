@@ -64,14 +64,24 @@ def init(app: Flask, base_url: str) -> None:
         return response
 
 
+def referring_path() -> str:
+    """The page of ours that a browser names as the one before; empty when it names another, or none.
+
+    By the address of the settings too: a proxy in front passes the host on without its port.
+    """
+    said = request.referrer or ""
+    ours = (f"{current_app.extensions['settings'].base_url}/", request.host_url)
+    return next(("/" + said.removeprefix(one) for one in ours if said.startswith(one)), "")
+
+
 def pressed_here() -> bool:
     """Whether a browser sends this from a page of ours: no other site can make it say so."""
-    return request.method == "POST" and (request.referrer or "").startswith(request.host_url)
+    return request.method == "POST" and bool(referring_path())
 
 
 def came_from() -> str:
     """The page whose button was pressed: from a meeting one goes back to the meeting."""
-    return if_a_page("/" + str(request.referrer).removeprefix(request.host_url)) if pressed_here() else ""
+    return if_a_page(referring_path()) if pressed_here() else ""
 
 
 def if_a_page(path: str) -> str:

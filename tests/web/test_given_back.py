@@ -149,3 +149,19 @@ def test_signing_out_leaves_nothing_that_tells_one_browser_from_another(app: Fla
     first = left_with(client)
     assert first == left_with(app.test_client())
     assert first != left_with(client)
+
+
+@pytest.fixture
+def environment(environment: dict[str, str], request: pytest.FixtureRequest) -> dict[str, str]:
+    return environment | getattr(request, "param", {})
+
+
+@pytest.mark.parametrize("environment", [{"MICRO_PROJECTS_BASE_URL": "http://127.0.0.1:8443"}], indirect=True)
+def test_also_under_a_port_that_nginx_does_not_pass_on(client: Client) -> None:
+    def sent(came: str):
+        return client.post(
+            ASKS, base_url="http://127.0.0.1", data={"text": WRITTEN}, headers={"Referer": came}
+        )
+
+    assert SHOWN in sent(f"http://127.0.0.1:8443{ASKS}").text
+    assert SHOWN not in sent(f"http://127.0.0.1:84430{ASKS}").text

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import Any
 
-from flask import url_for
+from flask import current_app, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -41,7 +41,7 @@ def catalog() -> tuple[bytes, datetime]:
     district, known = found(places.district(), NO_FILE), {place.id: place for place in places.communities()}
     states = {key: state for key, state in sorted(queries.states(parts=False).items()) if key[0] in known}
     newest = max((state.newest for state in states.values() if state.newest), default=BEFORE)
-    here = url_for("open_data.catalog", _external=True)
+    here = _address("open_data.catalog")
     sets = [_of_cycle(known[place], year, state) for (place, year), state in states.items()]
     whole = {
         "@context": CONTEXT,
@@ -56,8 +56,12 @@ def catalog() -> tuple[bytes, datetime]:
     return as_json(whole), newest
 
 
+def _address(endpoint: str, **values: Any) -> str:
+    return f"{current_app.extensions['settings'].base_url}{url_for(endpoint, **values)}"
+
+
 def _of_cycle(place: Place, year: int, state: State) -> Json:
-    page = url_for("open_data.cycle", place=place.code, year=year, _external=True)
+    page = _address("open_data.cycle", place=place.code, year=year)
     return {
         "@id": page,
         "@type": "dcat:Dataset",

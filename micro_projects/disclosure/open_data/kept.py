@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from functools import cache, lru_cache, partial
 from typing import NamedTuple
 
-from flask import current_app, request
+from flask import current_app
 
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -153,7 +153,7 @@ def catalog() -> File:
     base: str = current_app.extensions["settings"].base_url
     named = (found(places.district(), NO_FILE), *places.communities())
     names = tuple((place.code, place.name, place.name_en) for place in named)
-    return _catalog((str(db.engine.url), base, request.host_url, names, queries.district_state()))
+    return _catalog((str(db.engine.url), base, names, queries.district_state()))
 
 
 @lru_cache(maxsize=1)

@@ -54,6 +54,7 @@ def test_it_is_sent_once_and_named_where_portals_look(client: Client) -> None:
     (whole,) = (one for one in catalogue["dcat:dataset"] if one["dct:identifier"] == "district")
     named = [file["dcat:downloadURL"]["@id"] for file in whole["dcat:distribution"]]
     assert [url.partition("127.0.0.1")[2] for url in named] == [ADDRESS, "/open-data/district.zh.zip"]
+    assert client.get("/open-data/catalog.jsonld", base_url="http://localhost").get_json() == catalogue
     assert ADDRESS in client.get("/open-data").text
     in_words = zipfile.ZipFile(io.BytesIO(client.get("/open-data/district.zh.zip").data))
     heads = rows(in_words.read("payments.csv"))[0]
