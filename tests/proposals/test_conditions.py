@@ -288,6 +288,18 @@ def test_a_document_that_a_refused_form_says_it_has_is_still_there(story: Story,
     assert sha256(storage.read(kept.token, kept.part)).digest() == kept.sha256
 
 
+def test_a_document_is_named_in_chinese_whatever_language_its_sender_reads(
+    story: Story, client: Client
+) -> None:
+    code = story.deliberating().code
+    sign_in(client, "worker1")
+    filled = {"party": "committee", "who": "三号院业委会", "site": "三号楼前", "signed_by": "王某某"}
+    document = {"document": (BytesIO(picture(code, 1)), "a.jpg"), "signed_on": "2026-01-05"}
+    client.environ_base["HTTP_ACCEPT_LANGUAGE"] = "en"
+    assert client.post(f"/proposals/{code}/conditions/consent", data=filled | document).status_code == 303
+    assert db.session.scalars(sa.select(File.alt).order_by(File.id)).all()[-1].startswith(f"提案{code}的")
+
+
 def test_a_consent_is_not_recorded_for_another_text_than_its_form_showed(
     story: Story, client: Client
 ) -> None:

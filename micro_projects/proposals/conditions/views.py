@@ -27,6 +27,7 @@ from micro_projects.proposals.views import WORDS
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.language import binding
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.unchanged import require_unchanged, shows
@@ -197,8 +198,9 @@ def promise_post(code: str, promise_kind: str) -> Any:
 def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
     file_id = None
     if form.document.prepared is not None:
-        name = _(condition_rules.CONDITIONS[kind])
-        alt = _("提案%(code)s的%(kind)s", code=proposal.code, kind=name)
+        with binding():
+            name = _(condition_rules.CONDITIONS[kind])
+            alt = _("提案%(code)s的%(kind)s", code=proposal.code, kind=name)
         kept = file_actions.keep(
             me(),
             form.document.prepared,

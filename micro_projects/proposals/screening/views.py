@@ -22,6 +22,7 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, now
 from micro_projects.web.answering import handle_form
 from micro_projects.web.forms import between
+from micro_projects.web.language import binding
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.unchanged import require_unchanged, shows
@@ -132,7 +133,8 @@ def _keep(form: DecisionForm, proposal: Any, at: Any) -> int | None:
     prepared = form.document.prepared
     if prepared is None:
         return None
-    alt = _("提案%(code)s的会议决定", code=proposal.code)
+    with binding():
+        alt = _("提案%(code)s的会议决定", code=proposal.code)
     where = proposal.ref, proposal.place_id, proposal.path
     return file_actions.keep(me(), prepared, *where, alt, at, public=False).id
 

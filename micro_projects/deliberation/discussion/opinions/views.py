@@ -27,6 +27,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, me_or_none, now
 from micro_projects.web.answering import handle_form
+from micro_projects.web.language import binding
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines
 from micro_projects.web.unchanged import require_unchanged, shows
@@ -118,7 +119,8 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
 def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
     kept = []
     if form.document.prepared is not None:
-        alt = _("提案%(code)s的%(kind)s附件", code=proposal.code, kind=_(opinion_rules.KINDS[kind]))
+        with binding():
+            alt = _("提案%(code)s的%(kind)s附件", code=proposal.code, kind=_(opinion_rules.KINDS[kind]))
         path = proposal.path
         kept.append(
             file_actions.keep(me(), form.document.prepared, proposal.ref, proposal.place_id, path, alt, at).id
