@@ -129,3 +129,9 @@ def test_slow_readers_and_writers_hold_no_worker(tmp_path: Path) -> None:
             writer.sendall(bytes(50_000))
             assert upstream.asked.wait(SOON)
             assert writer.recv(100).startswith(b"HTTP/1.1 204")
+
+
+def test_an_answer_with_a_long_address_or_cookie_comes_through(proxied: Proxy) -> None:
+    with proxied.client() as client:
+        led = client.get("/c/FT-LH/proposals/similar", params={"problem": "路" * 400})
+    assert (led.is_redirect, led.headers.get("Location", "")[:14]) == (True, "/sign-in?next=")
