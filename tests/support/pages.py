@@ -71,6 +71,8 @@ class _Page:
         self._open: list[str] = []
         self._shut: list[bool] = []
         """Of each fold that it is in."""
+        self._form: dict[str, str] = {}
+        """The attributes of the form that was opened last."""
 
     def read(self, html: str) -> None:
         """From beginning to end."""
@@ -92,6 +94,8 @@ class _Page:
 
     def _start(self, tag: str, a: dict[str, str]) -> None:
         """Look at one element."""
+        if tag in ("form", "input"):
+            self._sendable(tag, a)
         if tag not in _VOID:
             self._open.append(tag)
         if tag == "details":
@@ -112,6 +116,19 @@ class _Page:
             named = a.keys() & {"aria-label", "aria-labelledby"} or "label" in self._open
             if not named:
                 self.unlabelled.append((tag, a.get("id", "")))
+
+    def _sendable(self, tag: str, a: dict[str, str]) -> None:
+        """What a test's client sends all the same, and a browser does not, or the server does not take."""
+        within, kind, name = "form" in self._open, a.get("type", "text"), a.get("name")
+        if tag == "form":
+            self._form = a
+            self.found += ["a form within a form"] * within
+        elif within and name:
+            method = self._form.get("method")
+            if method == "post" and kind == "file" and self._form.get("enctype") != "multipart/form-data":
+                self.found.append(f"the form of {name} sends no files")
+            if method == "get" and kind in ("text", "search") and "maxlength" not in a:
+                self.found.append(f"{name} takes more than an address holds")
 
     def _references(self, tag: str, a: dict[str, str]) -> None:
         if tag == "label" and "for" in a:

@@ -1,0 +1,20 @@
+"""A form that only a test's client could send is a fault of its page."""
+
+import pytest
+
+from support.pages import faults
+
+FILE, WORDS = '<label><input type="file" name="photo"></label>', '<label><input name="q"></label>'
+
+
+@pytest.mark.parametrize(
+    ("html", "found"),
+    [
+        (f'<form method="post">{FILE}</form>', ["the form of photo sends no files"]),
+        (f'<form method="post" enctype="multipart/form-data">{FILE}{WORDS}</form>', []),
+        (f'<form method="get">{WORDS}</form>', ["q takes more than an address holds"]),
+        ('<form method="post"><form method="post"></form></form>', ["a form within a form"]),
+    ],
+)
+def test_what_a_browser_would_not_send(html: str, found: list[str]) -> None:
+    assert faults(html, {}) == found
