@@ -12,6 +12,7 @@ from sqlalchemy.exc import DatabaseError
 from makers import outages
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import answers
@@ -220,6 +221,8 @@ def test_an_outage_takes_nothing_of_the_time_to_explain(voting: Story, explains:
     [known] = reconcile_queries.in_force(voting.round.id)
     assert known.due_at >= voting.clock.now() + timedelta(days=3)
     assert len(disclosed(voting, "round.difference")) == 2
+    said = select(LogEntry.sentence).where(LogEntry.kind == "round.difference").order_by(LogEntry.index)
+    assert ["打不开" in one for one in db.session.scalars(said)] == [False, True]
     assert disclosed(voting, "round.overdue") == []
     if explains:
         explain(voting, paper="一张没有投进票箱。")

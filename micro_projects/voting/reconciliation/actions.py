@@ -41,6 +41,7 @@ TOO_FEW = N_(
 DIFFERS = N_(
     "%(round)s核对票数有差异：少%(short)d张，多%(over)d张。社区须在%(until)s前书面说明，之后才能开票。"
 )
+LONGER = N_("系统曾打不开，%(round)s票数的差异（少%(short)d张，多%(over)d张）书面说明的期限顺延到%(until)s。")
 EXPLAINED = N_("%(round)s票数的差异（少%(short)d张，多%(over)d张）已书面说明。")
 OVERDUE = {
     "entering": N_("逾期公开：%(round)s的纸质选票应在%(until)s前录完，尚未录完，由社区工作人员办理。"),
@@ -97,7 +98,7 @@ def note_difference(by: Actor, round_: Round, now: datetime) -> None:
     require(round_.state == "entering" and not reconcile_queries.same(known, lines), rules.BALLOTS_DIFFER)
     require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
     until = reconcile_queries.last_due(round_.id) or reconcile_queries.explaining_until(now)
-    _ask_why(by, round_, lines, until, now)
+    _ask_why(by, round_, lines, DIFFERS, until, now)
 
 
 def lengthen(by: Actor, round_: Round, now: datetime) -> bool:
@@ -105,11 +106,13 @@ def lengthen(by: Actor, round_: Round, now: datetime) -> bool:
     permit(by, "round.run", round_.place_id, round_.path)
     first = reconcile_queries.first_found(round_.id)
     if later := making_up.later_end(first.opened_at, first.due_at, now):
-        _ask_why(by, round_, reconcile_queries.lines(round_), later, now)
+        _ask_why(by, round_, reconcile_queries.lines(round_), LONGER, later, now)
     return later is not None
 
 
-def _ask_why(by: Actor, round_: Round, lines: Sequence[Line], until: datetime, now: datetime) -> None:
+def _ask_why(
+    by: Actor, round_: Round, lines: Sequence[Line], words: str, until: datetime, now: datetime
+) -> None:
     for row in reconcile_queries.in_force(round_.id):
         row.superseded_at = now
     db.session.flush()
@@ -130,7 +133,7 @@ def _ask_why(by: Actor, round_: Round, lines: Sequence[Line], until: datetime, n
         return
     facts = _in_question(lines)
     journal.write(by, "round.differ", round_.ref, now, **facts)
-    disclose_step(round_, "round.difference", DIFFERS, now, _piles(lines), **facts, until=until)
+    disclose_step(round_, "round.difference", words, now, _piles(lines), **facts, until=until)
     reconcile_letters.explain(round_, until, now)
 
 
