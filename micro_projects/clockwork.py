@@ -25,7 +25,9 @@ from sqlalchemy.exc import IntegrityError
 from micro_projects import packages
 from micro_projects.community.journal import waiting
 from micro_projects.community.journal.models import DueWork
+from micro_projects.disclosure.periods import uptime_actions
 from micro_projects.extensions import Overtaken, db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.steady import Steady
@@ -116,6 +118,13 @@ def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PAC
     for name, error in going.unasked.items():
         raise Unasked(name) from error
     return done
+
+
+def by_hand(app: Flask) -> int:
+    """A tick of the command line. It serves no page: where none was seen of late, the outage is noted first."""
+    with app.app_context(), act() as at:
+        uptime_actions.beat(CLOCK_ACTOR, False, at)
+    return tick(app)
 
 
 @dataclass(slots=True)

@@ -129,8 +129,7 @@ def serve() -> None:
 @click.option("--until", metavar="TIME", help="Pretend it is TIME (ISO with zone); demo clocks only.")
 def tick(until: str | None) -> None:
     """Do all due work now, once."""
-    from micro_projects.clockwork import Unasked
-    from micro_projects.clockwork import tick as run
+    from micro_projects.clockwork import Unasked, by_hand, tick
     from micro_projects.kernel.clock import ManualClock
 
     with application() as app:
@@ -139,7 +138,7 @@ def tick(until: str | None) -> None:
                 raise click.UsageError("--until is for demo clocks, not for production")
             app.extensions["clock"] = ManualClock(_instant(until))
         try:
-            click.echo(f"{run(app)} done")
+            click.echo(f"{tick(app) if until else by_hand(app)} done")
         except Unasked as kind:
             why = " ".join(f"{type(kind.__cause__).__name__} {kind.__cause__}".split())
             raise NotDone(f"{kind} could not say what is due; all other work is done: {why}") from kind

@@ -26,6 +26,7 @@ from micro_projects.disclosure.log.models import (
 from micro_projects.disclosure.log.queries import told_in_full
 from micro_projects.disclosure.log.rules import gate_at
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
+from micro_projects.disclosure.periods.uptime_queries import current_outage
 from micro_projects.disclosure.redactions.checks import CHECKS as REDACTION_CHECKS
 from micro_projects.disclosure.sheets.checks import CHECKS as SHEET_CHECKS
 from micro_projects.disclosure.signing.checks import CHECKS as LOG_CHECKS
@@ -244,4 +245,14 @@ def lots() -> Iterator[Finding]:
             yield Finding(DISCLOSED, f"lot {row.code}: drawn again, it comes out differently")
 
 
-CHECKS = (gates, log_findings, notices_logged, lots, *LOG_CHECKS, *REDACTION_CHECKS, *SHEET_CHECKS)
+def outage() -> Iterator[Finding]:
+    """An outage that lasts holds whatever it touches."""
+    if (one := current_outage()) is not None:
+        yield Finding(
+            "uptime",
+            f"the clockwork has got no home page since {one.starts_at}: "
+            "until it does, notices, votes and times to appeal do not end",
+        )
+
+
+CHECKS = (gates, log_findings, notices_logged, lots, outage, *LOG_CHECKS, *REDACTION_CHECKS, *SHEET_CHECKS)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from micro_projects.community.letters.actions import send
+from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.periods import uptime_queries as queries
 from micro_projects.disclosure.periods.rules import NOTICED_AFTER
@@ -15,6 +17,9 @@ from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
 OUTAGE = N_("系统从%(since)s到%(until)s打不开，共%(minutes)d分钟；受影响的公示按规则顺延。")
+LASTS = N_(
+    "系统的时钟从%(since)s起打不开首页，至今没有恢复；恢复以前，受影响的公示、投票和申诉期限都不会结束。请让运维人员检查。"
+)
 
 
 def beat(by: Actor, served: bool, now: datetime) -> None:
@@ -23,7 +28,8 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
     Measured from inside this machine: a fault of the network outside is not seen (docs/decisions/uptime.md).
     """
     permit(by, "uptime.beat", 0, "")
-    stood_still = _gone(queries.heartbeat("clock"), now)
+    clock = queries.heartbeat("clock")
+    stood_still, before = _gone(clock, now), clock.seen_at if clock else now
     _seen("clock", now)
     pages = queries.heartbeat("pages")
     outage = queries.current_outage()
@@ -41,6 +47,9 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
         _seen("pages", now)
         if outage is not None:
             _end(outage, now)
+    elif outage is not None and before < outage.found_at + NOTICED_AFTER <= now:  # once, and not for a start
+        admins = {one.person_id for one in holders(queries.district().path, now, ("admin",))}
+        send(admins, say(LASTS, since={"moment": outage.starts_at.isoformat()}), "/uptime", now, at_once=True)
 
 
 def _gone(last: Heartbeat | None, now: datetime) -> bool:

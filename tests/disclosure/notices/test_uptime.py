@@ -8,9 +8,13 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from threading import Thread
 
 import pytest
+from click.testing import CliRunner
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
+from micro_projects.commands import cli
+from micro_projects.community.letters.models import Letter
+from micro_projects.disclosure import checks
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.periods import uptime_actions, uptime_queries, uptime_watch
 from micro_projects.disclosure.periods.uptime_models import Outage
@@ -144,3 +148,24 @@ def test_a_look_notes_it_once_a_minute(story, app):
     seen = uptime_queries.heartbeat("pages")
     assert seen is not None
     assert seen.seen_at == story.clock.now()
+
+
+def test_an_outage_that_lasts_is_named_by_doctor_and_told_to_the_administrator_once(beat, founded, clock):
+    def told():
+        mine = Letter.person_id == founded.actor("admin", clock.now()).id
+        return len(db.session.scalars(select(Letter).where(mine, Letter.url == "/uptime")).all())
+
+    beat(0)
+    beat(60, served=False)  # started again, before the pages are there
+    assert told() == 0
+    for _ in range(6):
+        beat(2, served=False)
+    assert (told(), [one.check for one in checks.outage()]) == (1, ["uptime"])
+    beat(1)
+    assert list(checks.outage()) == []
+
+
+def test_a_tick_by_hand_notes_the_outage_before_it_ends_any_time(beat, environment):
+    beat(0)
+    assert CliRunner().invoke(cli, ["tick"], env=environment).exit_code == 0  # by the machine's clock, later
+    assert rows() == [("all", None)]
