@@ -9,6 +9,7 @@ import threading
 from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
+from hashlib import sha256
 from typing import Any, NamedTuple
 
 from flask import Flask
@@ -185,4 +186,9 @@ def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = ""
     between = " " if one.channel == "sms" else "\n\n"
     text = between.join(said).replace("\n", " ") if one.channel == "sms" else between.join(said)
     what = _(_CODE) if code else " ".join(texts[0][0].split())[:60]
-    return Message(one.key, _(_SUBJECT) % {"what": what}, text)
+    return Message(_known_by(one), _(_SUBJECT) % {"what": what}, text)
+
+
+def _known_by(one: Dispatch) -> str:
+    """The same at each try. A key is made of ids, which a restored database gives again, to other messages."""
+    return f"{one.key}-{sha256(one.said.encode() + (one.sealed or b'')).hexdigest()[:8]}"

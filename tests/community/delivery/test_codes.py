@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from datetime import timedelta
 
@@ -14,6 +15,7 @@ from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import message_actions, rules
+from micro_projects.community.people.activation import views as activation_views
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
@@ -256,3 +258,29 @@ def test_two_who_press_together_send_one_code_to_each(app, founded, residents, p
         sent(app)
     assert sorted(to for to, _ in provider.sms) == ["13900000001", "13900000002"]
     assert sum(one.startswith("UPDATE activation") for one in asked) == 1
+
+
+def test_a_message_whose_number_a_restore_gave_again_is_no_repeat_to_the_provider(
+    client, app, residents, provider
+):
+    sign_in(client)
+    press(client)
+    first, second = db.session.query(Dispatch).all()
+    again = Dispatch(key=first.key, channel=second.channel, said=second.said, sealed=second.sealed)
+    ids = [sending.composed(one, json.loads(one.said), "", "0").key for one in (first, first, again)]
+    assert (ids[0] == ids[1], ids[0] == ids[2]) == (True, False)
+
+
+def test_a_code_typed_before_a_restore_opens_nobody_who_gets_its_number(
+    client, app, residents, provider, clock
+):
+    sign_in(client)
+    press(client)
+    sent(app)
+    client.post("/sign-out")
+    client.post("/activate", data={"code": code_in(provider, "13900000001")})
+    assert client.get("/activate/password").status_code == 200
+    with client.session_transaction(base_url=app.extensions["settings"].base_url) as session:
+        number, _ = session[activation_views.TICKET]
+        session[activation_views.TICKET] = [number, (clock.now() - timedelta(minutes=10)).isoformat()]
+    assert client.post("/activate/password", data={"login": "", "password": OWN}).status_code == 403

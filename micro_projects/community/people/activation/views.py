@@ -92,7 +92,8 @@ def _ticket() -> Activation:
     """The slip whose code was typed in this browser just now."""
     slip_id, since = session.get(TICKET) or (0, "")
     slip = found(db.session.get(Activation, slip_id), code_rules.TICKET_OVER)
-    require(now() - datetime.fromisoformat(since) <= code_rules.TICKET_LIFE, code_rules.TICKET_OVER)
+    typed = datetime.fromisoformat(since)  # a restored database gives the id again, to a later slip
+    require(slip.issued_at <= typed and now() - typed <= code_rules.TICKET_LIFE, code_rules.TICKET_OVER)
     code_rules.require_in_force(slip, now())
     return slip
 
