@@ -73,6 +73,11 @@ NOT_TO_ORDER = Refusal(
     N_("有一笔款已经列入别的付款单、已经冲回、被冻结，或者收款账户还没有核实，付款单没有生成。"),
     N_("请刷新页面，按现在的清单重新选择。"),
 )
+PAID_BY_BANK = Refusal(
+    "paid_by_bank",
+    N_("银行流水里已经有%(code)s这笔款，再付就重复了，付款单没有生成。"),
+    N_("请到“等着核对的流水”里按“再自动核对一遍”，或者说明那一行是什么。"),
+)
 NOT_AS_ORDERED = Refusal(
     "not_as_ordered",
     N_(

@@ -12,6 +12,7 @@ from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.execution.bank import checks, desk_queries, queries
 from micro_projects.execution.bank.orders import actions as order_actions
+from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -231,3 +232,17 @@ def test_an_order_goes_to_the_accounts_that_its_form_showed(bank: Bank) -> None:
     bank.verified(1).paid("milestone", 3_000, 1)  # what was not chosen changes nothing
     visits.presses("finance", again, "/new")
     assert [one.number for one in queries.to_order(bank.place.path)] == [2]
+
+
+def test_what_a_statement_showed_before_it_was_released_is_not_ordered_again(bank: Bank) -> None:
+    """As after a restore: the bank has paid it, and the ledger learns of it a second time."""
+    bank.paid_advance().verified(1)
+    gone = Entry(bank.today(), -Money.yuan(2_910), text=f"{bank.code}-P2")
+    bank.imported(csv_of([gone], Money.yuan(90_000)))
+    bank.paid("milestone", 3_000, 1)
+    with refused("paid_by_bank"):
+        bank.ordered(1, 2)
+    with act() as now:
+        assert match_actions.match_lines(bank.as_("finance"), bank.place, bank.account, now) == 1
+    assert [one.number for one in queries.to_order(bank.place.path)] == [1]
+    bank.ordered(1)
