@@ -20,7 +20,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers.rules import NOT_KEPT_YET
-from micro_projects.voting.rounds import casting, enrolment, keys, queries, receipts, rules, telling
+from micro_projects.voting.rounds import casting, enrolment, keys, letters, queries, receipts, rules, telling
 from micro_projects.voting.rounds.casting_queries import with_epochs
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, SealedBallot
@@ -125,12 +125,14 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         journal.write(by, "round.extend", round_.ref, now, **facts, reason="outage")
         disclose_step(round_, "round.extended", MADE_UP, now, **facts, closes=later)
         telling.longer(round_, now)
+        letters.leave_box_shut(round_, now)
         return
     if round_.extended_from is None and not rules.enough(voted, round_.roll_size, round_.min_turnout):
         round_.extended_from = round_.closes_at
         round_.closes_at = max(now, round_.closes_at) + timedelta(days=round_.extension_days)
         journal.write(by, "round.extend", round_.ref, now, **facts)
         disclose_step(round_, "round.extended", EXTENDED, now, **facts, closes=round_.closes_at)
+        letters.leave_box_shut(round_, now)
         return
     journal.move(round_, MACHINE, "close", by=by, at=now, **facts)
     fix_roots(round_, ahead)

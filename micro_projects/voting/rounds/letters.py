@@ -46,6 +46,14 @@ IN_DOUBT = N_("%(round)s作废，剩下的钱不够办您的提案“%(title)s�
 NO_MONEY = N_("资金池里已经没有钱，不再重新表决，您的提案“%(title)s”本周期办不了。下一周期可以再提。")
 TOO_LITTLE = N_("剩下的钱不够办您的提案“%(title)s”，不再重新表决，本周期办不了。下一周期可以再提。")
 ROLL = N_("%(round)s因名册有错作废。请在%(until)s前把名册改正；过了这个时间，下一轮就按那时的名册冻结。")
+BOX = N_("%(round)s延长到%(closes)s截止：票箱不要打开，纸质选票照常收。")
+
+
+def leave_box_shut(round_: Round, now: datetime) -> None:
+    """To the community's workers, when a vote on paper goes on beyond its closing minute."""
+    if round_.on_paper:
+        workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
+        send(workers, say(BOX, round=round_.code, closes=round_.closes_at), _url(round_), now)
 
 
 def put_roll_right(round_: Round, until: datetime, now: datetime) -> None:
