@@ -31,7 +31,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.rounds import casting, queries
+from micro_projects.voting.rounds import casting, keys, queries
 from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.acting import act
 from support import ballot, year
@@ -91,6 +91,8 @@ def fill(databases: Databases, folder: Path, home: Path, size: Size) -> Flask:
         multiply(connection, home, size, words)
         keep_files(connection, home)
     with at_work(app):
+        for copy in {one.code for one in queries.in_states("open")} - {ballot.ROUND}:
+            shutil.copy(keys.path(ballot.ROUND), keys.path(copy))
         while tick(app):
             pass
         sign_due(app)

@@ -264,8 +264,9 @@ def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:
     held, items = request is not None and request.by_id is None, []
     if request and queries.needs_consent(round_, request):
         items.append(_item(N_("%(round)s的作废动议等区里同意"), "voting.round", round_, waits=True))
-    elif held:
-        items.append(_item(N_("请议事会表决：%(round)s只能作废重投"), "voting.reconciliation", round_))
+    elif request and held:
+        page = "voting.round" if request.ground == "key" else "voting.reconciliation"
+        items.append(_item(N_("请议事会表决：%(round)s只能作废重投"), page, round_))
     elif request:
         items.append(_item(N_("请议事会表决%(round)s的作废动议"), "voting.round", round_))
     if round_.resolve_by == "council":

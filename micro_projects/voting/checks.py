@@ -186,13 +186,15 @@ def roots() -> Iterator[Finding]:
 
 
 def keys() -> Iterator[Finding]:
-    """After opening there is no sealed ballot; after the key was destroyed there is no key."""
+    """After opening there is no sealed ballot; after the key was destroyed there is no key; until then there is."""
     sealed = _counted(SealedBallot)
     for round_, code in _rounds():
         if sealed[round_.id] and _done_with_ballots(round_):
             yield Finding(SECRECY, f"round {code}: {sealed[round_.id]} sealed ballots are kept after opening")
         if round_.key_destroyed_at is not None and round_keys.is_kept(code):
             yield Finding(SECRECY, f"round {code}: its private key was destroyed, yet it is there")
+        if round_.state in rules.RUNNING and round_keys.is_lost(round_):
+            yield Finding("keys", f"round {code}: the key of its ballots is not there; it can only be voided")
 
 
 def _done_with_ballots(round_: Round) -> bool:

@@ -105,8 +105,8 @@ def _to_open(round_: Round) -> datetime | None:
 
 
 def _to_unseal(round_: Round) -> datetime | None:
-    if round_.keepers and not round_keys.is_kept(round_.code):
-        return None  # until two keepers gave theirs back
+    if not round_keys.is_kept(round_.code) or round_keys.is_lost(round_):
+        return None  # until two keepers gave theirs back, or it is voided
     by_residents = round_.resolve_by == "residents" and round_.ballots is None
     return round_.state_since if by_residents else None
 

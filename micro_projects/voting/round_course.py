@@ -114,7 +114,8 @@ def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: 
         *([entering] if "paper" in round_.channels.split() else []),
     ]
     if waiting.held:
-        over = [_reconcile(round_, "done"), *([_count(round_, "done")] if round_.opened_at else [])]
+        over = [_reconcile(round_, "done")] if waiting.differs or state["reconcile"] == "done" else []
+        over += [_count(round_, "done")] if round_.opened_at else []
         return [*begun, *over, Step(_("议事会表决作废"), "now", _("这一轮只能作废；通过后30天内重新投票。"))]
     return [
         *begun,

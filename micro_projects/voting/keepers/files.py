@@ -24,6 +24,7 @@ GONE = Refusal(
 
 def split(code: str) -> dict[str, Share]:
     """Split the round's key; each seat's share waits in a file of its own."""
+    require(round_keys.is_kept(code), GONE)
     shares = dict(zip(SEATS, keeper_words.split(bytes(round_keys.private(code))), strict=True))
     for seat, share in shares.items():
         _keep(code, seat, WAITING, share)

@@ -312,6 +312,7 @@ def destroy_key(by: Actor, round_: Round, now: datetime, ahead: Mapping[str, int
         check(round_, ahead)
     if round_.state == "void" or round_.resolve_by == "council":
         drop_sealed(round_)
+    round_keys.note_end(round_)
     round_keys.destroy(round_.code)
     round_.key_destroyed_at = now
     journal.write(by, "round.destroy_key", round_.ref, now)

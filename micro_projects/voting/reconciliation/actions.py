@@ -227,11 +227,11 @@ def _witness(found: Assignment | None) -> dict[str, Any] | None:
     }
 
 
-def move_void(by: Actor, round_: Round, now: datetime) -> VoidRequest:
+def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference") -> VoidRequest:
     """Nothing else is left for the round: its motion to void is put on the agenda by the program."""
     permit(by, "round.run", round_.place_id, round_.path)
     require(queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
-    request = VoidRequest(round_id=round_.id, ground="difference", reason="", by_id=None, at=now)
+    request = VoidRequest(round_id=round_.id, ground=ground, reason="", by_id=None, at=now)
     db.session.add(request)
     journal.write(by, "round.move_void", round_.ref, now, ground=request.ground)
     reconcile_letters.void_moved(round_, now)

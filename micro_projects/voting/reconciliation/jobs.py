@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
+from micro_projects.community.journal.waiting import NOW
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, require_due
@@ -16,8 +17,9 @@ from micro_projects.voting.reconciliation import actions as reconcile_actions
 from micro_projects.voting.reconciliation import letters as reconcile_letters
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation.models import RoundDifference
-from micro_projects.voting.rounds import queries
+from micro_projects.voting.rounds import keys, queries
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.rules import RUNNING
 
 ENTERING_REMIND, ENTERING_LATE = "round.entering_remind", "round.entering_late"
 EXPLAINING_REMIND = "round.explaining_remind"
@@ -112,6 +114,8 @@ def to_void(now: datetime) -> Iterator[Due]:
     """Rounds that may only be voided, and whose motion does not wait yet; a lost one is moved again."""
     for round_, moved in reconcile_queries.held():
         yield Due(f"{round_.id}:{moved}", round_.state_since)
+    for round_, moved in reconcile_queries.keyless(now):
+        yield Due(f"{round_.id}:{moved}:key", round_.closes_at)
 
 
 def _round(due: Due) -> Round:
@@ -172,6 +176,10 @@ def prove(due: Due, now: datetime, ahead: Verdict) -> None:
 def move_void(due: Due, now: datetime) -> None:
     """Put one on the agenda."""
     round_ = _round(due)
+    if due.key.endswith(":key"):
+        require_due(round_.state in RUNNING and keys.is_lost(round_))
+        reconcile_actions.move_void(CLOCK_ACTOR, round_, now, "key")
+        return
     require_due(round_.state in ("entering", "counted"))
     reconcile_actions.move_void(CLOCK_ACTOR, round_, now)
 
@@ -190,5 +198,10 @@ JOBS = (
         ahead=lambda due: reconcile_actions.judged(_round(due)),
         among=Round.state == "counted",
     ),
-    Job("round.move_void", to_void, move_void, among=Round.state.in_(("entering", "counted"))),
+    Job(
+        "round.move_void",
+        to_void,
+        move_void,
+        among=Round.state.in_(("open", "entering", "reconciled", "counted")) & (Round.closes_at <= NOW),
+    ),
 )

@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from sqlalchemy import Exists, Select, case, exists, func, or_, select
+from sqlalchemy import ColumnElement, Exists, Select, case, exists, func, or_, select
 
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar, take_working_days
@@ -17,7 +17,7 @@ from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation.models import RoundAccount, RoundDifference, RoundProof
 from micro_projects.voting.reconciliation.rules import EXPLAIN_DAYS, REMIND_DAYS, Line, differing
-from micro_projects.voting.rounds import queries, rules
+from micro_projects.voting.rounds import keys, queries, rules
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot, VoidRequest
 
 _UNEXPLAINED = (
@@ -201,11 +201,19 @@ def unproven() -> Sequence[Round]:
 def held() -> Sequence[tuple[Round, int]]:
     """Rounds that may only be voided and whose motion does not wait, with how many were moved before."""
     could = exists().where(RoundProof.round_id == Round.id, RoundProof.could)
+    return _unmoved(Round.state.in_(("entering", "counted")), or_(could, _overdue(Round.id)))
+
+
+def keyless(now: datetime) -> Sequence[tuple[Round, int]]:
+    """The same of rounds past their closing minute whose key is lost."""
+    over = _unmoved(Round.state.in_(("open", "entering", "reconciled")), Round.closes_at <= now)
+    return [(round_, moved) for round_, moved in over if keys.is_lost(round_)]
+
+
+def _unmoved(*which: ColumnElement[bool]) -> Sequence[tuple[Round, int]]:
     moved = select(func.count()).select_from(VoidRequest).where(VoidRequest.round_id == Round.id)
     waits = exists().where(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None))
-    query = select(Round, moved.correlate(Round).scalar_subquery()).where(
-        Round.state.in_(("entering", "counted")), or_(could, _overdue(Round.id)), ~waits
-    )
+    query = select(Round, moved.correlate(Round).scalar_subquery()).where(*which, ~waits)
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(Round.id))]
 
 

@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.due import require_due
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused, found, require
 from micro_projects.kernel.subject import Subject
@@ -128,6 +129,7 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         letters.leave_box_shut(round_, now)
         return
     if round_.extended_from is None and not rules.enough(voted, round_.roll_size, round_.min_turnout):
+        require_due(not keys.is_lost(round_))  # until it is voided, or its key is found
         round_.extended_from = round_.closes_at
         round_.closes_at = max(now, round_.closes_at) + timedelta(days=round_.extension_days)
         journal.write(by, "round.extend", round_.ref, now, **facts)
@@ -141,7 +143,7 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
 
 def _after_outages(round_: Round, now: datetime) -> datetime | None:
     """From the days that were frozen, as late keepers moved them. Nobody is called to cast what nothing can open."""
-    if not round_.keepers and not keys.is_kept(round_.code):
+    if keys.is_lost(round_):
         return None
     late = timedelta(days=keeper_queries.late_days(round_))
     closes = datetime.fromisoformat(json.loads(round_.frozen_json)["closes_at"])

@@ -8,6 +8,7 @@ from flask import current_app
 from nacl.public import PrivateKey
 
 from micro_projects.kernel import kept_file
+from micro_projects.voting.rounds.models import Round
 
 
 def path(code: str, what: str = "key") -> Path:
@@ -42,3 +43,28 @@ def destroy(code: str) -> None:
     """Overwrite and remove the private half and any share of it; nothing when they are gone already."""
     for file in sorted(path(code).parent.glob(f"{code}.*")):
         kept_file.shred(file)
+
+
+def note_end(round_: Round) -> None:
+    """Keepers' papers outlast the key. So the key folder remembers the roots with which their round ended."""
+    if round_.keepers and round_.public_key is not None:
+        _end(round_).parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+        kept_file.keep(_end(round_), _roots(round_))
+
+
+def is_lost(round_: Round) -> bool:
+    """Whether a running round's ballots wait for a key that is gone, or that ended with other ballots than these."""
+    if round_.public_key is None or round_.resolve_by != "residents" or round_.ballots is not None:
+        return False
+    if not round_.keepers:
+        return not is_kept(round_.code)
+    return _end(round_).exists() and _end(round_).read_bytes() != _roots(round_)
+
+
+def _end(round_: Round) -> Path:
+    folder: Path = current_app.extensions["settings"].keys / "ended"
+    return folder / (round_.public_key or b"").hex()
+
+
+def _roots(round_: Round) -> bytes:
+    return (round_.mark_root or b"") + (round_.sealed_root or b"")
