@@ -10,13 +10,14 @@ import filecmp
 import shutil
 import sqlite3
 from contextlib import closing, suppress
+from datetime import datetime
 from hashlib import sha256
 from pathlib import Path
 from urllib.parse import quote
 
 import click
 from flask import Flask
-from sqlalchemy import create_engine, select
+from sqlalchemy import create_engine, func, select
 from sqlalchemy.engine import Engine
 from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import Session
@@ -25,12 +26,16 @@ from micro_projects import migrating, postgresql_tools, starting
 from micro_projects.community.files import copying, queries, storage
 from micro_projects.community.files.models import File
 from micro_projects.community.files.stores import Folder, Store
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.disclosure.checks import log_findings
 from micro_projects.disclosure.log.models import Log
+from micro_projects.disclosure.periods.uptime_models import Heartbeat
 from micro_projects.disclosure.redactions import keeping as redaction_keeping
 from micro_projects.disclosure.signing import succession as log_succession
 from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.web.acting import act
 
 NOT_EMPTY = Refusal("not_empty", N_("目标数据库里已有数据，没有恢复。"), N_("请换一个空的数据库再恢复。"))
 NO_BACKUP = Refusal("no_backup", N_("这个文件夹里没有备份。"), N_("请指定 backup 命令写出的文件夹。"), 422)
@@ -91,8 +96,9 @@ def back_up(app: Flask, folder: Path) -> None:
 def restore(app: Flask, folder: Path) -> Log | None:
     """Bring a back-up into an empty database and check its log; refused when the target holds anything.
 
-    What was withheld since the back-up is withheld again before anything is served. When the signer remembers more
-    than the back-up holds, a new log begins, and is returned. Unless the files came too, the database stays empty.
+    What was withheld since the back-up is withheld again before anything is served, and who could do something
+    twice is told. When the signer remembers more than the back-up holds, a new log begins, and is returned. Unless the
+    files came too, the database stays empty.
     """
     engine = db.engine
     kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
@@ -103,11 +109,22 @@ def restore(app: Flask, folder: Path) -> Log | None:
     else:
         _restore_postgres(engine, kept)
     older = starting.upgrade()
+    since = _made_at()
     begun = _go_on(app)
     redaction_keeping.carry_out(app.extensions["settings"].common)
     if older:
         starting.derive()
+    if since is not None:
+        with act() as now:
+            calls.emit("restored", "place", since, now)
     return begun
+
+
+def _made_at() -> datetime | None:
+    """The last that the database knows of: what happened later is not in it."""
+    last = [db.session.scalar(select(func.max(at))) for at in (JournalEntry.at, Heartbeat.seen_at)]
+    db.session.rollback()
+    return max(filter(None, last), default=None)
 
 
 def say_lost() -> bool:

@@ -21,7 +21,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals.proposal.disclosure_actions import objection_upheld_each
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.voting import week
+from micro_projects.voting import restoring, week
 from micro_projects.voting.entry import desk as paper_desk
 from micro_projects.voting.freezing.queries import review_until, roll_until
 from micro_projects.voting.keepers import actions as keeper_actions
@@ -323,6 +323,7 @@ LISTENS = (
     ("round_void", "proposal", round_void),
     ("proposal_life", "proposal", proposal_life),
     ("frozen_on", "person", enrolment.frozen_on),
+    ("restored", "place", restoring.restored),
     ("cycle_unfinished", "cycle", unfinished),
     ("cycle_waits", "cycle", queries.cycle_waits),
 )

@@ -14,9 +14,10 @@ import click
 import pytest
 from click.testing import CliRunner, Result
 from flask import Flask
-from sqlalchemy import delete, inspect
+from sqlalchemy import delete, inspect, select
 
 from config import Settings
+from makers.bank import Bank
 from makers.pictures import PDF
 from makers.proposals import Story
 from micro_projects import doctor, keeping, migrating, sqlite
@@ -24,6 +25,7 @@ from micro_projects.app import create_app
 from micro_projects.commands import cli, in_house
 from micro_projects.community.files import actions as files
 from micro_projects.community.files import storage
+from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.sealed_queries import vault
 from micro_projects.community.people.sign_in import sessions
@@ -173,6 +175,18 @@ def test_who_came_after_the_back_up_is_not_signed_in_as_who_gets_their_number(co
         keeping.restore(app, copy)
         assert newcomer("李四", "second")[0] == number
         assert sessions.load(f"{number}:{epoch}") is None
+
+
+def test_finance_is_told_to_ask_the_bank_before_anything_is_ordered_again(
+    inside, settings, founded, clock, emptied, tmp_path
+):
+    Bank(inside, clock, founded).with_account()
+    ballot.stamp(settings.database_url)
+    keeping.back_up(inside, tmp_path / "copy")
+    with emptied() as app:
+        keeping.restore(app, tmp_path / "copy")
+        told = db.session.scalars(select(Letter.person_id).where(Letter.url == "/c/FT-LH/bank")).all()
+        assert founded.actor("finance", clock.now()).id in told
 
 
 def test_restore_and_doctor_say_that_the_key_of_personal_data_was_not_brought(

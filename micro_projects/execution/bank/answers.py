@@ -7,6 +7,7 @@ from markupsafe import Markup
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.bank.desk import desk
+from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders import payment_queries as order_payments
 from micro_projects.execution.project.models import PaymentRequest, Project
 from micro_projects.kernel.actor import Actor
@@ -48,4 +49,8 @@ def refund_parts(project: SubjectRow, actor: Actor | None) -> dict[int, Markup]:
 
 
 ANSWERS = {("desk", "bank"): desk}
-LISTENS = (("payment_parts", "payment", payment_part), ("refund_parts", "project", refund_parts))
+LISTENS = (
+    ("payment_parts", "payment", payment_part),
+    ("refund_parts", "project", refund_parts),
+    ("restored", "place", order_actions.restored),
+)

@@ -184,3 +184,12 @@ def _file_was_taken(order: PaymentOrder) -> bool:
         JournalEntry.subject_id == order.id, JournalEntry.act == "bank.take_file"
     )
     return db.session.scalar(taken.limit(1)) is not None
+
+
+def restored(since: datetime, now: datetime) -> None:
+    """The database is as it was at `since`; the bank is not. Finance hears of it, for each account in use."""
+    paying = select(Place).join(PayingAccount, PayingAccount.place_id == Place.id)
+    words = say(letters.RESTORED, since={"moment": since.isoformat()})
+    for place in db.session.scalars(paying.where(PayingAccount.closed_at.is_(None))).all():
+        finance = {one.person_id for one in people.holders(place.path, now, ("finance",))}
+        inbox.send(finance, words, f"/c/{place.code}/bank", now, at_once=True)

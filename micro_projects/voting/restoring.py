@@ -1,0 +1,49 @@
+"""A vote that a restored back-up brings back: the receipts, letters and sheets out there know more than it does."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from micro_projects.community.delivery import actions as delivery
+from micro_projects.community.letters.actions import send
+from micro_projects.community.people import queries as people
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.refusal import N_
+from micro_projects.voting.reconciliation.actions import move_void
+from micro_projects.voting.rounds import keys, queries
+from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.telling import RESULT_IS_NEWS
+from micro_projects.web.sentence import say
+
+AGAIN = N_(
+    "%(place)s的居民投票：系统恢复到了%(since)s的备份，之后投的、改的票没有留下。那以后投过的，请在截止前再投一次。"
+)
+AGAIN_BUT_PAPER = N_(
+    "%(place)s的居民投票：系统恢复到了%(since)s的备份，之后投的、改的票没有留下。那以后投过的，请在截止前再投一次；交的是纸质选票的不要再投，请到社区窗口重新登记。"
+)
+FORGOTTEN = N_(
+    "系统恢复到了%(since)s的备份，%(round)s之后的记录没有留下：那以后印的投票信和选票要重新印，交来的纸质选票要重新登记。少了的票补不回来的，请提出作废动议。"
+)
+
+
+def restored(since: datetime, now: datetime) -> None:
+    """The database is as it was at `since`: workers hear of it, and voters; without its key a round is held."""
+    moment = {"moment": since.isoformat()}
+    for round_ in queries.in_states("frozen", "open"):
+        if keys.is_lost(round_):
+            if now < round_.closes_at and queries.open_void_request(round_.id) is None:
+                move_void(CLOCK_ACTOR, round_, now, "key")  # after closing the clock does
+        elif round_.resolve_by == "residents":
+            _tell(round_, moment, now)
+
+
+def _tell(round_: Round, since: dict[str, str], now: datetime) -> None:
+    """The whole roll, for who had voted before may have changed their ballot; not once nobody can cast any more."""
+    url, place = f"/rounds/{round_.code}", queries.place_of(round_)
+    staff = {one.person_id for one in people.holders(round_.path, now, ("worker", "moderator"))}
+    send(staff, say(FORGOTTEN, round=round_.code, since=since), url, now, at_once=True)
+    if round_.opens_at <= now and (round_.extended_from is None or now < round_.closes_at):
+        words = say(AGAIN_BUT_PAPER if round_.on_paper else AGAIN, place=place.name, since=since)
+        delivery.announce(
+            place, round_.ref, f"restored-{now:%Y%m%d%H%M}", words, url, now + RESULT_IS_NEWS, now
+        )

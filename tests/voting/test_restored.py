@@ -1,0 +1,185 @@
+"""A vote that an older back-up brings back: who hears what is lost, and what is never opened or counted again."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from dataclasses import replace
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+from sqlalchemy import select
+
+from config import Settings
+from makers import outages
+from micro_projects import keeping
+from micro_projects.app import create_app
+from micro_projects.community.letters.models import Letter
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
+from micro_projects.voting import checks
+from micro_projects.voting.keepers import actions as keeper_actions
+from micro_projects.voting.keepers import words as keeper_words
+from micro_projects.voting.keepers.words import Share
+from micro_projects.voting.results import actions as result_actions
+from micro_projects.voting.rounds import keys, queries
+from micro_projects.web.acting import act
+from support import ballot, keepers
+from support.databases import Databases
+from support.voting import Story
+
+DAY = timedelta(days=1)
+BackUp = Callable[[Story], Callable[[], AbstractContextManager[Story]]]
+
+
+@pytest.fixture
+def back_up(settings: Settings, databases: Databases, database_kind: str, tmp_path: Path) -> BackUp:
+    """Makes one now; what it gives restores that, beside the same keys, and has the pages served again."""
+
+    def make(story: Story) -> Callable[[], AbstractContextManager[Story]]:
+        ballot.stamp(settings.database_url)
+        outages.look(served=True)
+        keeping.back_up(story.app, tmp_path / "copy")
+
+        @contextmanager
+        def restored() -> Iterator[Story]:
+            db.session.rollback()
+            app = create_app(replace(settings, database_url=databases.bare(database_kind)), story.clock)
+            with app.app_context():
+                try:
+                    keeping.restore(app, tmp_path / "copy")
+                    outages.look(served=True)
+                    again = replace(story, app=app)
+                    again.to(again.clock.now())
+                    yield again
+                finally:
+                    db.session.remove()
+                    db.engine.dispose()
+
+        return restored
+
+    return make
+
+
+def told(story: Story, login: str) -> str:
+    return " ".join(db.session.scalars(select(Letter.msgid).where(Letter.person_id == story.actor(login).id)))
+
+
+def counted_by_keepers(story: Story, shares: dict[str, Share]) -> None:
+    for seat in ("affairs", "auditor"):
+        with act() as now:
+            typed = " ".join(keeper_words.words(shares[seat]))
+            keeper_actions.give_back(story.actor(seat), story.round, typed, now)
+    story.to(story.clock.now())
+
+
+def moved(story: Story) -> str | None:
+    """The ground on which the program moved to void the round."""
+    request = queries.open_void_request(story.round.id)
+    return request.ground if request and request.by_id is None else None
+
+
+@pytest.mark.each_database
+def test_voters_and_workers_hear_that_ballots_cast_since_the_back_up_are_gone(voting, back_up):
+    voting.cast("resident01", voting.codes[0])
+    restored = back_up(voting)
+    voting.to(voting.clock.now() + DAY)
+    voting.cast("resident01", voting.codes[1])
+    voting.cast("resident02", voting.codes[1])
+    with restored() as again:
+        assert all("再投一次" in told(again, login) for login in ("resident01", "resident02"))
+        assert all("重新登记" in told(again, login) for login in ("worker1", "moderator"))
+        assert moved(again) is None
+
+
+def test_nobody_is_asked_to_vote_again_before_the_vote_began(frozen, back_up):
+    with back_up(frozen)() as again:
+        assert ("备份" in told(again, "resident02"), "备份" in told(again, "worker1")) == (False, True)
+
+
+@pytest.mark.parametrize("in_the_back_up", [1, 16])
+def test_a_vote_that_was_counted_since_is_not_reopened_but_moved_to_be_voided(
+    voting, back_up, in_the_back_up
+):
+    first = voting.round.closes_at
+    voting.cast_many([[voting.codes[0]]] * in_the_back_up)
+    restored = back_up(voting)
+    voting.cast_many([[voting.codes[1]]] * 20)
+    assert voting.close().state == "counted"
+    with restored() as again:
+        assert (again.round.closes_at, moved(again)) == (first, "key")
+        assert "再投一次" not in told(again, "resident02")
+        with act() as now:
+            result_actions.void_decided(again.actor("moderator"), again.round, True, now)
+        assert (again.round.state, again.round.void_ground) == ("void", "key")
+
+
+def test_nor_is_one_with_keepers_reopened_or_counted_without_its_later_ballots(story, back_up):
+    shares = keepers.opened(keepers.frozen(story))
+    first = story.round.closes_at
+    story.cast_many([[story.codes[0]]] * 16)
+    restored = back_up(story)
+    story.cast_many([[story.codes[1]]] * 20, first=17)
+    story.close()
+    counted_by_keepers(story, shares)
+    with restored() as again:
+        assert (again.round.closes_at, moved(again)) == (first, "key")
+        counted_by_keepers(again, shares)
+        assert (again.round.state, again.round.ballots) == ("reconciled", None)
+
+
+@pytest.mark.parametrize("closed", [True, False])
+def test_keepers_open_again_what_was_backed_up_with_every_ballot(story, back_up, closed):
+    shares = keepers.opened(keepers.frozen(story))
+    story.cast_many([[story.codes[0]]] * 16)
+    if closed:
+        story.close()
+    restored = back_up(story)
+    story.close()
+    counted_by_keepers(story, shares)
+    with restored() as again:
+        counted_by_keepers(again, shares)
+        assert (again.round.state, again.round.ballots, moved(again)) == ("counted", 16, None)
+
+
+def test_restored_without_its_key_a_vote_is_moved_to_be_voided_before_more_vote_in_vain(voting, back_up):
+    restored = back_up(voting)
+    keys.destroy(voting.round.code)
+    with restored() as again:
+        assert (again.round.state, moved(again)) == ("open", "key")
+        assert "再投一次" not in told(again, "resident02")
+
+
+def test_a_keeper_is_told_that_the_key_is_gone_which_the_back_up_has_not_split_yet(story):
+    keys.destroy(keepers.frozen(story).round.code)
+    with pytest.raises(Refused, match="key_files_gone"):
+        keepers.take(story, "moderator")
+
+
+def test_a_lost_key_is_named_by_doctor_and_puts_the_void_on_the_agenda(voting, sees):
+    voting.cast_many([[voting.codes[0]]] * 16)
+    keys.destroy(voting.round.code)
+    (finding,) = checks.keys()
+    assert "is not there" in finding.what
+    assert (voting.close().state, moved(voting)) == ("reconciled", "key")
+    assert "开票钥匙找不回来" in sees("resident01", f"/rounds/{voting.round.code}")
+    assert "只能作废重投" in sees("moderator", "/desk")
+
+
+def test_a_key_that_comes_back_finds_too_few_voters_still_given_their_days(voting, sees):
+    file, first = keys.path(voting.round.code), voting.round.closes_at
+    aside = file.rename(file.with_name("aside"))
+    assert (voting.close().closes_at, moved(voting)) == (first, "key")
+    assert "核对票数" not in sees("resident01", f"/rounds/{voting.round.code}")
+    aside.rename(file)
+    voting.to(voting.clock.now())
+    assert (voting.round.state, voting.round.extended_from) == ("open", first)
+
+
+@pytest.mark.parametrize("why", ["outage", "too few"])
+def test_workers_are_told_to_leave_the_box_shut_when_a_vote_goes_on(voting, why):
+    if why == "outage":
+        outages.down(voting.clock, voting.clock.now() + DAY)
+    assert voting.close().state == "open"
+    assert "票箱" in told(voting, "worker1")
