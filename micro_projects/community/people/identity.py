@@ -63,16 +63,19 @@ def by_phone(said: Sequence[Said | None]) -> list[int | None]:
 
 
 def _by_phone(said: Sequence[Said]) -> list[int | None]:
-    forms = {at: {vault_index(form) for form in phone_forms(one.phone)} for at, one in enumerate(said)}
+    vault = queries.vault()
+    forms = [{vault.index("phone", form) for form in phone_forms(one.phone)} for one in said]
     number = another(PersonSecret, "number")
     numbered = exists().where(number.person_id == PersonSecret.person_id, number.kind == "national_id")
     query = select(PersonSecret.blind_index, PersonSecret.person_id, numbered).where(
-        PersonSecret.kind == "phone", PersonSecret.blind_index.in_(set().union(*forms.values()))
+        PersonSecret.kind == "phone", PersonSecret.blind_index.in_(set().union(*forms))
     )
     if all(one.national_id for one in said):  # thousands on a roll may have the office's telephone
         query = query.where(~numbered)
     rows = db.session.execute(query).all()
-    names = queries.secrets([row[1] for row in rows], "name") if rows else {}
+    if not rows:
+        return [None] * len(said)
+    names = queries.secrets([row[1] for row in rows], "name")
     having: defaultdict[tuple[bytes | None, str], list[tuple[int, bool]]] = defaultdict(list)
     for index, person_id, has_number in rows:
         if person_id in names:
@@ -90,15 +93,10 @@ def _by_phone(said: Sequence[Said]) -> list[int | None]:
     return found
 
 
-def vault_index(phone: str) -> bytes:
-    """What a telephone is looked up by."""
-    return queries.vault().index("phone", phone)
-
-
 def phone_forms(phone: str) -> set[str]:
     """A telephone as it may have been written down: as typed, without spaces, as tables keep it, digits alone."""
     plain = compact(phone)
-    return {phone, plain, telephone(plain), "".join(c for c in plain if c.isdigit())} - {""}
+    return {phone, plain, telephone(plain), "".join(filter(str.isdigit, plain))} - {""}
 
 
 def person_for(by: Actor, said: Said, now: datetime, *, in_full: bool = False) -> int:

@@ -53,8 +53,17 @@ class Vault:
 
     def seal(self, wrapped: bytes, kind: str, value: str) -> bytes:
         """Encrypt one field of the person whose wrapped key this is."""
-        nonce = os.urandom(12)
-        return nonce + self._data_key(wrapped).encrypt(nonce, value.encode(), kind.encode())
+        return self.sealer(wrapped)(kind, value)
+
+    def sealer(self, wrapped: bytes) -> Callable[[str, str], bytes]:
+        """The same for several fields of one person: their key is unwrapped once."""
+        key = self._data_key(wrapped)
+
+        def seal(kind: str, value: str) -> bytes:
+            nonce = os.urandom(12)
+            return nonce + key.encrypt(nonce, value.encode(), kind.encode())
+
+        return seal
 
     def open(self, wrapped: bytes, kind: str, ciphertext: bytes) -> str:
         """Decrypt it; raises InvalidTag when key, kind or bytes do not belong together."""

@@ -25,6 +25,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import desk_reading
 from support.client import Client
 from support.founded import PASSWORD
+from support.statements import counted
 
 pytestmark = pytest.mark.founded
 MANY = 1100
@@ -169,3 +170,11 @@ def test_a_communitys_auditor_reads_whom_a_file_took_off_and_mended(
 
     assert read(place) == ["people.mend_resident", "people.remove_from_roll"]
     assert read(left) == ["people.remove_from_roll"]
+
+
+def test_a_roll_of_strangers_is_compared_once(inside: Flask, founded: Any) -> None:
+    with counted() as asked:
+        take_over(founded.place(), people())
+    assert sum("person_key.wrapped" in one and "roll_entry.place_id" in one for one in asked) == 1
+    assert size(founded.place()) == MANY
+    assert chain.under_way(founded.community) is None

@@ -196,22 +196,29 @@ def _outdated(found: Comparison, persons: Mapping[bytes, int]) -> list[Brought]:
 def standing(place_id: int) -> list[Standing]:
     """Everybody on a roll, as a file is compared with them; two statements."""
     clear, hashed = _secrets_of(place_id)
-    query = select(RollEntry).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
+    query = select(
+        RollEntry.id,
+        RollEntry.person_id,
+        RollEntry.household,
+        RollEntry.grid_id,
+        RollEntry.age_band,
+        RollEntry.sex,
+    ).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     found = []
-    for entry in db.session.scalars(query):
-        known, hashes = clear.get(entry.person_id, {}), hashed.get(entry.person_id, {})
+    for entry_id, person_id, household, grid_id, age_band, sex in db.session.execute(query):
+        known, hashes = clear.get(person_id, {}), hashed.get(person_id, {})
         found.append(
             Standing(
-                entry.id,
-                entry.person_id,
+                entry_id,
+                person_id,
                 known.get("name", ""),
                 hashes.get("national_id"),
                 hashes.get("phone"),
                 known.get("national_id", ""),
-                entry.household,
-                entry.grid_id,
-                entry.age_band,
-                entry.sex,
+                household,
+                grid_id,
+                age_band,
+                sex,
             )
         )
     return found

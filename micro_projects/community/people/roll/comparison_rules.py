@@ -121,6 +121,8 @@ def _by_name(
     new: Sequence[Brought], left: Sequence[Standing], fits: Callable[[Standing, Brought], bool]
 ) -> tuple[_Pairs, list[Brought], list[Standing]]:
     """Only where it can be nobody else: one of the name that fits on the roll, one in the file."""
+    if not left:
+        return [], [*new], []
     named = defaultdict(list)
     for was in left:
         named[plain(was.name)].append(was)

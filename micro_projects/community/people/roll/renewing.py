@@ -38,7 +38,7 @@ def renew(
     try:
         ready = _tried(by, place, lines, write, leave, arrivals, shown, chain)
         if ready.ahead:
-            chain.follow(comparing.renewal(place, lines, by))
+            chain.follow(comparing.renewal(place, lines, by) if _may_mend(ready) else ready.renewal)
     except Refused as refused:
         chain.end(refused.refusal.code)
         raise
@@ -46,6 +46,12 @@ def renew(
         chain.end(ROLL_BROKEN_OFF.code)
         raise
     return ready
+
+
+def _may_mend(ready: Ready) -> bool:
+    """Whether the file may say more of anybody than is written by now: of who stays, or who was known before."""
+    found = ready.renewal
+    return bool(found.comparison.changed or found.comparison.older or found.persons)
 
 
 def _tried(

@@ -120,13 +120,14 @@ def mended(renewal: Renewal, some: Sequence[Changed] | None = None) -> list[Mend
 def sealed(wrapped: bytes, *, name: str = "", national_id: str = "", phone: str = "") -> list[Secret]:
     """Fields as they are kept; empty ones are left out. Of an identity number a part is, and the keyed hash of all."""
     vault, found = queries.vault(), []
+    seal = vault.sealer(wrapped)
     if name:
-        found.append(Secret("name", vault.seal(wrapped, "name", name), None))
+        found.append(Secret("name", seal("name", name), None))
     if national_id:
-        part = vault.seal(wrapped, "national_id", part_of(national_id))
+        part = seal("national_id", part_of(national_id))
         found.append(Secret("national_id", part, vault.index("national_id", national_id)))
     if phone:
-        found.append(Secret("phone", vault.seal(wrapped, "phone", phone), vault.index("phone", phone)))
+        found.append(Secret("phone", seal("phone", phone), vault.index("phone", phone)))
     return found
 
 
