@@ -13,7 +13,7 @@ from sqlalchemy import select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import identity
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.alike import bare
+from micro_projects.community.people.alike import bare, may_be_one_name
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.people.office_queries import is_dismissed_founder
 from micro_projects.community.people.rules import ROLES
@@ -142,18 +142,21 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
     members = [m for m in plan.members if is_new(m, "council_member", m.community)]
     left = len(plan.offices) + len(plan.members) - len(offices) - len(members) - len(named)
     plan = replace(plan, offices=offices, members=members, left_out=[*named, *plan.left_out])
-    return replace(plan, taken_as=[*_other_names(plan, known), *plan.taken_as]), left
+    return _with_other_names(plan, known), left
 
 
-def _other_names(plan: Plan, known: Mapping[tuple[str, ...], int]) -> list[Remark]:
-    """A number in the wrong row would give an office to somebody else; a name may also have changed."""
+def _with_other_names(plan: Plan, known: Mapping[tuple[str, ...], int]) -> Plan:
+    """A number in the wrong row would give an office to a stranger; a name may also be written otherwise."""
     numbered = {who: known[who.same] for who in plan.humans() if who.national_id and who.same in known}
     names = people.secrets(list(numbered.values()), "name")
-    return [
-        Remark("", 0, reading.OTHER_NAME, {"name": who.name})
-        for who, person_id in numbered.items()
-        if bare(names.get(person_id, who.name)) != bare(who.name)
-    ]
+    faults, doubts = [], []
+    for who, person_id in numbered.items():
+        name = names.get(person_id, who.name)
+        if not may_be_one_name(who.name, name):
+            faults.append(Remark("", 0, reading.STRANGER, {"name": who.name}))
+        elif bare(name) != bare(who.name):
+            doubts.append(Remark("", 0, reading.OTHER_NAME, {"name": who.name}))
+    return replace(plan, faults=[*plan.faults, *faults], taken_as=[*doubts, *plan.taken_as])
 
 
 def planned(

@@ -145,10 +145,20 @@ def test_a_seat_keeps_what_it_speaks_for_and_the_preview_says_so(inside, clock, 
 
 
 def test_a_number_that_is_known_under_another_name_is_pointed_out(inside, clock, founded):
-    visits, said = Visits(inside, clock), "周明的证件号码登记的是另一个姓名"
+    visits, said = Visits(inside, clock), "王秀蘭的证件号码登记的是另一个姓名"
     bring(visits, "长期")
     assert "另一个姓名" not in bring(visits, "长期")
-    assert said in seating(visits, "第30席", "长期", 证件号码=counter.NUMBER)
+    assert said in seating(visits, "第30席", "长期", 证件号码=counter.NUMBER, 姓名="王秀蘭")
+
+
+def test_under_quite_another_name_it_gets_no_office(inside, clock, founded):
+    visits = Visits(inside, clock)
+    person = counter.add(visits)
+    page = seating(visits, "第30席", "长期", 422, 证件号码=counter.NUMBER)
+    assert "周明的证件号码登记的是另一个姓名" in page
+    counter.fresh()
+    assert not people.holdings(person, clock.now())
+    assert people.names([person])[person] == "王**"
 
 
 @pytest.mark.parametrize(
