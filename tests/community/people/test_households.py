@@ -82,7 +82,7 @@ def test_a_door_that_the_roll_has_without_its_building_is_named(visits):
 @pytest.mark.parametrize(
     ("headings", "homes"),
     [
-        ("房号,网格", ["101,第1网格", "101,第2网格"]),
+        ("户号,网格", ["101,第1网格", "101,第2网格"]),
         ("户号,楼栋", ["101,3", "101,5"]),
         ("户号,住址", ["101,莲花一村3栋", "101,莲花二村3栋"]),
         ("户号", ["101"] * 9),
@@ -94,14 +94,37 @@ def test_a_household_that_looks_like_several_is_named_and_taken_as_written(visit
 
 
 def test_a_files_household_is_compared_with_those_on_the_roll(visits):
+    brought(visits, "户号,网格", "101,第1网格")
+    assert DOUBT in previewed(visits, "户号,网格", "101,第2网格", first=1).text
+    assert DOUBT not in previewed(visits, "户号,网格", "101,第2网格").text
+
+
+def test_a_bare_door_in_two_grids_is_two_homes_and_stays_so(visits, founded):
+    homes = ("101,第1网格", "101,第2网格", "101,", "102,第1网格")
+    assert "请核对这些户号" not in brought(visits, "房号,网格", *homes)
+    assert stored(4) == ["第1网格101", "第2网格101", "第2网格101", "102"]
+    assert ballots(founded.community) == 3
+    assert "搬了家和有更正的" not in previewed(visits, "房号,网格", *homes).text
+    assert "搬了家和有更正的" not in previewed(visits, "房号,网格", homes[0]).text
+    counter.add(visits, household="101", grid=str(places.grids(founded.community)[1].id))
+    assert household(counter.NUMBER) == "第2网格101"
+
+
+def test_the_grid_that_had_the_door_first_keeps_it_bare(visits):
     brought(visits, "房号,网格", "101,第1网格")
-    assert DOUBT in previewed(visits, "房号,网格", "101,第2网格", first=1).text
-    assert DOUBT not in previewed(visits, "房号,网格", "101,第2网格").text
+    assert "请核对这些户号" not in brought(visits, "房号,网格", "101,第2网格", "101,第1网格", first=1)
+    assert stored(3) == ["101", "第2网格101", "101"]
+
+
+def test_a_home_that_comes_to_another_grid_is_not_parted(visits):
+    brought(visits, "房号,网格", "101,第1网格")
+    brought(visits, "房号,网格", "101,第2网格", "101,第2网格")
+    assert stored(2) == ["101", "101"]
 
 
 def test_the_command_line_says_the_same(visits, inside, tmp_path):
     file = tmp_path / "roll.csv"
-    file.write_text("姓名,证件号码,房号,网格\n赵甲,NEW0000001,101,第1网格\n赵乙,NEW0000002,101,第2网格\n")
+    file.write_text("姓名,证件号码,户号,网格\n赵甲,NEW0000001,101,第1网格\n赵乙,NEW0000002,101,第2网格\n")
     with inside.test_request_context():
         said = CliRunner().invoke(commands.import_roll, [str(file), "--community", "FT-LH"])
     assert (said.exit_code, DOUBT in said.output) == (0, True)

@@ -25,6 +25,7 @@ from micro_projects.community.people.roll.comparison_rules import (
     compare,
 )
 from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
@@ -109,6 +110,9 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
     """Compare a file that `by` brings with a roll; six statements, and a few for each 500 who are new or changed."""
     since = seen.last()
     vault, on_roll = queries.vault(), standing(place.id)
+    if any(line.bare for line in lines):
+        grids = {grid.id: grid.name for grid in places.grids(place.id)}
+        lines = [*household_rules.with_grids(lines, on_roll, grids)]
     lines, respelt = household_rules.as_on_roll(lines, on_roll)
     brought = [
         Brought(

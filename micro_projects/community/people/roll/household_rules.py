@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from micro_projects.community.people.roll.clue_rules import part_of, plain
@@ -34,6 +34,7 @@ _BEHIND = ("-", "栋", "单元")  # zh only
 _BETWEEN = re.compile("(?:号楼|#楼|[栋幢座#-])+")  # zh only
 _STAIRCASE = re.compile("(-[0-9A-Z]+)单元-?")  # zh only
 _IDLE = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房]$|-$")  # zh only
+_BARE = re.compile("[0-9]+[室房号]?")  # zh only
 
 _Marks = set[tuple[int, object]]
 """Where somebody lives beside the number, as far as it is said: the grid, then each part of `RollLine.home`."""
@@ -57,7 +58,36 @@ def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:
         whole = above[1] if door == above[0] and not any(line.home[:3]) else _whole(door, line.home)
         above = (door, whole)
         fits = whole != door and len(whole) <= LONGEST_HOUSEHOLD and not is_none(door)
-        yield replace(line, household=whole, door=door) if fits else line
+        if fits:
+            yield replace(line, household=whole, door=door)
+        else:
+            yield replace(line, bare=True) if _BARE.fullmatch(door) else line
+
+
+def with_grids(
+    lines: Sequence[RollLine], roll: Sequence[Standing], names: Mapping[int, str]
+) -> Iterator[RollLine]:
+    """Lines with a bare door that several grids have, in the file or on the roll: with the grid's name before it.
+
+    A grid in which the roll has the bare door keeps it. The same door right below, without a grid, is the same home.
+    """
+    there = {(folded(one.household), one.grid_id) for one in roll}
+    said = there | {(folded(one.household), one.grid_id) for one in lines if one.bare}
+    grids, written = Counter(door for door, grid_id in said if grid_id), {door for door, _ in there}
+    above: tuple[str, int | None] = ("", None)
+    for line in lines:
+        door = line.household
+        grid_id = line.grid_id or (above[1] if door == above[0] else None)
+        above = (door, grid_id)
+        whole = in_grid(door, names.get(grid_id or 0, "")) if line.bare else door
+        apart = folded(whole) in written or (grids[folded(door)] > 1 and (folded(door), grid_id) not in there)
+        yield replace(line, household=whole, door=door) if apart and whole != door else line
+
+
+def in_grid(door: str, grid: str) -> str:
+    """A door's number behind its grid's name, where that is not too long."""
+    whole = _whole(door, [compact(grid)])
+    return whole if len(whole) <= LONGEST_HOUSEHOLD else door
 
 
 def _whole(door: str, home: Sequence[str]) -> str:
@@ -157,7 +187,7 @@ def doubts(lines: Sequence[RollLine], others: Sequence[Standing], respelt: dict[
     ]
     unplaced = {one.household for one in others} | {one.household for one in lines if not one.door}
     alike = {one.household: one.door for one in lines if one.door not in ("", one.household)}
-    alike = {whole: door for whole, door in alike.items() if door in unplaced}
+    alike = {one: door for one, door in alike.items() if door in unplaced and _agree(marks[one], marks[door])}
     first: dict[str, str] = {}
     for one in marks:
         other_way = first.setdefault(folded(one), one)

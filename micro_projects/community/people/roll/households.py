@@ -7,18 +7,21 @@ import re
 from sqlalchemy import ColumnElement, select
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll.household_rules import Spellings, folded
+from micro_projects.community.people.roll.household_rules import Spellings, folded, in_grid
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.tables.kinds import compact
 
 
 def as_kept(place_id: int, typed: str, grid_id: int | None = None, but: int = 0) -> tuple[str, bool]:
-    """How it is written on a community's roll, and whether somebody lives there, `but` that entry. One statement."""
+    """How it is written on a community's roll, and whether somebody lives there, `but` that entry."""
     query = select(RollEntry.household, RollEntry.grid_id).where(
         RollEntry.place_id == place_id, _near(typed), RollEntry.removed_at.is_(None), RollEntry.id != but
     )
     there = [(row[0], row[1]) for row in db.session.execute(query.distinct())]
+    if grid_id and any(at == grid_id for _, at in there):
+        whole = in_grid(typed, db.session.get_one(Place, grid_id).name)
+        typed = whole if any(folded(one) == folded(whole) for one, _ in there) else typed
     household = Spellings(there).written(typed, grid_id)
     return household, any(household == one for one, _ in there if one)
 

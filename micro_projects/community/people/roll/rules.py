@@ -73,7 +73,9 @@ class RollLine:
     home: tuple[str, ...] = ()
     """Estate, building, staircase and address, where the file has any of them: not kept."""
     door: str = ""
-    """The household as the file writes it, where the building was put before that."""
+    """The household as the file writes it, where the building or the grid was put before that."""
+    bare: bool = False
+    """Whether it is a door's number and no more, which any grid may have."""
 
 
 def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[list[RollLine], list[Fault]]:
