@@ -9,11 +9,22 @@ from sqlalchemy import select
 from micro_projects.community.people import commands
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import enrol
+from micro_projects.community.people.joining_actions import join
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.extensions import db
+from micro_projects.kernel import base32
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import checks
-from micro_projects.voting.rounds import casting_queries, queries
+from micro_projects.voting.codes import actions as code_actions
+from micro_projects.voting.codes import queries as code_queries
+from micro_projects.voting.codes import typing
+from micro_projects.voting.codes.rules import LETTER_LENGTH, Proof
+from micro_projects.voting.counting import Ballot
+from micro_projects.voting.paper import sheet_queries
+from micro_projects.voting.rounds import casting, casting_queries, queries
 from micro_projects.web.acting import act
+from support import papers
 from support.voting import Story
 
 pytestmark = pytest.mark.each_database
@@ -47,8 +58,62 @@ def test_the_place_on_the_frozen_roll_goes_to_who_is_kept(voting: Story, since: 
     assert list(checks.one_ballot()) == []
 
 
-def test_who_was_frozen_twice_keeps_their_own_place_and_the_operator_is_told(voting: Story) -> None:
-    kept = voting.actor("resident01").id
-    voter = casting_queries.voter_of(voting.round.id, kept)
-    assert f"twice on the frozen roll of {voting.round.code}" in joined(voting, "resident01", "resident40")
-    assert [one.id for one in db.session.scalars(select(RollEntry).filter_by(person_id=kept))] == [voter]
+def letter(story: Story, voter: int) -> str:
+    code = base32.drawn(LETTER_LENGTH)
+    with act() as now:
+        code_actions.issue(story.actor("worker1"), story.round, {voter: code}, now)
+    return code
+
+
+def voted_by_letter(story: Story, login: str) -> None:
+    code = letter(story, casting_queries.voter_of(story.round.id, story.actor(login).id))
+    proof, ballot = Proof("letter_code", code_queries.typed(code).id), Ballot((story.codes[0],))
+    with act(shared=True) as now:
+        code_actions.cast_by_code(code_actions.VISITOR, proof, story.round, ballot, "", now)
+
+
+def opened(story: Story, **pack: str) -> Story:
+    story.open_cycle(channels="web paper booth letter_code", **pack)
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    return story
+
+
+def test_who_was_frozen_twice_keeps_their_own_place_and_no_other(story: Story) -> None:
+    voting = opened(story)
+    round_, double = voting.round, papers.entry_of(voting, "resident40")
+    own, second = papers.entry_of(voting, "resident01").id, double.id
+    waiting = sum(one.waiting for one in code_queries.areas(round_.id))
+    code = letter(voting, second)
+    assert "twice" not in joined(voting, "resident01", "resident40")
+    assert casting_queries.voter_of(round_.id, voting.actor("resident01").id) == own
+    with pytest.raises(Refused, match="code_of_double"):
+        typing.letter(code, "127.0.0.1")
+    with pytest.raises(Refused, match="not_voter"), act() as now:
+        casting.hand_in(round_, second, now)
+    assert code_queries.voters(round_.id, code=double.code) == []
+    assert [one.voter for one in sheet_queries.find_voters(round_, double.code)] == [False]
+    assert sum(one.waiting for one in code_queries.areas(round_.id)) == waiting
+    voting.cast("resident01", voting.codes[0])
+    assert queries.turnout(round_.id) == {"web": 1}
+    assert list(checks.one_ballot()) == []
+
+
+def test_the_one_that_has_voted_is_kept_and_a_ballot_once_cast_stays(story: Story) -> None:
+    voting = opened(story)
+    for login in ("resident40", "resident38", "resident37"):
+        voted_by_letter(voting, login)
+    kept, double = (db.session.get_one(Person, voting.actor(one).id) for one in ("resident39", "resident40"))
+    with pytest.raises(Refused, match="double_has_acted"), act() as now:
+        join(CLOCK_ACTOR, kept, double, now)
+    assert "twice" not in joined(voting, "resident40", "resident39")
+    assert f"twice on the frozen roll of {voting.round.code}" in joined(voting, "resident38", "resident37")
+    assert queries.turnout(voting.round.id) == {"letter_code": 3}
+
+
+def test_the_doubles_household_keeps_its_ballot(story: Story) -> None:
+    voting = opened(story, unit="household")
+    assert "twice on the frozen roll" in joined(voting, "resident01", "resident39")
+    voting.cast("resident40", voting.codes[0])
+    assert queries.turnout(voting.round.id) == {"web": 1}

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from datetime import datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from sqlalchemy import Select, delete, func, or_, select
 
@@ -24,6 +24,22 @@ from micro_projects.kernel.refusal import N_, found, require
 
 MOVED = ("national_id", *CONTACTS)
 REASON = N_("重复登记，已合并")
+
+
+class Frozen(NamedTuple):
+    """Somebody's place on the frozen roll of a round under way."""
+
+    entry_id: int
+    voter_id: int
+    """Under which entry it votes."""
+    shared: bool
+    """With others of a household."""
+    voted: bool
+
+    @property
+    def idle(self) -> bool:
+        """Whether it can go without anybody losing a ballot."""
+        return not (self.shared or self.voted)
 
 
 def doubles() -> Iterator[tuple[int, ...]]:
@@ -86,10 +102,14 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     under another would no longer be seen to. Gives the rounds under way on whose frozen roll both keep a vote.
     """
     require(kept.id != double.id, rules.SAME_PERSON)
-    theirs = found(queries.actor(double.id, now), rules.NO_PERSON)
-    require(not theirs.holdings and not has_acted(double.id), rules.DOUBLE_HAS_ACTED)
-    twice = _keep_vote(kept.id, double.id, now)
+    require(_may_go(double.id, now), rules.DOUBLE_HAS_ACTED)
+    own, theirs = _frozen_on(kept.id), _frozen_on(double.id)
+    twice = [code for code in theirs if code in own and own[code].voter_id != theirs[code].voter_id]
+    if any(theirs[code].voted and not theirs[code].shared and own[code].idle for code in twice):
+        require(not _may_go(kept.id, now), rules.DOUBLE_HAS_ACTED)  # the other way round one vote is left
+    _keep_vote(kept.id, double.id, {one.entry_id for code, one in theirs.items() if code not in own}, now)
     _enrol(kept.id, double.id, now)
+    twice = _end_second_vote(theirs, twice)
     _hand_over(kept.id, double.id)
     account = db.session.get(Account, double.id)
     if account is not None and account.closed_at is None:
@@ -99,13 +119,26 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     return twice
 
 
-def _keep_vote(kept: int, double: int, now: datetime) -> list[str]:
+def _may_go(person_id: int, now: datetime) -> bool:
+    return not found(queries.actor(person_id, now), rules.NO_PERSON).holdings and not has_acted(person_id)
+
+
+def _frozen_on(person_id: int) -> dict[str, Frozen]:
+    told = calls.emit("frozen_on", "person", person_id)
+    return {code: Frozen(*one) for some in told for code, one in some.items()}
+
+
+def _end_second_vote(theirs: Mapping[str, Frozen], twice: list[str]) -> list[str]:
+    """The double's entry takes no more ballots, unless it has one or is needed: the rounds where it still does."""
+    needed = {one.entry_id for code, one in theirs.items() if code not in twice or not one.idle}
+    for entry_id in {one.entry_id for one in theirs.values()} - needed:
+        db.session.get_one(RollEntry, entry_id).removed_reason = rules.VOTE_JOINED
+    return [code for code in twice if theirs[code].entry_id in needed]
+
+
+def _keep_vote(kept: int, double: int, entry_ids: set[int], now: datetime) -> None:
     """A frozen roll never changes: where only the double is on it, that very entry becomes the other's."""
-    own, theirs = (
-        {code: keys for some in calls.emit("frozen_on", "person", one) for code, keys in some.items()}
-        for one in (kept, double)
-    )
-    for entry_id in {entry_id for code, (entry_id, _voter) in theirs.items() if code not in own}:
+    for entry_id in entry_ids:
         entry = db.session.get_one(RollEntry, entry_id)
         if entry.removed_at is None and queries.entry_of(kept) is not None:
             entry.removed_at, entry.removed_reason = now, REASON
@@ -115,7 +148,6 @@ def _keep_vote(kept: int, double: int, now: datetime) -> list[str]:
         if queries.entry_of(double) is None:
             left = actions.enrol(entry.place_id, None, double, "", now)
             left.removed_at, left.removed_reason = now, REASON
-    return [code for code in theirs if code in own and own[code][1] != theirs[code][1]]
 
 
 def _enrol(kept: int, double: int, now: datetime) -> None:

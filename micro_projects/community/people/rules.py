@@ -94,6 +94,8 @@ DOUBLE_HAS_ACTED = Refusal(
     N_("要并入的那一份登记有职务，或者办过事，不能合并。"),
     N_("请把两个编号对调再试；两份都办过事的，把其中一份移出名册，保留记录。"),
 )
+VOTE_JOINED = N_("重复登记，已合并；按保留的那一份投票")
+"""Why an entry ended that takes no ballot any more, though it stands on a frozen roll."""
 HAS_ACCOUNT = Refusal("has_account", N_("此人已经有账号。"), N_("忘记密码的，请重设密码。"))
 NOT_THEIR_ACCOUNT = Refusal(
     "not_their_account",

@@ -33,7 +33,7 @@ from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import CodeAccount
-from micro_projects.voting.rounds.households import channel_of, of_its_place, row_of, who_stayed
+from micro_projects.voting.rounds.households import VOTES, channel_of, of_its_place, row_of, who_stayed
 from micro_projects.voting.rounds.models import Round, RoundVoter
 
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
@@ -51,7 +51,10 @@ HAS_LETTER = _there(select(VotingCode.id).where(_LIVE, VotingCode.cancelled_at.i
 HAS_ACCOUNT: ColumnElement[bool] = exists(_OPEN.where(Account.person_id == RollEntry.person_id))
 ON_PAPER = func.coalesce(channel_of(RoundVoter.round_id, RoundVoter.entry_id), "") == "paper"
 TO_PRINT = and_(
-    ~HAS_LETTER, ~ON_PAPER, ~_there(_OPEN.where(Account.person_id == _THEIRS.scalar_subquery()), Account)
+    ~HAS_LETTER,
+    ~ON_PAPER,
+    VOTES,
+    ~_there(_OPEN.where(Account.person_id == _THEIRS.scalar_subquery()), Account),
 )
 """Who gets a letter without asking: no account, none yet, and no paper handed in, which nothing replaces."""
 
@@ -149,7 +152,7 @@ def _recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Selec
         .select_from(RollEntry)
         .join(RoundVoter, RoundVoter.entry_id == (RollEntry.id if voter is None else voter))
         .outerjoin(grid, grid.id == RollEntry.grid_id)
-        .where(RoundVoter.round_id == round_id)
+        .where(RoundVoter.round_id == round_id, VOTES)
     )
 
 
@@ -280,7 +283,7 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
         .join(RoundVoter, RoundVoter.entry_id == row_of(round_id, RollEntry.id))
         .join(Person, Person.id == RollEntry.person_id)
         .outerjoin(grid, grid.id == RollEntry.grid_id)
-        .where(RoundVoter.round_id == round_id)
+        .where(RoundVoter.round_id == round_id, VOTES)
     )
     if person is not None:
         query = query.where(RollEntry.person_id == person)

@@ -54,6 +54,11 @@ WAIT = Refusal(
     N_("请 %(minutes)d 分钟后再试。正确的码不受影响，随时可以输入。"),
     429,
 )
+JOINED = Refusal(
+    "code_of_double",
+    N_("这个码不能用了：您在名册上登记了两次，已经合并，一人一票。"),
+    N_("请用另一封投票信或者您的账号投票；都没有，带身份证到社区服务窗口。"),
+)
 CANCELLED = Refusal(
     "code_cancelled",
     N_("这封投票信已经作废，因为后来给您补发过一封。"),

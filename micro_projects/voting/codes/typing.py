@@ -50,7 +50,9 @@ def _require_voting(round_id: int, entry_id: int) -> None:
     """In time, and no paper handed in: told before the ballot is filled in. The act asks again."""
     round_ = queries.by_id(round_id)
     rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now())
-    require(queries.mine(round_id, entry_id).channel != "paper", rules.PAPER_IS_IN)
+    mine = queries.mine(round_id, entry_id)
+    require(mine.voter, code_rules.JOINED)
+    require(mine.channel != "paper", rules.PAPER_IS_IN)
 
 
 def _wrong(limits: Mapping[str, int]) -> Refused:

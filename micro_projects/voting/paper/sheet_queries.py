@@ -21,7 +21,7 @@ from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperRun, PaperSerial, PaperStub
 from micro_projects.voting.paper.queries import PaperAccount
 from micro_projects.voting.rounds import enrolment
-from micro_projects.voting.rounds.households import channel_of, row_of
+from micro_projects.voting.rounds.households import VOTES, channel_of, row_of
 from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
 
 NO_RUN = Refusal("no_paper_run", N_("没有这一批选票。"), N_("请从纸质选票的登记页面查找。"), 404)
@@ -150,7 +150,7 @@ def find_voters(round_: Round, typed: str) -> list[Found]:
         )
         .join(person, person.id == RollEntry.person_id)
         .outerjoin(grid, grid.id == RollEntry.grid_id)
-        .outerjoin(RoundVoter, (RoundVoter.entry_id == own) & (RoundVoter.round_id == round_.id))
+        .outerjoin(RoundVoter, (RoundVoter.entry_id == own) & (RoundVoter.round_id == round_.id) & VOTES)
         .where(RollEntry.place_id == round_.place_id)
     )
     vault = people.vault()

@@ -21,7 +21,7 @@ from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds.ballot_rules import Terms
-from micro_projects.voting.rounds.households import channel_of, row_of
+from micro_projects.voting.rounds.households import VOTES, channel_of, row_of
 from micro_projects.voting.rounds.models import Round, RoundVoter
 
 HALF_IMPORTED = Round.imported & (Round.state == "frozen")
@@ -131,7 +131,7 @@ def _mine(asked: Executable, who: Mapping[str, int]) -> Mine:
 
 
 _PLACE = select(RoundVoter.entry_id, channel_of(RoundVoter.round_id, RoundVoter.entry_id)).where(
-    RoundVoter.round_id == bindparam("round_id")
+    RoundVoter.round_id == bindparam("round_id"), VOTES
 )
 _MINE = _PLACE.where(RoundVoter.entry_id == bindparam("entry_id"))
 _OF_PEOPLE = _PLACE.join(RollEntry, row_of(bindparam("round_id"), RollEntry.id) == RoundVoter.entry_id)

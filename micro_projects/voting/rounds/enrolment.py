@@ -12,7 +12,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.voting.rounds import queries
-from micro_projects.voting.rounds.households import row_of
+from micro_projects.voting.rounds.households import people_of
 from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
 
 PART = 500
@@ -81,15 +81,18 @@ def waiting() -> dict[int, int]:
     return found
 
 
-def frozen_on(person_id: int) -> dict[str, tuple[int, int]]:
-    """By code, the rounds not yet closed in which somebody has a vote: their entry, and under which it votes."""
+def frozen_on(person_id: int) -> dict[str, tuple[int, int, bool, bool]]:
+    """By code, the rounds not yet closed in which somebody has a vote.
+
+    Their entry, under which it votes, whether others share that, and whether it has a ballot.
+    """
     found = {}
     for entry in db.session.scalars(select(RollEntry).where(RollEntry.person_id == person_id)).all():
         for round_ in queries.of_place(entry.place_id, "frozen", "open"):
             require_whole(round_)
-            voter = select(RoundVoter.entry_id).where(
-                RoundVoter.round_id == round_.id, RoundVoter.entry_id == row_of(round_.id, entry.id)
-            )
-            if voter_id := db.session.scalar(voter):
-                found[round_.code] = (entry.id, voter_id)
+            member = db.session.get(RoundMember, (round_.id, entry.id))
+            mine = queries.mine(round_.id, member.voter_id if member else entry.id)
+            if mine.entry_id:
+                shared = people_of(round_.id, [mine.entry_id]) != [person_id]
+                found[round_.code] = (entry.id, mine.entry_id, shared, mine.channel is not None)
     return found

@@ -11,12 +11,14 @@ from collections.abc import Collection, Iterable
 from typing import Any
 
 from sqlalchemy import ColumnElement, func, select
+from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.comparison_rules import MOVED
+from micro_projects.community.people.rules import VOTE_JOINED
 from micro_projects.extensions import db
-from micro_projects.voting.rounds.models import RollMark, RoundMember
+from micro_projects.voting.rounds.models import RollMark, RoundMember, RoundVoter
 
 
 def row_of(round_id: Any, entry_id: Any) -> ColumnElement[int]:
@@ -34,6 +36,12 @@ def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
     """
     marked = select(RollMark.channel).where(RollMark.round_id == round_id, RollMark.entry_id == voter_id)
     return marked.correlate_except(RollMark).scalar_subquery()
+
+
+_OWN = aliased(RollEntry)
+_JOINED = select(_OWN.id).where(_OWN.id == RoundVoter.entry_id, _OWN.removed_reason == VOTE_JOINED)
+VOTES = _JOINED.correlate_except(_OWN).scalar_subquery().is_(None)
+"""That a row of the frozen roll takes a ballot: it is not the second of somebody who was registered twice."""
 
 
 def of_its_place(round_id: int) -> ColumnElement[bool]:
