@@ -56,6 +56,7 @@ ASKED = {
     "which announcements are over": lambda: messages.over(["1-began"], now()),
     "whether somebody has acted": lambda: joining_actions.has_acted(1),
     "who set a payer's password": lambda: office_queries.password_set_by_others(1, now()),
+    "who typed somebody's password": lambda: office_queries.password_typed_by_other(1),
     "what became of a draft": lambda: proposals.submitted_from("draft", 1),
     "a household's voters": lambda: codes.voters(1, household="3栋201"),
     "an entry's corrections": lambda: correcting.chain(SimpleNamespace(log_id=1, index=1)),

@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, func, select
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
-from micro_projects.community.people.rules import SET_BY_OTHERS
+from micro_projects.community.people.rules import SET_BY_OTHERS, TYPED_BY_OTHERS
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -26,6 +26,23 @@ def password_set_by_others(person_id: int, since: datetime) -> datetime | None:
         JournalEntry.on_behalf_of == person_id,
     )
     return db.session.scalar(query)
+
+
+def password_typed_by_other(person_id: int) -> JournalEntry | None:
+    """The act by which a worker or an administrator typed the password that somebody has still, if it is so."""
+    given = select(JournalEntry).where(
+        JournalEntry.on_behalf_of == person_id, JournalEntry.act.in_(SET_BY_OTHERS)
+    )
+    last = max(db.session.scalars(given), key=lambda one: one.id, default=None)
+    if last is None or last.person_id in (None, person_id) or last.act not in TYPED_BY_OTHERS:
+        return None
+    changed = select(JournalEntry.id).where(
+        JournalEntry.person_id == person_id,
+        JournalEntry.subject_id.is_(None),
+        JournalEntry.id > last.id,
+        JournalEntry.act == "people.change_password",
+    )
+    return None if db.session.scalar(changed.limit(1)) else last
 
 
 def held_beside(holding: RoleHolding, on: date) -> bool:

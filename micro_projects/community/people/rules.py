@@ -132,6 +132,8 @@ SET_BY_OTHERS = (
     "people.renew_password",
 )
 """Acts after which somebody else may know an account's password, or have chosen it with a slip that they printed."""
+TYPED_BY_OTHERS = ("people.open_resident_account", "people.reset_password")
+"""Those of them by which a worker can type a resident's password."""
 ATTEMPTS = 10
 FORGOTTEN = 500
 """So many tries that count no more go with each new one: a flood's all at once would hold everybody up."""

@@ -5,15 +5,20 @@ from __future__ import annotations
 import re
 
 import pytest
+from sqlalchemy import select
 
 from makers import counter
 from makers.counter import NAME, NEW_PHONE, NUMBER, PHONE
+from micro_projects.clockwork import tick
 from micro_projects.community.delivery.sending import send_due
+from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import actions as activating
+from micro_projects.community.people.activation.letters import CHANGE_PASSWORD, NEEDS_CODE
 from micro_projects.community.people.roll import renewal_actions, renewing
 from micro_projects.community.people.roll.actions import open_resident_account
 from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
@@ -168,3 +173,42 @@ def test_whose_slip_ended_with_an_office_is_sent_to_who_can_print_another(visits
     assert "位任职的人还没有账号" in visits.sees("admin", "/desk")
     assert visits.browser("worker1").post(again).status_code == 403
     assert visits.browser("admin").post(again).mimetype == "application/pdf"
+
+
+def inbox(person):
+    counter.fresh()
+    return list(db.session.scalars(select(Letter.msgid).filter_by(person_id=person)))
+
+
+@pytest.mark.each_database
+def test_whose_slip_ends_by_a_lot_is_told_and_so_is_the_nearest_administrator(visits, founded):
+    counter.give(visits, "worker2", "admin")
+    person = counter.add(visits)
+    slip(founded, person)
+    counter.settle(visits, sms_url="http://127.0.0.1/never-asked")
+    with act() as now:
+        actions.hold(CLOCK_ACTOR, founded.community, person, "supervisor", now.date(), None, now)
+    assert [NEEDS_CODE in inbox(counter.person_of(one)) for one in ("worker2", "admin")] == [True, False]
+    url = db.session.scalar(select(Letter.url).filter_by(msgid=NEEDS_CODE))
+    assert "王**" in visits.sees("worker2", url)
+    tick(visits.app)
+    got = {}
+    send_due(visits.app, {"sms": lambda to, message: got.update({to: message.text})})
+    assert "找管理员领新的" in got[PHONE]
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(
+    ("by", "changed", "asked"), [("worker1", False, True), ("worker1", True, False), ("admin", False, False)]
+)
+def test_who_takes_an_office_is_asked_to_change_a_password_that_a_worker_typed(
+    visits, founded, by, changed, asked
+):
+    with act() as now:
+        actions.reset_password(
+            founded.actor(by, now), founded.place(), queries.account("resident05"), "x", now
+        )
+    if changed:
+        changes(visits, founded)
+    counter.give(visits, "resident05", "finance")
+    assert (CHANGE_PASSWORD in inbox(counter.person_of("resident05"))) == asked

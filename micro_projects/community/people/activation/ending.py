@@ -7,13 +7,16 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, select, update
 
-from micro_projects.community.people import queries
+from micro_projects.community.people import office_queries, queries
 from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.activation.letters import CHANGE_PASSWORD, ENDED_WITH_OFFICE, NEEDS_CODE
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import PersonSecret
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.web.sentence import say
 
 _AT_ONCE = 500
 
@@ -41,17 +44,50 @@ def end_sent(person_ids: Sequence[int], kinds: Sequence[str], now: datetime) -> 
 
 
 def after_new_role(person_id: int, now: datetime) -> None:
-    """Somebody's code ends unless whoever issued it could do so now, too. The caller's act is journalled."""
+    """What somebody got from one who could not give it now: a code ends, a password is to be changed. They are told.
+
+    The caller's act is journalled.
+    """
+    typed = office_queries.password_typed_by_other(person_id)
+    if typed and not _could_still(typed.person_id, typed.place_id, person_id, now):
+        calls.emit("letter", "person", [person_id], say(CHANGE_PASSWORD), "/account", now, at_once=True)
     code = codes.last_code(person_id)
-    if code is None or code.used_at or code.ended_at or not codes.ties([person_id], now)[person_id].roles:
+    if code is None or code.used_at or code.ended_at:
         return
-    if code.issued_by is None:
-        stays = not code.channel  # the operator's slip; a message was asked for at /register
-    else:
-        issuer, place = queries.actor(code.issued_by, now), db.session.get_one(Place, code.place_id)
-        stays = bool(issuer and codes.helped_by(issuer, place.path, [person_id], now))
-    if not stays:
+    if (
+        code.issued_by is None and not code.channel
+    ):  # the operator's slip; a message was asked for at /register
+        return
+    if not _could_still(code.issued_by, code.place_id, person_id, now):
         end_codes([person_id], now)
+        if now < code.expires_at:
+            _ask_for_another(person_id, now)
+
+
+def _could_still(helper_id: int | None, place_id: int | None, person_id: int, now: datetime) -> bool:
+    """Whether somebody's offices leave a helper in a place free to let them into their account."""
+    if not codes.ties([person_id], now)[person_id].roles:
+        return True
+    helper = queries.actor(helper_id, now) if helper_id else None
+    place = db.session.get(Place, place_id) if place_id else None
+    return bool(helper and place and codes.helped_by(helper, place.path, [person_id], now))
+
+
+def _ask_for_another(person_id: int, now: datetime) -> None:
+    """Its owner hears of it; where they have no other way in, so do the nearest administrators who can help."""
+    calls.emit("letter", "person", [person_id], say(ENDED_WITH_OFFICE), "/activate", now, at_once=True)
+    if codes.logins([person_id]):
+        return
+    ties = codes.ties([person_id], now)[person_id]
+    paths = [*ties.roles, *filter(None, [ties.roll])]
+    able = [
+        one
+        for one in queries.holders(paths[0], now, ["admin"])
+        if all(at.startswith(one.path) for at in paths)
+    ]
+    if nearest := max((one.path for one in able), key=len, default=""):
+        told, place = [one.person_id for one in able if one.path == nearest], nearest.split("/")[-2]
+        calls.emit("letter", "person", told, say(NEEDS_CODE), f"/people/{place}/slips", now, at_once=True)
 
 
 def before_new_phones(indexes: Mapping[int, bytes | None], now: datetime) -> list[int]:

@@ -1,4 +1,4 @@
-"""What a message says that brings a code, and the letter after a code was used on an account in use."""
+"""What a message says that brings a code, and the letters about the ways into an account."""
 
 from micro_projects.kernel.refusal import N_
 
@@ -6,3 +6,10 @@ CODE = N_("社区微实事开通码：%(code)s。用它给自己的账号定密�
 """`code` is filled in when the message leaves, and stands nowhere until then."""
 PHONE_CODE = N_("社区微实事：%(code)s 是更换手机号的验证码，十分钟内有效。不是您本人在办，请不要告诉别人。")
 RENEWED = N_("您的密码刚刚用开通码重设过。不是您本人，请马上带身份证到社区服务窗口。")
+ENDED_WITH_OFFICE = N_(
+    "您有了任职，原来的开通码作废了。要开通账号或者重设密码，请带身份证找管理员领新的；社区窗口不能再印。"
+)
+NEEDS_CODE = N_("有人任职以后，原来的开通码作废了，现在进不了账号。请给本人新的开通码。")
+CHANGE_PASSWORD = N_(
+    "您有了任职，可是密码还是别人替您设的，对方可能还记得。请马上换一个，并核对登记的手机号。"
+)
