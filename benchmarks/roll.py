@@ -39,7 +39,7 @@ def people(count: int, first: int) -> list[RollLine]:
     for n in range(first, first + count):
         name = drawn.choice(SURNAMES) + "".join(drawn.choices(GIVEN, k=drawn.choice((1, 2, 2))))
         born = date(1940, 1, 1) + timedelta(days=drawn.randrange(24_000))
-        number = f"999999{born:%Y%m%d}{n % 10_000:04d}"
+        number = f"9999{n // 10_000 % 100:02d}{born:%Y%m%d}{n % 10_000:04d}"
         house = f"{n // 400 + 1}栋{n // 4 % 100 + 1:04d}"
         lines.append(RollLine(n, name, f"{number}", f"138{n:08d}", house, None, "35_49", "female"))
     return lines
