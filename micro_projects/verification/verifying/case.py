@@ -64,6 +64,10 @@ class Entry:
         """The subject's code without its kind."""
         return self.subject.partition(":")[2]
 
+    def is_before(self, at: datetime) -> bool:
+        """Whether it was surely issued before `at`: its leaf tells whole seconds."""
+        return self.issued_at < at.replace(microsecond=0)
+
 
 @dataclass(slots=True)
 class Log:

@@ -71,7 +71,7 @@ def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterat
     elif tree.root(prepared.index + 1) != disclosed.log_root:
         yield fault(entry.where, "lot_root", size=prepared.index + 1)
     due = shape.instant(prepared.facts, "number_due_at")
-    if entry.issued_at < due:
+    if entry.is_before(due):
         yield fault(entry.where, "number_early", due=due.isoformat())
     if due <= prepared.issued_at:
         yield fault(prepared.where, "number_known", due=due.isoformat())

@@ -26,7 +26,7 @@ def quotation(case: Case) -> Iterator[Line]:
         elif entry.kind == "project.opened":
             lines = shape.listed(facts, "quotations")
             offered[entry.code] = {(shape.text(q, "contractor"), shape.number(q, "fen")) for q in lines}
-            if entry.issued_at < opens.get(entry.code, entry.issued_at):
+            if entry.is_before(opens.get(entry.code, entry.issued_at)):
                 yield fault(entry.where, "opened_early")
             if any("receipt" not in shape.mapping(one) for one in lines):
                 yield cannot(entry.where, "older_rules")
