@@ -81,8 +81,9 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
         shared_folder.note_seen(settings.shared, settings.home)
     if isinstance(clock, SystemClock) and not (settings.clock or settings.demo):
         app.extensions["steady"] = Steady(settings.home / CLOCK_MARK)  # others are moved on purpose
-    if proxies := settings.trusted_proxies:  # each adds an address; the scheme only the nearest tells
-        app.wsgi_app = ProxyFix(app.wsgi_app, x_for=proxies, x_proto=1)  # type: ignore[method-assign]
+    if proxies := settings.trusted_proxies:  # the scheme: the nearest one's, unless each added its own
+        each = ProxyFix(app.wsgi_app, x_for=proxies, x_proto=proxies)
+        app.wsgi_app = ProxyFix(each, x_for=0, x_proto=1)  # type: ignore[method-assign]
     app.url_map.converters.update(numbers.CONVERTERS)
     packages.load_models()
     _database(app)

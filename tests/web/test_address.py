@@ -79,12 +79,12 @@ def test_an_address_below_which_no_page_lies_is_named(tmp_path: object, more: st
 
 
 @pytest.mark.founded
-@pytest.mark.parametrize("proxies", [1, 2])
-def test_https_is_believed_of_the_nearest_proxy_however_many_there_are(
-    app: Flask, settings: Settings, clock: ManualClock, proxies: int
+@pytest.mark.parametrize(("proxies", "scheme"), [(1, "https"), (2, "https"), (2, "https, http")])
+def test_https_is_believed_whether_proxies_replace_the_scheme_or_add_theirs(
+    app: Flask, settings: Settings, clock: ManualClock, proxies: int, scheme: str
 ) -> None:
     made = create_app(replace(settings, base_url="https://example.cn", trusted_proxies=proxies), clock)
-    as_nginx = {"X-Forwarded-For": "192.0.2.1, 192.0.2.2", "X-Forwarded-Proto": "https"}
+    as_nginx = {"X-Forwarded-For": "192.0.2.1, 192.0.2.2", "X-Forwarded-Proto": scheme}
     answer = made.test_client().get(
         "/open-data/catalog.jsonld", base_url="http://example.cn", headers=as_nginx
     )
