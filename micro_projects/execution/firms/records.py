@@ -19,7 +19,7 @@ from micro_projects.execution.project.models import (
     Project,
     Wait,
 )
-from micro_projects.execution.project.waiting import ASKS, WORK
+from micro_projects.execution.project.waiting import WORK
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
@@ -38,7 +38,7 @@ def _records(contractor_ids: Sequence[int]) -> Executable:
         _of(select(func.count()).select_from(Contract)),
         _of(select(func.count()).select_from(Contract).where(Contract.ended_at.is_not(None))),
         _of(_steps()),
-        _of(_steps().where(Wait.met_at > Wait.due_at)),
+        _of(_steps().where(_late())),
         _of(
             select(func.count())
             .select_from(MilestoneCheck)
@@ -60,6 +60,12 @@ def _records(contractor_ids: Sequence[int]) -> Executable:
             .join(Contract, Contract.project_id == Posting.subject_id)
             .where(Posting.act == "penalty", _during(Posting.at))
         ),
+        _of(
+            select(func.count())
+            .select_from(Contract)
+            .join(Project, Project.id == Contract.project_id)
+            .where(Project.state == "terminated", Contract.ended_at.is_(None))
+        ),
     ).where(Contractor.id.in_(contractor_ids))
 
 
@@ -79,14 +85,16 @@ def _during(at: Any) -> Any:
     return (at >= Contract.at) & or_(Contract.ended_at.is_(None), at < Contract.ended_at)
 
 
+def _late() -> Any:
+    """A pause takes the date from a step, but not that it was overdue."""
+    return or_(Wait.met_at > Wait.due_at, Wait.overdue_at.is_not(None))
+
+
 def _steps() -> Select[Any]:
-    """Dated steps that were the firm's; of those left undone when its work ended early, the overdue ones."""
-    left = (Wait.met_at == Contract.ended_at) & (Wait.due_at < Wait.met_at)
-    dropped = (
-        (Project.state == "terminated")
-        & (Wait.met_at == Project.state_since)
-        & Wait.what.in_((*WORK, "rectify"))
-    )
+    """Milestones and what acceptance asks of the firm; of those still undone, or left undone, the overdue ones."""
+    undone = or_(Wait.met_at == Contract.ended_at, Wait.met_at.is_(None) & Contract.ended_at.is_(None))
+    dropped = (Project.state == "terminated") & (Wait.met_at == Project.state_since)
+    done = Wait.due_at.is_not(None) & ~dropped
     return (
         select(func.count())
         .select_from(Wait)
@@ -94,21 +102,19 @@ def _steps() -> Select[Any]:
         .join(Project, Project.id == Wait.project_id)
         .where(
             Wait.holder == "contractor",
-            Wait.what.not_in((*ASKS, "mend")),  # another firm mends
-            or_(Wait.what != "reclaim", Wait.ref_id == 0),  # a replaced firm pays back
-            Wait.due_at.is_not(None),
-            or_(_during(Wait.met_at), left),
-            or_(~dropped, Wait.due_at < Wait.met_at),
+            Wait.what.in_((*WORK, "rectify")),
+            or_(_during(Wait.met_at) & or_(done, _late()), undone & _late()),
         )
     )
 
 
 def _evaluated(column: Any) -> Select[Any]:
+    """Of the first asking, as on the page of rates: nobody counts twice."""
     return (
         select(func.sum(column))
         .select_from(Evaluation)
         .join(Contract, Contract.project_id == Evaluation.project_id)
-        .where(Evaluation.yes.is_not(None), Contract.ended_at.is_(None))
+        .where(Evaluation.number == 1, Evaluation.yes.is_not(None), Contract.ended_at.is_(None))
     )
 
 
@@ -121,9 +127,11 @@ def _findings() -> Any:
 
 
 def _record(*counted: Any) -> Record:
-    *numbers, penalty = counted
+    *numbers, penalty, terminated = counted
     fen = penalty.fen if isinstance(penalty, Money) else int(penalty or 0)
     contracts, replaced, steps, late, returned, failed, findings, answers, solved = (
         int(n or 0) for n in numbers
     )
-    return Record(contracts, replaced, steps, late, returned, failed, findings, answers, solved, Money(fen))
+    return Record(
+        contracts, replaced, steps, late, returned, failed, findings, answers, solved, Money(fen), terminated
+    )

@@ -58,9 +58,9 @@ class Record:
     replaced: int
     """Contracts that ended before their time because another firm took over."""
     steps: int
-    """Steps with a date that were the firm's to do, and were done."""
+    """Milestones, requests for acceptance and rectifications that were done, or are overdue."""
     late: int
-    """Those of them done after their date."""
+    """Those of them not done by their date."""
     returned: int
     """Milestones sent back by a supervisor or worker."""
     failed: int
@@ -70,6 +70,8 @@ class Record:
     """Residents who said whether it was solved."""
     solved: int
     penalty: Money
+    terminated: int = 0
+    """Contracts that ended with their project, before its acceptance."""
 
     @property
     def on_time(self) -> int | None:

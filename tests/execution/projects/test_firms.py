@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 from typing import TYPE_CHECKING
 
@@ -25,6 +26,7 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.web.acting import act
 from support.plain_sql import refused
 
@@ -203,7 +205,44 @@ def test_what_a_terminated_project_left_undone_was_not_done_in_time(works: Works
         termination_actions.terminate(works.as_("officer"), works.project, now)
     firm = queries.contractor(credit(1))
     record = firm_records.records([firm.id])[firm.id]
-    assert (record.steps, record.late) == (2, 1)  # it said its side; the first milestone was overdue
+    assert (record.steps, record.late) == (1, 1)  # the first milestone was overdue
+
+
+def record_of_first() -> firm_rules.Record:
+    firm = queries.contractor(credit(1))
+    return firm_records.records([firm.id])[firm.id]
+
+
+def test_what_is_overdue_and_not_done_counts_against_a_firm(works: Works, client: Client) -> None:
+    works.to_execution().verified(1)
+    assert record_of_first().on_time == 100
+    works.pass_days(70)
+    assert "33%的节点和验收按时完成" in client.get(f"/contractors/{credit(1)}").text
+    works.verified(2).accepted()
+    assert (record_of_first().steps, record_of_first().late) == (3, 2)
+
+
+def test_a_firm_that_only_said_its_side_did_nothing_in_time(works: Works, client: Client) -> None:
+    works.to_execution().terminating()
+    with act() as now:
+        termination_actions.terminate(works.as_("officer"), works.project, now)
+    page = client.get(f"/contractors/{credit(1)}").text
+    assert "按时完成" not in page
+    assert re.search(r"提前终止的合同</dt>\s*<dd[^>]*>\s*1\b", page)
+
+
+def test_a_firm_s_page_and_the_rates_count_the_same_answers(works: Works) -> None:
+    works.registered(1).born().to_the_end().evaluating().answered(8, 2)
+    works.pass_days(15)
+    works.pass_days(300)
+    for _ in range(20):
+        if not works.lots():
+            works.pass_days(5)
+    works.evaluating().answered(5, 5)
+    works.pass_days(15)
+    (rate,) = rate_queries.rates("contractor")
+    assert (rate.answers, rate.yes, rate.asked_again) == (10, 8, 1)
+    assert (record_of_first().answers, record_of_first().fixed) == (10, 80)
 
 
 @pytest.mark.each_database

@@ -103,7 +103,7 @@ def test_the_retention_is_claimed_by_the_invoices_it_was_kept_from(works: Works,
 
 
 @kept
-def left_half_done(works: Works) -> Works:
+def left_half_done(works: Works, days: int = 14) -> Works:
     """Firm 2 did the first part, asked for nothing and was replaced.
 
     Owed to it: ¥3,000 for the part, and 30 % of the advance, ¥1,200; ¥11,800 are left.
@@ -120,7 +120,7 @@ def left_half_done(works: Works) -> Works:
     with act() as now:
         why = ("停工四十天", "nobody", now)
         replacement_actions.propose_replacement(works.as_("officer"), works.project, *why)
-    works.pass_days(14)
+    works.pass_days(days)
     with act() as now:
         replacement_actions.replace(works.as_("finance"), works.project, now)
     return works
@@ -214,7 +214,7 @@ def test_what_is_owed_to_a_replaced_firm_is_not_called_a_saving(works: Works, cl
 
 def test_a_replaced_firm_s_quotation_and_record_say_what_happened(works: Works, client: Client) -> None:
     """Its second part was due on the twentieth day and never done; the next quotation is about what is left."""
-    left_half_done(works)
+    left_half_done(works, days=22)
     people, page = People(client), f"/projects/{works.code}/procurement"
     said = people.get(page)
     assert "签过合同，后来换下" in said
