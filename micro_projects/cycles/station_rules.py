@@ -47,6 +47,8 @@ BY_COUNCIL = {
     "decided": N_("议事会的表决结果正在公示，有不同意见可以提异议。"),
 }
 """Instead of those, where the council resolves."""
+NOTHING_BUILT = N_("这个周期已经结束，没有立项，账也结清了。")
+"""Instead of ``ended``, where no project was born."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +65,8 @@ class Posted:
     """Upheld objections against the whole of it."""
     on_ballot: int = 0
     """Proposals of its cycle that are on the ballot now."""
+    projects: int = 0
+    """Of its cycle; C1 alone tells it."""
 
     @property
     def passed(self) -> bool:
@@ -97,6 +101,8 @@ class Standing:
     at: int
     why: str
     until: datetime | None = None
+    left_out: tuple[int, ...] = ()
+    """Stations that an ended cycle never completed."""
 
     @property
     def held(self) -> bool:
@@ -114,7 +120,7 @@ def standing(
     if state in ("planned", "moved", "dropped"):
         return Standing(BEFORE, state)
     if state == "ended":
-        return Standing(AFTER, "ended")
+        return Standing(AFTER, "ended", left_out=_left_out(notices))
     gating = gates(notices, vote, now)
     if vote is not None and not vote.decided:
         return _voting(vote, now)
@@ -124,6 +130,13 @@ def standing(
         if kind in gating:
             return _behind(gating[kind], station, words, now)
     return _proposing(phases["proposing"], gating.get("C1"), now)
+
+
+def _left_out(notices: Sequence[Posted]) -> tuple[int, ...]:
+    posted = {n.kind for n in notices}
+    ended_by = {D1: "D1", DELIBERATE: "D2", D2: "D2", RESOLVE: "D3", D3: "D3"}
+    missed = tuple(station for station, kind in ended_by.items() if kind not in posted)
+    return missed if any(n.projects for n in notices) else (*missed, EXECUTE)
 
 
 def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[str, Posted]:

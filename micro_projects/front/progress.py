@@ -40,6 +40,8 @@ class Progress:
     @property
     def words(self) -> str:
         """One sentence about today."""
+        if station_rules.EXECUTE in self.standing.left_out:
+            return str(_(station_rules.NOTHING_BUILT))
         why = self.standing.why
         other = station_rules.BY_COUNCIL.get(why) if self.by_council else None
         return str(_(other or station_rules.WORDS[why]))

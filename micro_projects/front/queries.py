@@ -121,7 +121,7 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
 
 
 @built_once
-def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notice, int, int, int, int, int]:
+def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tuple[Any, ...]]:
     subjects, released = (
         _of_notice(what, NoticeSubject.notice_id)
         for what in (func.count(), func.count(NoticeSubject.released_at))
@@ -133,7 +133,10 @@ def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[Notic
     on_ballot = select(func.coalesce(func.max(ProposalCount.proposals), 0)).where(
         ProposalCount.cycle_id == Notice.cycle_id, ProposalCount.in_state == "on_ballot"
     )
-    each = (subjects, released, objections, upheld, on_ballot)
+    projects = select(func.count()).where(
+        Notice.kind == "C1", SubjectRow.cycle_id == Notice.cycle_id, SubjectRow.kind == Project.KIND
+    )
+    each = (subjects, released, objections, upheld, on_ballot, projects)
     counted = (one.correlate(Notice).scalar_subquery() for one in each)
     gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)

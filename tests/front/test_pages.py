@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from makers.objecting import Objecting
+from micro_projects.community.journal import actions as journal
+from micro_projects.cycles.rules import MACHINE as CYCLE
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
 from support import voids
 from support.founded import PASSWORD
 from support.voting import Story
@@ -54,3 +60,32 @@ def test_a_cycle_goes_on_to_its_projects_when_a_void_puts_nothing_back(inside, c
     story.pass_days(1)
     assert story.round.state == "void"
     assert "正在审定和实施" in visits.sees("", "/c/FT-LH/2026")
+
+
+def stations_done(page):
+    return re.findall(r'<span class="hidden">(\w+)（已完成）', page)
+
+
+def test_a_year_without_a_proposal_has_resolved_and_built_nothing(inside, clock, founded, client):
+    story = Story(inside, clock, founded)
+    story.open_cycle()
+    story.pass_days(30)
+    assert story.cycle.state == "ended"
+    for path in ("/", "/c/FT-LH", "/c/FT-LH/2026"):
+        page = client.get(path).text
+        assert stations_done(page) == ["提议", "提议公开"]
+        assert "没有立项" in page
+
+
+def test_a_year_that_built_something_went_through_every_station(inside, clock, founded, client):
+    story = Story(inside, clock, founded)
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.to(voids.adopted(story, [story.codes] * 20).gate_unconfirmed_at)
+    voids.approve(story, story.codes[0])
+    with act() as now:
+        journal.move(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
+    page = client.get("/c/FT-LH/2026").text
+    assert len(stations_done(page)) == 7
+    assert "提案和项目都办完了" in page
