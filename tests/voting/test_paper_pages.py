@@ -252,3 +252,14 @@ def test_a_voter_is_found_by_a_number_typed_in_groups_or_wide(open_round: Story,
             entry.code in client.post("/rounds/FT-LH-2026-R1/letters/find", data={"national_id": typed}).text
         )
     assert entry.code in client.post(f"{PAPER}/hand-in", data={"who": f"{phone[:3]} {phone[3:]}"}).text
+
+
+def test_one_worker_alone_hears_before_the_count_that_it_takes_two(
+    open_round: Story, client, sign_in
+) -> None:  # type: ignore[no-untyped-def]
+    sign_in("worker1")
+    assert "还缺一位录入的人" not in client.get(PAPER).text
+    for login in ("worker2", "worker3"):
+        papers.leave_office(open_round, login, "worker")
+    sign_in("worker1")
+    assert "还缺一位录入的人" in client.get(PAPER).text

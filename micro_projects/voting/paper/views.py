@@ -8,6 +8,7 @@ from typing import Any
 
 from flask import redirect, request, url_for
 
+from micro_projects.community.people import queries as people
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.codes import printing as code_printing
@@ -53,7 +54,12 @@ def _home(round_: Round, form: OrderForm, refused: Refused | None) -> Any:
         may_settle=mine("paper.settle", round_),
         may_finish=mine("paper.finish", round_),
         finish=paper_queries.finish(round_.id),
+        lacks_second=round_.state in ("frozen", "open") and _workers(round_) < 2,
     )
+
+
+def _workers(round_: Round) -> int:
+    return len({one.person_id for one in people.holders(round_.path, now(), ("worker",))})
 
 
 @bp.post("/rounds/<code>/paper")
