@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import socket
 import ssl
 from dataclasses import replace
@@ -13,7 +14,7 @@ from aiosmtpd.controller import Controller
 from makers import counter
 from makers.visits import Visits
 from micro_projects.clockwork import tick
-from micro_projects.community.delivery import actions, adapters, queries, sending
+from micro_projects.community.delivery import actions, adapters, checks, queries, sending
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
@@ -135,3 +136,11 @@ def test_a_mail_server_is_believed_only_with_a_certificate(
     finally:
         server.stop()
     assert len(provider.mails) == known
+
+
+def test_doctor_names_a_robot_of_no_community(inside, founded):
+    robots = "FT-LH=secret FT-HL=secret FT=secret"
+    inside.extensions["settings"] = replace(inside.extensions["settings"], wecom_robots=robots)
+    said = [one.what for check in checks.CHECKS for one in check()]
+    assert [re.search(r"names (\S+),", one)[1] for one in said] == ["FT", "FT-HL"]
+    assert "secret" not in "".join(said)

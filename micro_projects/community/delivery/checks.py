@@ -1,0 +1,19 @@
+"""Whether the settings of channels name what there is."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from micro_projects.community.delivery import queries
+from micro_projects.community.places import queries as places
+from micro_projects.kernel.finding import Finding
+
+
+def robots() -> Iterator[Finding]:
+    """Each group robot is a community's; before the district is founded there is none to compare with."""
+    known = {place.code for place in places.communities()}
+    for code in sorted(queries.robots().keys() - known) if known else ():
+        yield Finding("settings", f"MICRO_PROJECTS_WECOM_ROBOTS names {code}, which is no community's code")
+
+
+CHECKS = (robots,)
