@@ -484,6 +484,7 @@ def test_what_never_came_to_a_vote_lapses_with_the_cycle_a_few_in_each_act(story
     story.advance({"长者饭堂": 60_000})
     story.freeze()
     story.to(story.round.opens_at)
+    story.cast("resident01", *story.codes)
     story.close()
     story.adopt()
     lapsed, commits = select(func.count()).where(Proposal.state == "lapsed"), [0]

@@ -54,7 +54,7 @@ def test_the_threshold_is_rounded_up_and_has_a_floor(ballots: int) -> None:
 
 @given(st.integers(0, 3000), st.integers(0, 3000))
 def test_turnout_is_exact(voted: int, roll: int) -> None:
-    assert rules.enough(voted, roll, 500) == (voted * 20 >= roll)
+    assert rules.enough(voted, roll, 500) == (voted > 0 and voted * 20 >= roll)
 
 
 def test_when_a_round_opens() -> None:

@@ -279,3 +279,16 @@ def test_who_has_no_phone_is_sent_where_ballots_are_taken(
     story.to(story.round.opens_at)
     sign_in("resident01")
     assert f"可以在手机上投，也可以到{where}投。" in client.get("/letters").text
+
+
+def test_a_round_without_a_ballot_chooses_nothing_whatever_turnout_is_asked(story: Story) -> None:
+    story.open_cycle(min_turnout=0, rule="greedy")
+    story.advance({"长者饭堂": 60_000})
+    story.to(story.freeze().opens_at)
+    assert story.close().state == "open"
+    round_ = story.close()
+    assert (round_.state, round_.resolve_by, round_.ballots) == ("reconciled", "council", None)
+    said = {entry.kind: entry for entry in notices.entries_of(round_.ref)}
+    for kind in ("round.extended", "round.too_few"):
+        words = b"".join(part.body for part in notices.parts(said[kind])).decode()
+        assert ("没有人投票" in words, "规定比例" in words) == (True, False)

@@ -38,6 +38,7 @@ RECONCILED_WITH = N_(
 TOO_FEW = N_(
     "%(round)s延长后有%(voted)d人投票，仍不到名册%(roll)d人的规定比例：选票不开启，由居民议事会逐项表决。"
 )
+NOBODY = N_("%(round)s延长后仍没有人投票，由居民议事会逐项表决。")
 DIFFERS = N_(
     "%(round)s核对票数有差异：少%(short)d张，多%(over)d张。社区须在%(until)s前书面说明，之后才能开票。"
 )
@@ -88,7 +89,8 @@ def _leave_to_council(by: Actor, round_: Round, now: datetime) -> None:
     journal.write(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
     if few_voted(round_):
         drop_sealed(round_)
-    disclose_step(round_, "round.too_few", TOO_FEW, now, voted=voted, roll=round_.roll_size)
+    words = TOO_FEW if round_.min_turnout else NOBODY
+    disclose_step(round_, "round.too_few", words, now, voted=voted, roll=round_.roll_size)
 
 
 def note_difference(by: Actor, round_: Round, now: datetime) -> None:

@@ -36,6 +36,7 @@ OPENED = N_("%(round)s开始投票：名册%(roll)d人，到%(closes)s截止。"
 EXTENDED = N_(
     "%(round)s到截止时有%(voted)d人投票，不到名册%(roll)d人的规定比例，延长一次，到%(closes)s截止。"
 )
+EXTENDED_FOR_NONE = N_("%(round)s到截止时没有人投票，延长一次，到%(closes)s截止。")
 MADE_UP = N_("%(round)s投票期间系统曾打不开，补足耽误的天数，到%(closes)s截止。")
 CLOSED = N_("%(round)s投票截止：名册%(roll)d人，%(voted)d人投票。选票和名册登记的指纹已在开启之前公布。")
 FEW = 500
@@ -133,7 +134,8 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         round_.extended_from = round_.closes_at
         round_.closes_at = max(now, round_.closes_at) + timedelta(days=round_.extension_days)
         journal.write(by, "round.extend", round_.ref, now, **facts)
-        disclose_step(round_, "round.extended", EXTENDED, now, **facts, closes=round_.closes_at)
+        words = EXTENDED if round_.min_turnout else EXTENDED_FOR_NONE
+        disclose_step(round_, "round.extended", words, now, **facts, closes=round_.closes_at)
         letters.leave_box_shut(round_, now)
         return
     journal.move(round_, MACHINE, "close", by=by, at=now, **facts)

@@ -196,8 +196,8 @@ def overshoot(share: int, budget: Money, reserve: Money) -> int:
 
 
 def enough(voted: int, roll: int, min_turnout: int) -> bool:
-    """Whether turnout reaches `min_turnout` basis points of the roll, exactly."""
-    return voted * 10_000 >= min_turnout * roll
+    """Whether turnout reaches `min_turnout` basis points of the roll, exactly; nobody is always too few."""
+    return voted > 0 and voted * 10_000 >= min_turnout * roll
 
 
 @dataclass(frozen=True, slots=True)
