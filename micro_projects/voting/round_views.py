@@ -64,6 +64,8 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
     steps = round_course.course(round_, by_channel, waiting, now())
     lines = queries.projects(round_.id)
     staying, again = round_course.after_void(round_)
+    if round_.without_vote:
+        form.offer(rules.GROUNDS_WITHOUT_VOTE)
     return render_template(
         "voting/round.html",
         round=round_,

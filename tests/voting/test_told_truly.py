@@ -292,3 +292,18 @@ def test_a_round_without_a_ballot_chooses_nothing_whatever_turnout_is_asked(stor
     for kind in ("round.extended", "round.too_few"):
         words = b"".join(part.body for part in notices.parts(said[kind])).decode()
         assert ("没有人投票" in words, "规定比例" in words) == (True, False)
+
+
+@pytest.mark.parametrize(("resolve_by", "offered"), [("council", False), ("residents", True)])
+def test_grounds_for_voiding_fit_who_resolves(
+    story: Story, client, sign_in, resolve_by: str, offered: bool
+) -> None:
+    story.open_cycle(resolve_by=resolve_by)
+    story.advance({"长者饭堂": 60_000})
+    own = f"/rounds/{story.freeze().code}"
+    sign_in("council01")
+    page = client.get(own).text
+    assert 'value="list"' in page
+    assert {f'value="{one}"' in page for one in ("roll", "channel", "secrecy", "difference", "key")} == {
+        offered
+    }

@@ -144,3 +144,7 @@ class VoidForm(Form):
         description=_l("写明时间、地点和经过，不要写个人信息；议事会据此表决。"),
     )
     submit = SubmitField(_l("提出作废动议"))
+
+    def offer(self, grounds: tuple[str, ...]) -> None:
+        """Only these."""
+        self.ground.choices = [SelectChoice(code, _l(GROUNDS[code])) for code in grounds]

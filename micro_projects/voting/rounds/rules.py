@@ -75,6 +75,8 @@ GROUNDS = {
     "objection": N_("经异议认定程序有误"),
 }
 """Procedural grounds on which a round may be voided; liking the result is none."""
+GROUNDS_WITHOUT_VOTE = ("list", "counting")
+"""Those that are offered where the pack has the council resolve."""
 ROLL_DAYS = 3
 """Working days for putting the roll right, before the round after one that was voided for it is frozen."""
 REPEAT_DAYS = 30
