@@ -78,7 +78,7 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
         now,
         {
             "forum": forum.code,
-            "points_answered": telling.answered(points, telling.withheld(forum)),
+            "points_answered": telling.answered(points),
             "responsible": forum.responsible,
         },
     )

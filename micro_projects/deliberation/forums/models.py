@@ -5,10 +5,11 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.deliberation.forums import rules
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
 
 
@@ -61,7 +62,10 @@ class ForumPart(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     forum_id: Mapped[int] = mapped_column(ForeignKey("forum.id"), index=True)
     part: Mapped[str]
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column()
+    name_told: Mapped[str] = column_property(
+        telling.told(name, Forum.KIND, forum_id, "forum.called", "person")
+    )
 
 
 class ForumParticipant(HasState, Base):
@@ -83,9 +87,9 @@ class ForumParticipant(HasState, Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     forum_id: Mapped[int] = mapped_column(ForeignKey("forum.id"), index=True)
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column()
     """Of an invited person or organisation."""
-    why: Mapped[str]
+    why: Mapped[str] = mapped_column()
     """Why invited, or in which way affected."""
     code: Mapped[str]
     """The code under which they were drawn; empty when not by lot."""
@@ -93,6 +97,10 @@ class ForumParticipant(HasState, Base):
     reply_until: Mapped[datetime | None]
     came_at: Mapped[datetime | None]
     entered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    name_told: Mapped[str] = column_property(
+        telling.told(name, Forum.KIND, forum_id, "forum.called", "person")
+    )
+    why_told: Mapped[str] = column_property(telling.told(why, Forum.KIND, forum_id, "forum.called", "said"))
 
 
 class ForumCell(Base):
@@ -122,15 +130,26 @@ class ForumPoint(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     forum_id: Mapped[int] = mapped_column(ForeignKey("forum.id"))
     number: Mapped[int]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column()
     voice: Mapped[str]
     """Whose point it is: a key of `rules.VOICES`."""
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column()
     """Only when they wish to be named."""
     at: Mapped[datetime]
     entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     outcome: Mapped[str | None]
-    why: Mapped[str]
+    why: Mapped[str] = mapped_column()
+    text_told: Mapped[str] = column_property(
+        telling.told(
+            telling.told(text, Forum.KIND, forum_id, "forum.held", "said"),
+            Forum.KIND,
+            forum_id,
+            "forum.feedback",
+            "said",
+        )
+    )
+    name_told: Mapped[str] = column_property(telling.told(name, Forum.KIND, forum_id, "forum.held", "person"))
+    why_told: Mapped[str] = column_property(telling.told(why, Forum.KIND, forum_id, "forum.feedback", "said"))
 
 
 only_steps("forum", rules.FORUM)

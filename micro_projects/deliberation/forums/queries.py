@@ -22,7 +22,7 @@ from micro_projects.deliberation.forums.models import (
 from micro_projects.deliberation.forums.refusals import NO_FORUM
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.disclosure.log.population import waiting_code
-from micro_projects.disclosure.redactions.queries import select_withheld_of
+from micro_projects.disclosure.redactions.telling import told
 from micro_projects.extensions import db
 from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
@@ -43,15 +43,16 @@ class Page(NamedTuple):
     lot: Lot | None
     about_code: str | None
     about_title: str | None
-    has_withheld: bool = False
+    cancelled_reason: str = ""
+    """Not once it is withheld from the log."""
 
 
 def page(code: str) -> Page:
     """The forum of that code with what its page shows: one statement; refused (404) when there is none."""
     subject = another(SubjectRow, "subject")
-    withheld = select_withheld_of(Forum.KIND, Forum.id).exists()
+    why = told(Forum.cancelled_reason, Forum.KIND, Forum.id, "forum.cancelled", "said")
     query = (
-        _joined(select(Forum, Place, Lot, subject.code, Proposal.title, withheld).select_from(Forum))
+        _joined(select(Forum, Place, Lot, subject.code, Proposal.title, why).select_from(Forum))
         .join(Place, Place.id == SubjectRow.place_id)
         .outerjoin(Lot, Lot.id == Forum.lot_id)
         .outerjoin(subject, subject.id == Forum.about_id)

@@ -9,10 +9,9 @@ from flask import redirect, render_template, request, url_for
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.forums import actions, part_actions, queries, rules, telling
+from micro_projects.deliberation.forums import actions, part_actions, queries, rules
 from micro_projects.deliberation.forums.blueprint import bp
 from micro_projects.deliberation.forums.forms import Call, SignUp
-from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, me_or_none, now
@@ -108,7 +107,6 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
     inside = [p for p in rows if p.row.state == "taking_part"]
     signing = own.chosen in ("open", "affected") and own.state in ("called", "open")
     signing = signing and len(inside) < own.places
-    gone = telling.withheld(own) if one.has_withheld else ()
     return render_template(
         "deliberation/forums/forum.html",
         forum=own,
@@ -119,7 +117,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
         parts=queries.parts(own.id),
         points=queries.points(own.id),
         rows=rows,
-        told=lambda text: WITHHELD if text in gone else text,
+        cancelled_reason=one.cancelled_reason,
         inside=len(inside),
         came=queries.came(rows),
         mine=mine,

@@ -19,7 +19,6 @@ from micro_projects.disclosure.redactions.rules import NEVER, NO_REDACTION, OFFI
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
-from micro_projects.kernel.subject import Subject
 from micro_projects.statements import built_once, in_or_below
 
 
@@ -159,17 +158,6 @@ def withheld_in(place_id: int, kinds: Sequence[str]) -> list[tuple[Any, str]]:
     return [(json.loads(body or b"{}"), name) for body, name in db.session.execute(query)]
 
 
-def select_withheld_of(subject_kind: str, subject_id: Any) -> Select[str, str]:
-    """The entry's kind and the name of each part withheld of a subject; its id may be a column."""
-    of_entry_ = and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
-    return (
-        select(LogEntry.kind, ContentPart.name)
-        .join(ContentPart, of_entry_)
-        .where(LogEntry.subject_kind == subject_kind, LogEntry.subject_id == subject_id)
-        .where(ContentPart.body.is_(None))
-    )
-
-
 def without_facts(place_id: int, kinds: Sequence[str]) -> Sequence[Notice]:
     """A place's notices, disclosed as one of these kinds, whose facts are withheld."""
     query = (
@@ -188,18 +176,6 @@ def own_words(log_id: int, index: int) -> tuple[set[int], list[str]]:
     said = {name: part.body for name, part in content(log_id, index).items() if name.startswith("said-")}
     sizes = {one["size"] for one in listed if said.get(one["name"], b"") is None}
     return sizes, [body.decode() for body in said.values() if body is not None]
-
-
-def said_withheld(kind: str, subjects: Sequence[Subject], at: datetime) -> bool:
-    """Whether somebody's own words are withheld of what was disclosed of these subjects at an instant."""
-    of = [and_(LogEntry.subject_kind == one.kind, LogEntry.subject_id == one.id) for one in subjects]
-    query = (
-        select(LogEntry.kind)
-        .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
-        .where(or_(*of), LogEntry.issued_at == at)
-        .where(ContentPart.name.startswith("said-"), ContentPart.body.is_(None))
-    )
-    return kind in db.session.scalars(query).all()
 
 
 def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[str]]:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from sqlalchemy import ColumnElement, LargeBinary, and_, case, exists
+from sqlalchemy import ColumnElement, Exists, LargeBinary, ScalarSelect, and_, case, exists, select, tuple_
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.disclosure.redactions.models import Redaction
 
 WITHHELD = "（已遮盖）"  # zh only
 
@@ -28,20 +29,49 @@ def _encoded(element: _Encoded, compiler: SQLCompiler, **more: Any) -> str:
 
 
 def told(
-    text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str, *own: Any
+    text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str, *own: Any, at: Any = None
 ) -> ColumnElement[str]:
     """A column that was disclosed as a part about a subject; `WITHHELD` once none of those parts has it any more.
 
     `kind` and `part` are how the entries' kind and the part's name begin. `own` says which part is its own, where the
-    column may have changed since.
+    column may have changed since, and `at` when it was disclosed. Words that are no part by themselves go with the
+    ``facts`` or the ``text`` of that instant.
     """
-    those = (
+    then = () if at is None else (LogEntry.issued_at == at,)
+    return _told(text, _about(subject_kind, subject_id, kind, part), *own, *then)
+
+
+def told_among(text: Any, kind: str, *entries: Any) -> ColumnElement[str]:
+    """The same of own words, where a row does not name the subject: among those `entries` of a kind."""
+    redacted = tuple_(LogEntry.log_id, LogEntry.index).in_(select(Redaction.log_id, Redaction.index))
+    return _told(text, _parts("said", LogEntry.kind == kind, *entries), redacted)
+
+
+def is_withheld(subject_kind: str, subject_id: Any, kind: str, part: str) -> ColumnElement[bool]:
+    """That such a part is withheld, for a page that is put together of what it said."""
+    return _about(subject_kind, subject_id, kind, part).where(ContentPart.body.is_(None))
+
+
+def through(column: Any, key: Any) -> ScalarSelect[Any]:
+    """A column of the row that `key` points at: for a row whose subject only that one names."""
+    return select(column).where(column.class_.id == key).correlate_except(column.class_).scalar_subquery()
+
+
+def _about(subject_kind: Any, subject_id: Any, kind: str, part: str) -> Exists:
+    of_it = (LogEntry.subject_kind == subject_kind, LogEntry.subject_id == subject_id)
+    return _parts(part, *of_it, LogEntry.kind.startswith(kind))
+
+
+def _parts(name: str, *entries: Any) -> Exists:
+    return (
         exists()
-        .where(LogEntry.subject_kind == subject_kind, LogEntry.subject_id == subject_id)
-        .where(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
-        .where(LogEntry.kind.startswith(kind), ContentPart.name.startswith(part))
+        .where(*entries, ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
+        .where(ContentPart.name.startswith(name))
         .correlate_except(LogEntry, ContentPart)
     )
+
+
+def _told(text: Any, those: Exists, *own: Any) -> ColumnElement[str]:
     gone = and_(
         text != "",
         those.where(ContentPart.body.is_(None), *own),

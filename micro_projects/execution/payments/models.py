@@ -5,9 +5,11 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.machine import PAYMENT, VARIATION
 from micro_projects.extensions import Base, guard, index_of_given, never_deleted, only_steps
 from micro_projects.kernel.money import Money
@@ -99,14 +101,17 @@ class Reversal(Base):
     request_id: Mapped[int] = mapped_column(ForeignKey("payment_request.id"), index=True)
     cause: Mapped[str]
     """A key of `rules.CAUSES`."""
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
     proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     proposed_at: Mapped[datetime]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    decided_at: Mapped[datetime | None]
+    decided_at: Mapped[datetime | None] = mapped_column()
     confirmed: Mapped[bool | None]
     """Whether the money is back; not confirmed, the payment stands."""
     decided_reason: Mapped[str | None]
+    reason_told: Mapped[str] = column_property(
+        telling.told_among(reason, "money.reverse", LogEntry.issued_at == decided_at)
+    )
 
 
 class Variation(HasState, Base):

@@ -10,7 +10,6 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.rules import READERS
-from micro_projects.disclosure.redactions import queries as redactions
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.ending import retention_queries
@@ -65,7 +64,6 @@ def payment(code: str, number: int) -> Any:
     line = page_queries.payment(whole.project.id, number)
     classify = may(by, "project.classify", whole.project.place_id, whole.project.path)
     reversal = payment_queries.reversal(line.request.id) if line.request.released_at else None
-    at = reversal.decided_at if reversal and reversal.confirmed else None
     return render_template(
         "execution/payments/payment.html",
         whole=whole,
@@ -79,7 +77,6 @@ def payment(code: str, number: int) -> Any:
         may_open=by is not None and _may_open(whole, line.request, by),
         codes=budget.of_payment(whole.project, line.request) if classify else None,
         reversal=reversal,
-        why_withheld=at and redactions.said_withheld("money.reverse", [whole.project.ref], at),
         stands_aside=lambda: (
             "admin" in me().roles
             or me().id in waiting.apart_from(whole.project, "confirm_reversal", line.request.id, now())

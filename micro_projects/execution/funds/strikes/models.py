@@ -5,8 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, guard, never_deleted
 from micro_projects.kernel.money import Money
 
@@ -49,14 +51,17 @@ class Strike(Base):
     """What was recorded as having come in."""
     contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"), index=True)
     """Whose advance it was, of a repayment."""
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
     proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     proposed_at: Mapped[datetime]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    decided_at: Mapped[datetime | None]
+    decided_at: Mapped[datetime | None] = mapped_column()
     confirmed: Mapped[bool | None]
     """Not confirmed, the entry stands."""
     decided_reason: Mapped[str | None]
+    reason_told: Mapped[str] = column_property(
+        telling.told_among(reason, "money.strike", LogEntry.issued_at == decided_at)
+    )
 
 
 def unstruck(move: str) -> str:

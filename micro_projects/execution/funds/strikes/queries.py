@@ -11,7 +11,6 @@ from sqlalchemy import Select, and_, exists, func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.cycles.models import Cycle
-from micro_projects.disclosure.redactions import queries as redactions
 from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPayment, PayingAccount
 from micro_projects.execution.bank.queries import SHOWN
 from micro_projects.execution.funds import queries as ledger
@@ -27,7 +26,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, found
-from micro_projects.kernel.subject import Subject
 from micro_projects.statements import another
 from micro_projects.web.access import may
 from micro_projects.web.show import ZONE
@@ -147,13 +145,6 @@ def may_decline(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> 
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     return by.id == typed.open.proposed_by or not stands_aside(by.id, typed, now)
-
-
-def is_withheld(typed: Typed) -> bool:
-    """Whether the reason why it was struck is withheld in the log."""
-    at = next((one.decided_at for one in typed.strikes if one.confirmed), None)
-    subjects = [Subject(part.subject.kind, part.subject.id) for part in typed.parts]
-    return at is not None and redactions.said_withheld("money.strike", subjects, at)
 
 
 def may_be(line: BankLine, amount: Money, at: datetime) -> bool:

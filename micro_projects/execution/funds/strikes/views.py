@@ -56,7 +56,6 @@ def strike(place: str, year: int, number: int) -> Any:
         of={"place": place, "year": year, "number": number},
         typed=typed,
         gainsaid=queries.gainsaid(cycle, [typed]),
-        withheld=queries.is_withheld(typed),
         obstacle=lines(queries.obstacle(cycle, typed)) if decides and not typed.is_struck else (),
         proposes=may(who, "funds.propose_strike", cycle.place_id, cycle.path),
         confirms=queries.may_confirm(who, cycle, typed, acting.now()) and "admin" not in me().roles,
