@@ -133,7 +133,7 @@ def _sentence(whole: page_queries.Whole, done: int) -> str:
             "已完成%(done)d%%，现在暂停施工，预计%(day)s恢复。理由：%(reason)s",
             done=done,
             day=day(whole.pause.until_on),
-            reason=whole.pause.reason,
+            reason=whole.pause.reason_told,
         )
     elif project.state in rules.REPORTED:
         words = _(

@@ -122,7 +122,7 @@ def _varied(contract: Contract) -> list[Data]:
         (_("工期变化（天）"), "number"),
         (_("理由"), "text"),
     ]
-    rows = [[_("第%(n)d号变更", n=v.number), v.amount, v.days, v.reason] for v in done]
+    rows = [[_("第%(n)d号变更", n=v.number), v.amount, v.days, v.reason_told] for v in done]
     return [paper.table(_("已生效的变更"), columns, rows)]
 
 

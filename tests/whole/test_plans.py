@@ -17,6 +17,7 @@ from micro_projects.community.files import queries as files
 from micro_projects.community.people import joining_actions, office_queries
 from micro_projects.community.people.activation import queries as activation
 from micro_projects.community.people.own_data import queries as own_data
+from micro_projects.deliberation.council.recusals import interest_queries
 from micro_projects.deliberation.viewpoints.arguments import queries as arguments
 from micro_projects.disclosure import desk_queries as desk
 from micro_projects.disclosure.log import queries as notices
@@ -90,6 +91,7 @@ ASKED = {
     "whether a letter comes too late": lambda: objections.moved_on(1, None),
     "strangers to forget": lambda: list(forgetting.forgotten(now())),
     "legal questions to forget": lambda: [list(job.due(now())) for job in confidential.JOBS],
+    "what members declared, but for what is withheld": lambda: interest_queries.register(3, now().date()),
     "a community's feed": lambda: open_data.place_state("QH/FT/FT-LH/"),
 }
 

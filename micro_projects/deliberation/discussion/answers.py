@@ -54,7 +54,7 @@ def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
 def legality(ids: Sequence[int]) -> dict[int, Standing]:
     """The legality opinion in force of each proposal that has one (P10)."""
     return {
-        one: Standing("legality", row.version, row.favourable, row.given_by, row.at)
+        one: Standing("legality", row.version, row.favourable, row.given_by_told, row.at)
         for one, row in opinion_queries.newest_legality(ids).items()
     }
 

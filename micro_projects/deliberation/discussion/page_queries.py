@@ -151,7 +151,7 @@ def _opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
                 literal("opinion/").concat(Opinion.kind),
                 version=Opinion.version,
                 good=Opinion.favourable,
-                who=func.coalesce(func.nullif(Opinion.given_by, ""), Person.public_name),
+                who=func.coalesce(func.nullif(Opinion.given_by_told, ""), Person.public_name),
                 at=Opinion.at,
                 amount=condition_rows.amount(Opinion.price),
             )

@@ -5,9 +5,11 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, UniqueConstraint
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.acceptance.rules import ITEM
 from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
 
@@ -84,11 +86,22 @@ class CheckTurn(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     item_id: Mapped[int] = mapped_column(ForeignKey("check_item.id"), index=True)
-    kind: Mapped[str]
-    text: Mapped[str]
+    kind: Mapped[str] = mapped_column()
+    text: Mapped[str] = mapped_column()
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
+    text_told: Mapped[str] = column_property(
+        telling.told(
+            text,
+            "project",
+            telling.through(Acceptance.project_id, telling.through(CheckItem.acceptance_id, item_id)),
+            "project.rectify",
+            "said",
+            kind == "failed",
+            LogEntry.issued_at >= at,
+        )
+    )
 
 
 class Impression(Base):

@@ -5,8 +5,9 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, guard, never_deleted
 
 
@@ -28,9 +29,9 @@ class Pause(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
     until_on: Mapped[date]
     """The day on which work is expected to go on; after it, the suspension is overdue."""
     resumed_at: Mapped[datetime | None]
@@ -38,6 +39,9 @@ class Pause(Base):
     resumed_reason: Mapped[str | None]
     days: Mapped[int | None]
     """By how many days everything not done yet is due later."""
+    reason_told: Mapped[str] = column_property(
+        telling.told(reason, "project", project_id, "project.suspend", "facts", at=at)
+    )
 
 
 never_deleted("project_pause")

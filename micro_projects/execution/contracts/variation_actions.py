@@ -201,7 +201,9 @@ def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
 def _noticed(project: Project, variation: Variation) -> Sentence:
     by_office = decided_in_office("project.vary", [project.id], variation.proposed_at)
     return say(
-        NOTICED_BY_OFFICE if by_office else NOTICED, **_known(project, variation), reason=variation.reason
+        NOTICED_BY_OFFICE if by_office else NOTICED,
+        **_known(project, variation),
+        reason=variation.reason_told,
     )
 
 

@@ -5,9 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.machine import SUSPENSION
 from micro_projects.extensions import Base, guard, never_deleted, only_steps
 
@@ -64,12 +65,13 @@ class Suspension(HasState, Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     ground: Mapped[str]
     """A key of `rules.GROUNDS`."""
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column()
     """What happened, as it is public."""
     notice_id: Mapped[int] = mapped_column(ForeignKey("notice.id"))
     """The newest notice of it (E7)."""
     begins_at: Mapped[datetime | None]
     ends_at: Mapped[datetime | None]
+    text_told: Mapped[str] = column_property(telling.told(text, "project", project_id, "notice.E7", "said"))
 
 
 class SpeakerChange(Base):

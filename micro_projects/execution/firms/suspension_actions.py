@@ -73,7 +73,7 @@ def _post(
         ground=GROUNDS[made.ground],
         months=months,
     )
-    facts = {**_facts(firm, made), "months": months, "text": said(made.text)}
+    facts = {**_facts(firm, made), "months": months, "text": said(made.text_told if corrects else made.text)}
     return post(by, "E7", project, words, facts, now, corrects)
 
 

@@ -145,13 +145,16 @@ class Variation(HasState, Base):
     """Whether what is built changes."""
     council: Mapped[bool]
     """Whether the council has to resolve it."""
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
     proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    proposed_at: Mapped[datetime]
+    proposed_at: Mapped[datetime] = mapped_column()
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_reason: Mapped[str | None]
     """The officer's words; of one that lapsed, a key of `machine.LAPSES`."""
     effective_at: Mapped[datetime | None]
+    reason_told: Mapped[str] = column_property(
+        telling.told(reason, "project", project_id, "project.variation_proposed", "text", at=proposed_at)
+    )
 
     @property
     def waits_for_council(self) -> bool:

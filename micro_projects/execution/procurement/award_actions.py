@@ -124,7 +124,7 @@ def _post_award(
         "fen": made.amount.fen,
         "independent": procurement_rules.independent([one.id for one in firms], ties),
         "quotations": len(quoted),
-        "reason": made.reason,
+        "reason": made.reason_told if corrects else made.reason,
         "tied": tie_facts(ties, firms),
     }
     post(by, "E1", project, words, facts, now, corrects)

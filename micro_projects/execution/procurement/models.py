@@ -5,8 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard, never_deleted
 from micro_projects.kernel.money import Money
 
@@ -32,18 +33,21 @@ class Procurement(Base):
     method: Mapped[str]
     need: Mapped[int]
     """How many quotations the rule pack asks for."""
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column()
     """What is to be quoted; for a single quotation, why no more are asked."""
     public_key: Mapped[bytes] = mapped_column(unique=True)
     """What quotations are sealed to; the private half is a file (`keys`) until they are opened."""
     invited_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    invited_at: Mapped[datetime]
+    invited_at: Mapped[datetime] = mapped_column()
     opens_at: Mapped[datetime]
     opened_at: Mapped[datetime | None]
     opened_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     void_at: Mapped[datetime | None]
     void_why: Mapped[str | None]
     """Why nothing can be awarded by it; a key of `rules.VOID`."""
+    text_told: Mapped[str] = column_property(
+        telling.told(text, "project", project_id, "project.invite", "facts", at=invited_at)
+    )
 
 
 class ProcurementFile(Base):
@@ -86,10 +90,15 @@ class Quotation(Base):
     amount: Mapped[Money | None]
     days: Mapped[int | None]
     """How many days the work takes; none in clear: from before firms were asked that."""
-    text: Mapped[str | None]
+    text: Mapped[str | None] = mapped_column()
     salt: Mapped[str | None]
     at: Mapped[datetime]
     withdrawn_at: Mapped[datetime | None]
+    text_told: Mapped[str | None] = column_property(
+        telling.told(
+            text, "project", telling.through(Procurement.project_id, procurement_id), "project.opened", "said"
+        )
+    )
 
 
 class BidderTie(Base):
@@ -133,11 +142,14 @@ class Award(Base):
     quotation_id: Mapped[int] = mapped_column(ForeignKey("quotation.id"), index=True)
     contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"))
     amount: Mapped[Money]
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
     cancelled_at: Mapped[datetime | None]
     cancelled_reason: Mapped[str | None]
+    reason_told: Mapped[str] = column_property(
+        telling.told(reason, "project", project_id, "notice.E1", "facts", at=at)
+    )
 
 
 for table in ("procurement", "quotation", "award"):

@@ -103,7 +103,7 @@ def _invitation(project: Project) -> Invite:
     """Begins with what firms were asked before, else with what the residents resolved."""
     before, pack = queries.procurement(project.id), pack_of(project)
     resolved = proposals.versions([project.proposal_id]).get(project.proposal_id)
-    text = before.text if before else resolved.wish if resolved else ""
+    text = before.text_told if before else resolved.wish if resolved else ""
     if before is None and procurement_actions.method(project) == "single":
         why = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(pack.quotations_from))
         text = f"{text}\n{why}"

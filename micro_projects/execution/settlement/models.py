@@ -5,9 +5,10 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.settlement.rules import DECIDED, DRAFT, FAULTS, POINTS
 from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
 from micro_projects.kernel.money import ZERO, Money
@@ -61,13 +62,16 @@ class SettlementDraft(HasState, Base):
     replied_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """Who spoke for the contractor."""
     answered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    insisted: Mapped[str | None]
+    insisted: Mapped[str | None] = mapped_column()
     """Why the contractor does not accept the answer."""
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     how: Mapped[str | None]
     met_on: Mapped[date | None]
     """The day of the joint meeting."""
     decision: Mapped[str | None]
+    insisted_told: Mapped[str | None] = column_property(
+        telling.told(insisted, "project", project_id, "project.account_reply", "said")
+    )
 
 
 class SettlementPoint(Base):
@@ -83,8 +87,17 @@ class SettlementPoint(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     draft_id: Mapped[int] = mapped_column(ForeignKey("settlement_draft.id"))
     about: Mapped[str]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column()
     answer: Mapped[str | None]
+    text_told: Mapped[str] = column_property(
+        telling.told(
+            text,
+            "project",
+            telling.through(SettlementDraft.project_id, draft_id),
+            "project.account_reply",
+            "said",
+        )
+    )
 
 
 class PenaltyWaiver(Base):
@@ -101,9 +114,12 @@ class PenaltyWaiver(Base):
     was: Mapped[Money]
     stands: Mapped[Money]
     """What is still to be paid."""
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
+    reason_told: Mapped[str] = column_property(
+        telling.told(reason, "project", project_id, "project.penalty_waived", "facts", at=at)
+    )
 
 
 class Termination(Base):
@@ -134,14 +150,14 @@ class Termination(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"))
     """The only thing that ends, while the project goes on; none when the project itself ends."""
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
     fault: Mapped[str]
     """A key of `rules.FAULTS`: part of what the council votes on."""
     proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    proposed_at: Mapped[datetime]
+    proposed_at: Mapped[datetime] = mapped_column()
     hear_until: Mapped[datetime | None]
     """Until when the contractor may say its side; none without a contract."""
-    heard: Mapped[str | None]
+    heard: Mapped[str | None] = mapped_column()
     """What it said."""
     heard_at: Mapped[datetime | None]
     carried: Mapped[bool | None]
@@ -156,6 +172,12 @@ class Termination(Base):
     """The part of the advance that no verified work earned, less what was reversed since."""
     reclaim_due_at: Mapped[datetime | None]
     reclaimed_at: Mapped[datetime | None]
+    reason_told: Mapped[str] = column_property(
+        telling.told(reason, "project", project_id, "project.termination_proposed", "facts", at=proposed_at)
+    )
+    heard_told: Mapped[str | None] = column_property(
+        telling.told(heard, "project", project_id, "project.firm_heard", "said")
+    )
 
 
 class Mending(Base):
@@ -176,9 +198,12 @@ class Mending(Base):
     """The other firm."""
     amount: Mapped[Money]
     """The most it may ask for."""
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
+    reason_told: Mapped[str] = column_property(
+        telling.told(reason, "project", project_id, "project.mending", "facts", at=at)
+    )
 
 
 for table in ("termination", "settlement_draft", "settlement_point"):

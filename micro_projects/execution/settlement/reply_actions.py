@@ -203,7 +203,8 @@ def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
     facts: dict[str, Any] = {"penalty": late.stands.fen, "reply": draft.state}
     if draft.state in ("disputed", "answered"):
         facts["disagreements"] = [
-            {"about": p.about, "text": said(p.text)} | ({"answer": p.answer} if p.answer else {})
+            {"about": p.about, "text": said(p.text_told if draft.state == "answered" else p.text)}
+            | ({"answer": p.answer} if p.answer else {})
             for p in settlement_queries.points(draft.id)
         ]
     if draft.state == "insisted":

@@ -131,7 +131,7 @@ def _disclose(proposal: Proposal, row: WrittenPromise, sentence: Sentence, now: 
             "condition": row.kind,
             "met": row.withdrawn_at is None,
             "party": row.party,
-            "who": person(row.who),
+            "who": person(row.who_told),
             "site": row.site or None,
             "text": said(words),
             "yearly_cost": row.yearly_cost.fen if row.yearly_cost is not None else None,

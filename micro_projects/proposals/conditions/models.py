@@ -6,10 +6,12 @@ The legality opinion is deliberation's. All are bound to one version; what stand
 from __future__ import annotations
 
 from datetime import date, datetime
+from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard, never_deleted
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.rules import HIGH
@@ -34,6 +36,11 @@ class RiskAssessment(Base):
     """The code of the hearing it was made after, as the forums answer; empty when none."""
 
 
+def _of_risk(text: Any, assessment_id: Any) -> ColumnElement[str]:
+    of, at = (telling.through(one, assessment_id) for one in (RiskAssessment.proposal_id, RiskAssessment.at))
+    return telling.told(text, "proposal", of, "risk.assessed", "said", at=at)
+
+
 class RiskAspect(Base):
     """One aspect of it: who is affected, what may go wrong, how likely and bad, what is done about it."""
 
@@ -52,9 +59,12 @@ class RiskAspect(Base):
     likelihood: Mapped[int]
     """1 to 3; 0: does not apply."""
     severity: Mapped[int]
-    affected: Mapped[str]
-    harm: Mapped[str]
-    measure: Mapped[str]
+    affected: Mapped[str] = mapped_column()
+    harm: Mapped[str] = mapped_column()
+    measure: Mapped[str] = mapped_column()
+    affected_told: Mapped[str] = column_property(_of_risk(affected, assessment_id))
+    harm_told: Mapped[str] = column_property(_of_risk(harm, assessment_id))
+    measure_told: Mapped[str] = column_property(_of_risk(measure, assessment_id))
 
 
 class WrittenPromise(Base):
@@ -79,11 +89,11 @@ class WrittenPromise(Base):
     kind: Mapped[str]
     """``consent``, ``maintainer``."""
     party: Mapped[str]
-    who: Mapped[str]
+    who: Mapped[str] = mapped_column()
     """The owner or the maintainer, as named in public."""
     site: Mapped[str]
     """Which ground it is about; of a consent."""
-    conditions: Mapped[str]
+    conditions: Mapped[str] = mapped_column()
     """What they ask in return, in their words."""
     yearly_cost: Mapped[Money | None]
     """What keeping it up costs a year; of a maintainer."""
@@ -95,10 +105,19 @@ class WrittenPromise(Base):
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     """The signed document; not public. None only where no ground is concerned."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
-    withdrawn_at: Mapped[datetime | None]
+    at: Mapped[datetime] = mapped_column()
+    withdrawn_at: Mapped[datetime | None] = mapped_column()
     withdrawn_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    withdrawn_reason: Mapped[str]
+    withdrawn_reason: Mapped[str] = mapped_column()
+    who_told: Mapped[str] = column_property(
+        telling.told(who, "proposal", proposal_id, "proposal.condition", "person", at=at)
+    )
+    conditions_told: Mapped[str] = column_property(
+        telling.told(conditions, "proposal", proposal_id, "proposal.condition", "said", at=at)
+    )
+    withdrawn_reason_told: Mapped[str] = column_property(
+        telling.told(withdrawn_reason, "proposal", proposal_id, "proposal.condition", "said", at=withdrawn_at)
+    )
 
 
 for table in ("risk_assessment", "risk_aspect"):

@@ -89,7 +89,7 @@ def assessments(proposal_id: int) -> list[Assessed]:
     aspects = select(RiskAspect).where(RiskAspect.assessment_id.in_([row[0].id for row in rows]))
     for a in sorted(db.session.scalars(aspects), key=lambda a: order.index(a.aspect)):
         parts[a.assessment_id].append(
-            Aspect(a.aspect, a.likelihood, a.severity, a.affected, a.harm, a.measure)
+            Aspect(a.aspect, a.likelihood, a.severity, a.affected_told, a.harm_told, a.measure_told)
         )
     return [Assessed(row[0], row[1], parts[row[0].id]) for row in rows]
 

@@ -92,7 +92,7 @@ def promises(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
             WrittenPromise.proposal_id,
             WrittenPromise.kind,
             version=WrittenPromise.version,
-            who=WrittenPromise.who,
+            who=WrittenPromise.who_told,
             at=WrittenPromise.at,
             gone=WrittenPromise.withdrawn_at.is_not(None),
             amount=amount(WrittenPromise.yearly_cost),

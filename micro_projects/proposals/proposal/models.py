@@ -5,10 +5,11 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.disclosure.log.models import not_let_go
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted, only_steps
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.machine import MACHINE
@@ -178,7 +179,7 @@ class Decision(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"), index=True)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
     approved: Mapped[bool]
     meeting_number: Mapped[str]
     meeting_on: Mapped[date]
@@ -187,7 +188,10 @@ class Decision(Base):
     """The attached decision."""
     ground: Mapped[str | None]
     """A legal ground's code, when refused."""
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column()
+    reason_told: Mapped[str] = column_property(
+        telling.told(reason, "proposal", proposal_id, "proposal.", "facts", at=at)
+    )
 
 
 only_steps("proposal", MACHINE)

@@ -101,7 +101,7 @@ def convene(
         earliest=days_ahead(now, pack.convene_days),
     )
     due, out = _chosen(waiting(place.id, board, now), order or {}, left_out or {})
-    wanted = [r.topic for r in required] + [t for t in topics if t]
+    wanted = [r.topic_told for r in required] + [t for t in topics if t]
     require(due or wanted, refusals.EMPTY_AGENDA)
     session = _new_session(
         by,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from typing import Any
 
 from flask import redirect, url_for
@@ -127,8 +126,8 @@ def _sign_in(code: str) -> Document:
 def _minutes(code: str) -> Document:
     session, place = queries.session_and_place(code)
     minutes = minutes_actions.minutes_of(session)
-    paragraphs = json.loads(minutes.paragraphs)
-    corrections = queries.suggestions(session.id)
+    paragraphs = wording.paragraphs_shown(minutes)
+    corrections = [] if minutes.is_withheld else queries.suggestions(session.id)
     notes = [
         [_correction(c) for c in corrections if c.row.paragraph == n] for n in range(1, len(paragraphs) + 1)
     ]
@@ -139,7 +138,7 @@ def _minutes(code: str) -> Document:
         paper.lead(wording.standing(minutes, drafted)),
         *late,
         _when_and_where(session),
-        paper.numbered([wording.paragraph_shown(p) for p in paragraphs], notes),
+        paper.numbered(paragraphs, notes),
     ]
     if signers:
         rows = [[_part(line), line.name, moment(line.at) if line.at else ""] for line in signers]
@@ -159,7 +158,7 @@ def _part(line: queries.SignLine) -> str:
 def _correction(one: queries.Correction) -> str:
     ends = {
         "accepted": _("（召集人接受）"),
-        "rejected": _("（召集人没有接受：%(note)s）", note=one.row.note),
+        "rejected": _("（召集人没有接受：%(note)s）", note=one.row.note_told),
     }
-    said = _("%(name)s提出更正：%(text)s", name=one.name, text=one.row.text)
+    said = _("%(name)s提出更正：%(text)s", name=one.name, text=one.row.text_told)
     return str(said + ends.get(one.row.state, _("（没有处理）")))

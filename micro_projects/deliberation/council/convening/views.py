@@ -65,7 +65,7 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
     required = [] if meets else queries.unmet(community.id)
     left, earliest = [], days_ahead(now(), pack.convene_days)
     if not meets and form.topics.data is None and request.method != "POST":
-        listed = {one.topic for one in required}
+        listed = {topic for one in required for topic in (one.topic, one.topic_told)}
         left = [topic for topic in convening_queries.topics_left(community.id) if topic not in listed]
         form.topics.data = "\n".join(left)
     return render_template(

@@ -5,8 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard, never_deleted
 
 
@@ -26,6 +27,9 @@ class Minutes(Base):
     stood_at: Mapped[datetime | None] = mapped_column(index=True)
     reservation: Mapped[bool]
     """They stand although a signature was missing at the second deadline, or that of a chair who has left office."""
+    is_withheld: Mapped[bool] = column_property(
+        telling.is_withheld("session", session_id, "session.minutes", "minutes")
+    )
 
 
 class Signer(Base):
@@ -68,15 +72,21 @@ class Suggestion(Base):
     session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"))
     number: Mapped[int]
     paragraph: Mapped[int]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column()
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     state: Mapped[str]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_at: Mapped[datetime | None]
-    note: Mapped[str]
+    note: Mapped[str] = mapped_column()
     by_name: Mapped[str] = mapped_column(server_default="")
     """As it was then: it is part of what is signed. Empty where an older version wrote the row during an upgrade."""
+    text_told: Mapped[str] = column_property(
+        telling.told(text, "session", session_id, "session.minutes", "said")
+    )
+    note_told: Mapped[str] = column_property(
+        telling.told(note, "session", session_id, "session.minutes", "said")
+    )
 
 
 for table in ("minutes", "minutes_suggestion"):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from datetime import datetime
 from typing import Any
 
@@ -59,7 +58,7 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
         session=session,
         place=place,
         minutes=rows,
-        paragraphs=[wording.paragraph_shown(p) for p in json.loads(rows.paragraphs)],
+        paragraphs=wording.paragraphs_shown(rows),
         corrections=corrections,
         tracked=minutes_rules.tracked(drafts, rows_of),
         current=current,

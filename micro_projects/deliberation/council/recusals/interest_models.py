@@ -5,8 +5,10 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, guard, never_deleted
 
 
@@ -30,7 +32,7 @@ class Interest(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     kind: Mapped[str]
     """A key of `interest_rules.KINDS`; ``none``: the member says that there is nothing."""
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column()
     """Public."""
     organisation: Mapped[str] = mapped_column(default="")
     credit_code: Mapped[str] = mapped_column(default="")
@@ -43,7 +45,10 @@ class Interest(Base):
     """Where the property lies, ``lon,lat`` sealed with the member's data key (`people.vault`). Never public."""
     since_on: Mapped[date]
     until_on: Mapped[date | None]
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
+    text_told: Mapped[str] = column_property(
+        telling.told_among(text, "member.interests", LogEntry.place_id == place_id, LogEntry.issued_at == at)
+    )
 
 
 never_deleted("interest")

@@ -40,7 +40,7 @@ def _asked() -> tuple[Any, ...]:
         Interest.id,
         Interest.person_id,
         Interest.kind,
-        Interest.text,
+        Interest.text_told,
         Interest.organisation,
         Interest.credit_code,
         Interest.relation,

@@ -128,7 +128,7 @@ def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
     journal.write(
         by, "requirement.overdue", None, now, place=requirement.place_id, requirement=requirement.id
     )
-    told = say(OVERDUE[requirement.by], topic=requirement.topic, until=requirement.due_at)
+    told = say(OVERDUE[requirement.by], topic=requirement.topic_told, until=requirement.due_at)
     _disclose(requirement, "session.requirement_overdue", told, now, queries.signatures(requirement.id))
 
 
@@ -150,6 +150,6 @@ def _disclose(requirement: Requirement, kind: str, sentence: Sentence, now: date
             "needed": requirement.needed,
             "required_by": requirement.by,
             "signed": signed,
-            "topic": said(requirement.topic),
+            "topic": said(requirement.topic if kind == "session.required" else requirement.topic_told),
         },
     )

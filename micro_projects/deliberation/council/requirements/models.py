@@ -5,10 +5,12 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
 from micro_projects.deliberation.council.sessions.rules import REQUIREMENT
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
 
 
@@ -38,13 +40,16 @@ class Requirement(HasState, Base):
     """How many signatures reach it: of members as many were in office when it was started."""
     days: Mapped[int]
     """The pack's working days to convene in once it is reached."""
-    topic: Mapped[str]
+    topic: Mapped[str] = mapped_column()
     started_at: Mapped[datetime]
-    due_at: Mapped[datetime | None]
+    due_at: Mapped[datetime | None] = mapped_column()
     """Until when the session must be convened; set when enough have signed."""
     overdue_at: Mapped[datetime | None]
     """When the clock disclosed that it was not."""
     session_id: Mapped[int | None] = mapped_column(ForeignKey("council_session.id"))
+    topic_told: Mapped[str] = column_property(
+        telling.told_among(topic, "session.required", LogEntry.place_id == place_id, due_at.is_not(None))
+    )
 
 
 class RequirementSignature(Base):

@@ -5,10 +5,12 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, guard, never_deleted, only_steps
 
 
@@ -116,6 +118,9 @@ class ByElection(HasState, Base):
     certified_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     reason: Mapped[str] = mapped_column(default="")
     """Why it is void."""
+    reason_told: Mapped[str] = column_property(
+        telling.told_among(reason, "seat.by_election_void", LogEntry.place_id == place_id)
+    )
 
 
 class Candidate(Base):

@@ -6,7 +6,7 @@ from datetime import datetime
 from fractions import Fraction
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.deliberation.council.apologies import models as apology_models
@@ -28,6 +28,7 @@ from micro_projects.deliberation.council.secret_votes.models import (
 )
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.speaking import models as speaking_models
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
 
 __all__ = [
@@ -93,7 +94,7 @@ class CouncilSession(IsSubject, HasState, Base):
     ended_at: Mapped[datetime | None]
     without_quorum: Mapped[bool]
     """It was adjourned for want of a quorum before it had decided anything."""
-    cancelled_reason: Mapped[str]
+    cancelled_reason: Mapped[str] = mapped_column()
 
     @property
     def third(self) -> bool:
@@ -109,6 +110,12 @@ class CouncilSession(IsSubject, HasState, Base):
     def majority_share(self) -> Fraction:
         """The share of those present and entitled that yes must exceed."""
         return rules.share(self.majority)
+
+    @declared_attr
+    def cancelled_reason_told(cls) -> Mapped[str]:
+        """For its page: not once it is withheld from the log."""
+        why = telling.told(cls.cancelled_reason, cls.KIND, cls.id, "session.cancelled", "said")
+        return column_property(why, deferred=True)
 
 
 class AgendaItem(HasState, Base):

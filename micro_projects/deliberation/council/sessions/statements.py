@@ -6,6 +6,7 @@ from datetime import date
 from typing import Any
 
 from sqlalchemy import Select, func, select
+from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RoleHolding
@@ -47,6 +48,7 @@ def session_and_place(code: str) -> Select[CouncilSession, Place]:
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .join(Place, Place.id == SubjectRow.place_id)
         .where(SubjectRow.kind == "session", SubjectRow.code == code)
+        .options(undefer(CouncilSession.cancelled_reason_told))
     )
 
 

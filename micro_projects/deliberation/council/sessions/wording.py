@@ -9,6 +9,7 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.deliberation.council.minutes.models import Minutes
+from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.kernel import canonical
 from micro_projects.web.language import language
 from micro_projects.web.sentence import Sentence, fill
@@ -47,6 +48,11 @@ def paragraph_shown(paragraph: Iterable[dict[str, Any]]) -> str:
     lang = language()
     parts = [(part["msgid"], _quotes(part["facts"], lang)) for part in paragraph]
     return ("" if lang == "zh" else " ").join(fill(_(msgid), facts, lang) for msgid, facts in parts)
+
+
+def paragraphs_shown(minutes: Minutes) -> list[str]:
+    """Those of minutes; nothing of them once their text is withheld from the log."""
+    return [WITHHELD] if minutes.is_withheld else [*map(paragraph_shown, json.loads(minutes.paragraphs))]
 
 
 def kept(*sentences: Sentence) -> list[dict[str, Any]]:

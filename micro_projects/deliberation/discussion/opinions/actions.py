@@ -206,7 +206,7 @@ def facts(row: Opinion, items: Sequence[OpinionItem], kept: Sequence[File]) -> d
         "kind": row.kind,
         "favourable": row.favourable,
         "capacity": row.capacity,
-        "given_by": person(row.given_by),
+        "given_by": person(row.given_by_told),
         "price": row.price.fen if row.price is not None else None,
         "items": [
             {
@@ -218,6 +218,6 @@ def facts(row: Opinion, items: Sequence[OpinionItem], kept: Sequence[File]) -> d
             }
             for i in items
         ],
-        "explanation": said(row.explanation),
+        "explanation": said(row.explanation_told),
         "documents": [file.sha256.hex() for file in kept],
     }

@@ -5,8 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard
 from micro_projects.kernel.money import Money
 
@@ -37,16 +38,22 @@ class Opinion(Base):
     """``legality``, ``feasibility``, ``price``."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     """The officer who gives or records it; of a commissioned quotation the convener."""
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
     favourable: Mapped[bool]
     """Lawful; feasible. A price always is."""
     capacity: Mapped[str]
     """Who gave it: ``officer``, ``counsel`` (the community's lawyer), ``expert``, ``quoted`` (the council asked)."""
-    given_by: Mapped[str]
+    given_by: Mapped[str] = mapped_column()
     """Their name; empty when the officer gives it."""
     price: Mapped[Money | None]
     """The sum of its items."""
-    explanation: Mapped[str]
+    explanation: Mapped[str] = mapped_column()
+    given_by_told: Mapped[str] = column_property(
+        telling.told(given_by, "proposal", proposal_id, "proposal.opinion", "person", at=at)
+    )
+    explanation_told: Mapped[str] = column_property(
+        telling.told(explanation, "proposal", proposal_id, "proposal.opinion", "said", at=at)
+    )
 
 
 class OpinionItem(Base):

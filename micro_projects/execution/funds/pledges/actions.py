@@ -79,7 +79,7 @@ def require_unsigned(project: SubjectRow) -> None:
 
 def _whose(row: Pledge) -> dict[str, Any]:
     """A pledge in facts; a natural person's name is a part by itself."""
-    name = person(row.name) if row.party == "person" else row.name
+    name = person(row.name_told) if row.party == "person" else row.name
     return {"name": name, "number": row.number, "party": row.party}
 
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.funds.strikes.models import unstruck
 from micro_projects.extensions import Base, append_only, guard, never_deleted
 from micro_projects.kernel.money import Money
@@ -30,7 +31,7 @@ class Pledge(Base):
     """Counted within the project, from 1."""
     party: Mapped[str]
     """A key of `rules.PARTIES`."""
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column()
     """An organisation's name; a person as they chose to be shown. Who it is stands in the agreement on paper."""
     amount: Mapped[Money]
     condition: Mapped[str]
@@ -38,9 +39,12 @@ class Pledge(Base):
     document: Mapped[str]
     """The number of the agreement."""
     agreed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    agreed_at: Mapped[datetime]
+    agreed_at: Mapped[datetime] = mapped_column()
     ended_at: Mapped[datetime | None]
     ended_reason: Mapped[str | None]
+    name_told: Mapped[str] = column_property(
+        telling.told(name, "project", project_id, "money.pledged", "person", at=agreed_at)
+    )
 
 
 class PledgeMove(Base):

@@ -3,11 +3,21 @@
 from __future__ import annotations
 
 from datetime import datetime
+from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, column, select, table
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard
+
+
+def _of_report(text: Any, part: str, supervisor_id: Any, at: Any) -> ColumnElement[str]:
+    seat = table("supervisor", column("id"), column("project_id"))  # its model imports this one
+    project_id = (
+        select(seat.c.project_id).where(seat.c.id == supervisor_id).correlate_except(seat).scalar_subquery()
+    )
+    return telling.told(text, "project", project_id, "supervision.report", part, at=at)
 
 
 class SupervisorReport(Base):
@@ -17,12 +27,15 @@ class SupervisorReport(Base):
     __table_args__ = (CheckConstraint("looked <> '' AND good <> '' AND wrong <> ''", name="whole"),)
 
     supervisor_id: Mapped[int] = mapped_column(ForeignKey("supervisor.id"), primary_key=True)
-    looked: Mapped[str]
+    looked: Mapped[str] = mapped_column()
     """What they looked at."""
-    good: Mapped[str]
-    wrong: Mapped[str]
+    good: Mapped[str] = mapped_column()
+    wrong: Mapped[str] = mapped_column()
     """What was not good."""
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
+    looked_told: Mapped[str] = column_property(_of_report(looked, "looked", supervisor_id, at))
+    good_told: Mapped[str] = column_property(_of_report(good, "good", supervisor_id, at))
+    wrong_told: Mapped[str] = column_property(_of_report(wrong, "wrong", supervisor_id, at))
 
 
 append_only("supervisor_report")
