@@ -12,6 +12,7 @@ from micro_projects import bulk
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import ContentPart, Notice
+from micro_projects.disclosure.redactions.rules import SHOWN_STATES
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -20,7 +21,10 @@ from micro_projects.front.models import SearchEntry, SearchTerm
 from micro_projects.kernel.actor import Actor
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.models import ListLine
+from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.proposals.proposal.text_fields import Text
+from micro_projects.proposals.proposal.withheld import NOTICES, told_text, told_texts, withheld_words
 
 EXCERPT = 120
 ENTRIES, TERMS = 50, 1500
@@ -37,14 +41,26 @@ def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> Non
 def withheld(log_id: int, index: int) -> None:
     """A part of a disclosure was withheld, or is public again: a notice is found by what can be read of it."""
     notice = db.session.scalar(select(Notice).where(Notice.log_id == log_id, Notice.log_index == index))
-    if notice is not None:
-        notice_posted(notice, (), notice.posted_at)
+    if notice is None:
+        return
+    notice_posted(notice, (), notice.posted_at)
+    if f"notice.{notice.kind}" in NOTICES:  # and so is each proposal of whoever had words withheld
+        authors = [*withheld_words(notice.place_id, SHOWN_STATES)]
+        query = select(Proposal).where(Proposal.author_id.in_(authors), Proposal.version > 0)
+        theirs = db.session.scalars(query).all()
+        versions = proposals.versions([one.id for one in theirs])
+        for one, text in zip(theirs, told_texts([versions[one.id] for one in theirs]), strict=True):
+            _put_proposal(one, text, notice.posted_at)
 
 
 def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) -> None:
     """A proposal is found by the text in force; drafts have no version yet."""
-    body = "\n".join(line.value for line in words.words.shown())
-    put("proposal", proposal.code, proposal.path, words.title, body, now)
+    _put_proposal(proposal, told_text(words), now)
+
+
+def _put_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
+    body = "\n".join(line.value for line in text.shown())
+    put("proposal", proposal.code, proposal.path, text.title, body, now)
 
 
 def project_funded(project: Project, by: Actor, now: datetime) -> None:

@@ -19,6 +19,7 @@ from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal import showing as proposal_showing
+from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.show import last_minute, named
@@ -55,7 +56,7 @@ def _proposal(code: str, now: datetime) -> PassedOn:
     held = proposal_showing.held_sentence(sheet, holds.of_subject(one.id))
     said = held or proposal_showing.first_sentence(sheet, until, now, life)
     if sheet.version:
-        said = f"{_in_short(sheet.version.problem)}\n{said}"
+        said = f"{_in_short(told_text(sheet.version).problem)}\n{said}"
     return _made(one.title, sheet.place, said, url_for("proposals.proposal", code=code), one.state_since)
 
 

@@ -23,13 +23,14 @@ from micro_projects.proposals.listing.queries import counts_and_stopped
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.points import showing as point_showing
-from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing
+from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing, withheld
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
 from micro_projects.proposals.proposal.life import FREE, GROUPS, STEPS, TONES, state_names
 from micro_projects.proposals.proposal.machine import STATES
-from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.models import HasText, Proposal, ProposalVersion
 from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web import paging
 from micro_projects.web.access import allow
@@ -145,6 +146,7 @@ def proposal(code: str) -> Any:
         sheet=sheet,
         p=p,
         text=sheet.version or sheet.draft,
+        screened_because=withheld.told_reason(sheet.screening, sheet.version),
         until=until,
         state=showing.state_words(sheet.proposal, life),
         first=showing.held_sentence(sheet, held) or showing.first_sentence(sheet, until, at, life),
@@ -179,9 +181,17 @@ def version(code: str, number: int) -> Any:
         sheet=sheet,
         p=sheet.proposal,
         version=new,
-        changes=field_changes(queries.text_of(old), queries.text_of(new)) if old else [],
+        changes=field_changes(*withheld.told_texts([old, new])) if old else [],
         **WORDS,
     )
+
+
+@bp.app_template_global()
+def told_text(text: ProposalVersion | HasText | Text) -> Text:
+    """The words of a version, without what is withheld; of a draft; or as they are given."""
+    if isinstance(text, ProposalVersion):
+        return withheld.told_text(text)
+    return text if isinstance(text, Text) else text.words
 
 
 def address(code: str) -> str:

@@ -17,8 +17,8 @@ from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal import queries
-from micro_projects.proposals.proposal.disclosure_actions import withheld_words
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.withheld import withheld_words
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded

@@ -26,9 +26,10 @@ from micro_projects.kernel.text import line
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
-from micro_projects.proposals.proposal.disclosure_actions import text_facts, withheld_words
+from micro_projects.proposals.proposal.disclosure_actions import text_facts
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.withheld import withheld_words
 from micro_projects.web.sentence import say
 
 D2_TEXT = N_(

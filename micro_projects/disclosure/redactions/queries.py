@@ -143,8 +143,8 @@ def _of_entry(log_id: int, index: int) -> Select[Redaction, str]:
     )
 
 
-def withheld_in(place_id: int, kinds: Sequence[str]) -> list[tuple[Any, str]]:
-    """Each part that is withheld of a place's entries of these kinds: the entry's facts (if there), its name."""
+def withheld_in(place_id: int, kinds: Sequence[str], states: Sequence[str]) -> list[tuple[Any, str]]:
+    """Each part that redactions in these states name of a place's entries: the entry's facts (if there), its name."""
     facts = and_(ContentPart.log_id == Redaction.log_id, ContentPart.index == Redaction.index)
     query = (
         select(ContentPart.body, RedactionPart.name)
@@ -152,7 +152,7 @@ def withheld_in(place_id: int, kinds: Sequence[str]) -> list[tuple[Any, str]]:
         .join(RedactionPart, RedactionPart.redaction_id == Redaction.id)
         .join(LogEntry, and_(LogEntry.log_id == Redaction.log_id, LogEntry.index == Redaction.index))
         .join(ContentPart, and_(facts, ContentPart.name == "facts"))
-        .where(Redaction.place_id == place_id, Redaction.state.in_(("hidden", "destroyed")))
+        .where(Redaction.place_id == place_id, Redaction.state.in_(states))
         .where(LogEntry.kind.in_(kinds))
     )
     return [(json.loads(body or b"{}"), name) for body, name in db.session.execute(query)]

@@ -20,6 +20,7 @@ MACHINE = Machine(
 )
 SHOWN_STATES = ("hidden", "restored", "destroyed")
 """What everybody sees: a request that was not confirmed would only point at what it wants withheld."""
+IN_FORCE = ("hidden", "destroyed")
 
 GROUNDS = {
     "personal": N_("个人信息"),

@@ -11,6 +11,7 @@ from sqlalchemy.sql.functions import FunctionElement
 
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.redactions.models import Redaction
+from micro_projects.disclosure.redactions.rules import IN_FORCE
 
 WITHHELD = "（已遮盖）"  # zh only
 
@@ -50,6 +51,12 @@ def told_among(text: Any, kind: str, *entries: Any) -> ColumnElement[str]:
 def is_withheld(subject_kind: str, subject_id: Any, kind: str, part: str) -> ColumnElement[bool]:
     """That such a part is withheld, for a page that is put together of what it said."""
     return _about(subject_kind, subject_id, kind, part).where(ContentPart.body.is_(None))
+
+
+def any_withheld(place_id: Any) -> ColumnElement[bool]:
+    """That anything is withheld in a place: only then has a page more to ask."""
+    there = exists().where(Redaction.state.in_(IN_FORCE), Redaction.place_id == place_id)
+    return there.correlate_except(Redaction)
 
 
 def through(column: Any, key: Any) -> ScalarSelect[Any]:

@@ -21,6 +21,7 @@ from micro_projects.execution.project.answering import answer
 from micro_projects.execution.project.forms import Confirm, Reason, Suspend
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import found, require
+from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.web import paper
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, now
@@ -78,7 +79,7 @@ def contract_text(code: str) -> Any:
     contract_actions.require_may_sign(basis.award, now())
     require(form.validate(), refusals.NOT_FILLED_IN)
     contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())
-    office, wish = contract_queries.office(project), basis.resolved.wish if basis.resolved else ""
+    office, wish = contract_queries.office(project), told_text(basis.resolved).wish if basis.resolved else ""
     typed = (form.terms(), form.parts(), pack_of(project), now())
     return paper.printed(
         lambda: contract_printing.text(project, office, basis.firm, wish, *typed), f"{code}-draft"

@@ -29,6 +29,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.money_words import in_words
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.preview import BACK, SEEN
@@ -103,7 +104,7 @@ def _invitation(project: Project) -> Invite:
     """Begins with what firms were asked before, else with what the residents resolved."""
     before, pack = queries.procurement(project.id), pack_of(project)
     resolved = proposals.versions([project.proposal_id]).get(project.proposal_id)
-    text = before.text_told if before else resolved.wish if resolved else ""
+    text = before.text_told if before else told_text(resolved).wish if resolved else ""
     if before is None and procurement_actions.method(project) == "single":
         why = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(pack.quotations_from))
         text = f"{text}\n{why}"

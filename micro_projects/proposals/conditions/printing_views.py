@@ -11,6 +11,7 @@ from micro_projects.kernel.refusal import found, require
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions.rules import WRITTEN
 from micro_projects.proposals.proposal import page_queries, rules
+from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.web import paper
 from micro_projects.web.access import allow
 from micro_projects.web.paper import Document
@@ -41,7 +42,7 @@ def _sheet(code: str, kind: str) -> Document:
             [
                 (_("提案"), f"{p.code} {p.title}"),
                 (_("地点"), text.location),
-                (_("希望怎么办"), text.wish),
+                (_("希望怎么办"), told_text(text).wish),
                 (_("估算"), text.estimate),
             ]
         ),

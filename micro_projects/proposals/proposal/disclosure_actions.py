@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
-from itertools import product
 from typing import Any
 
 from sqlalchemy import select
@@ -20,7 +18,6 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import post_notice, require_gate, shut_gates
 from micro_projects.disclosure.objections import queries as objections
-from micro_projects.disclosure.redactions import queries as redactions
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -38,7 +35,7 @@ from micro_projects.proposals.proposal.models import (
     Screening,
 )
 from micro_projects.proposals.proposal.moving import take, take_each
-from micro_projects.proposals.proposal.text_fields import SAID
+from micro_projects.proposals.proposal.withheld import OWN_WORDS, withheld_words
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 
@@ -90,14 +87,15 @@ def _facts(
     screening: Screening | None,
     withheld: Mapping[int, set[str]],
 ) -> dict[str, Any]:
+    gone, reason = withheld.get(proposal.author_id, ()), screening.reason if screening else None
     return {
         "proposal": proposal.code,
         "outcome": proposal.state,
         "ground": screening.ground if screening else None,
-        "reason": screening.reason if screening else None,
+        "reason": WITHHELD if reason in gone else reason and said(reason),
         "seconds": proposal.seconds,
         "version": version.number,
-        "text": text_facts(version, withheld.get(proposal.author_id, ())),
+        "text": text_facts(version, gone),
         "text_hash": version.text_hash.hex(),
     }
 
@@ -107,58 +105,6 @@ def text_facts(version: ProposalVersion, withheld: Collection[str] = ()) -> dict
     facts = queries.text_of(version).facts()
     own = {name: str(facts[name]) for name in OWN_WORDS if name in facts}
     return facts | {name: WITHHELD if words in withheld else said(words) for name, words in own.items()}
-
-
-def withheld_words(place_id: int) -> dict[int, set[str]]:
-    """By author, the fields that were withheld from a community's notices: no later one prints them again."""
-    found: dict[int, set[str]] = {}
-    kinds = ("notice.D1", "notice.D2")
-    withheld = redactions.withheld_in(place_id, kinds)
-    for facts, part in withheld:
-        for one, field in product(facts.get("proposals", ()), OWN_WORDS):
-            if one["text"].get(field) == {"part": part}:
-                proposal = queries.by_code(one["proposal"])
-                words = queries.text_of(queries.version(proposal.id, one["version"]))
-                found.setdefault(proposal.author_id, set()).add(getattr(words, field))
-    if not all(facts for facts, _part in withheld):
-        for notice in redactions.without_facts(place_id, kinds):
-            for author_id, text in _lacking(notice):
-                found.setdefault(author_id, set()).add(text)
-    return found
-
-
-def _lacking(notice: Notice) -> list[tuple[int, str]]:
-    """Without its facts nothing says whose a withheld part was: the fields it showed, as long as one, and not there."""
-    sizes, there = redactions.own_words(notice.log_id, notice.log_index)
-    shown = [
-        (author_id, words)
-        for author_id, version in _shown(notice)
-        for field in OWN_WORDS
-        if len((words := getattr(queries.text_of(version), field)).encode()) in sizes
-    ]
-    lacking = Counter(words for _author_id, words in shown) - Counter(there)
-    return [one for one in shown if one[1] in lacking]
-
-
-def _shown(notice: Notice) -> list[tuple[int, ProposalVersion]]:
-    """Each text that a notice printed, with its author. The first D1 also has those that did not pass."""
-    rows = db.session.scalars(select(DisclosedText).where(DisclosedText.notice_id == notice.id))
-    noted = {row.proposal_id: row.version for row in rows}
-    first = (notice.kind, notice.number) == ("D1", 1)
-    proposals = queries.received(notice.cycle_id) if first else queries.by_ids([*noted])
-    authors = {one.id: one.author_id for one in proposals}
-    query = select(ProposalVersion).where(
-        ProposalVersion.proposal_id.in_(authors), ProposalVersion.made_at <= notice.posted_at
-    )
-    newest = {
-        one.proposal_id: one
-        for one in db.session.scalars(query.order_by(ProposalVersion.number))
-        if one.number == noted.get(one.proposal_id, one.number)
-    }
-    return [(authors[id_], one) for id_, one in newest.items()]
-
-
-OWN_WORDS = tuple(name for name, about in SAID.items() if about.own)
 
 
 def supplement(

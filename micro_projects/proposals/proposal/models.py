@@ -7,7 +7,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.community.journal.models import HasState, IsSubject, SubjectRow
 from micro_projects.disclosure.log.models import not_let_go
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted, only_steps
@@ -87,6 +87,9 @@ class ProposalVersion(HasText, Base):
     """SHA-256 of the canonical JSON of `words`: what is voted on (invariant 3)."""
     made_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     made_at: Mapped[datetime]
+    any_withheld: Mapped[bool] = column_property(
+        telling.any_withheld(telling.through(SubjectRow.place_id, proposal_id))
+    )
 
 
 class ProposalDraft(HasText, Base):

@@ -8,7 +8,8 @@ from flask import render_template, request
 
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.blueprint import bp
-from micro_projects.proposals.proposal import page_queries, queries, rules
+from micro_projects.proposals.proposal import page_queries, rules
+from micro_projects.proposals.proposal.withheld import told_texts
 from micro_projects.proposals.versions import queries as version_queries
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web.access import allow
@@ -24,7 +25,7 @@ def versions(code: str) -> Any:
     new = _asked("new", len(lines), len(lines))
     old = _asked("old", max(1, new - 1), len(lines))
     first, second = sorted((old, new))
-    texts = [queries.text_of(lines[n - 1].version) for n in (first, second)]
+    texts = told_texts([lines[n - 1].version for n in (first, second)])
     return render_template(
         "proposals/versions.html",
         sheet=sheet,

@@ -18,6 +18,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import Text
+from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.supervision.library import queries, rules
 from micro_projects.supervision.library.models import PastProject, PastTerm
@@ -104,9 +105,10 @@ def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
     """Begin a draft with a past project's words and what it really cost; where and for whom stays to be said."""
     permit(by, "library.copy", cycle.place_id, cycle.path)
     source = queries.source(past.project_id)
-    problem = source.text.problem if source.text else ""
+    text = told_text(source.text) if source.text else None
+    problem, wish = (text.problem, text.wish) if text else ("", "")
     cost = min(past.spent, cycle.pack.cap(past.kind))
-    words = Text(past.title, problem, past.wish, "", "", past.kind, cost)
+    words = Text(past.title, problem, wish, "", "", past.kind, cost)
     made = proposal_actions.draft(by, cycle, words, now)
     made.copied_from_id = past.project_id
     db.session.flush()

@@ -7,6 +7,7 @@ from datetime import date, datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.project.models import AdvanceOwed, PaymentRequest, Settlement
 from micro_projects.extensions import Base, guard, never_deleted
@@ -82,6 +83,7 @@ class PastProject(Base):
         .scalar_subquery()
     )
     """What of `cost` replaced firms still had to pay back when the account was closed."""
+    any_withheld: Mapped[bool] = column_property(telling.any_withheld(place_id))
 
     @property
     def spent(self) -> Money:

@@ -14,6 +14,7 @@ from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.kernel.text import line, prose
+from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.proposals.similar.rules import MOST_TYPED
 from micro_projects.supervision.evaluations.showing import VERDICTS
 from micro_projects.supervision.library import actions, queries, rules
@@ -72,9 +73,11 @@ def past(code: str) -> Any:
 
 def _past(code: str, refused: Refused | None = None) -> Any:
     one, by = queries.past(code), me_or_none()
+    text = queries.source(one.past.project_id).text if one.past.any_withheld else None
     page = render_template(
         "supervision/library/past.html",
         past=one.past,
+        wish=told_text(text).wish if text else one.past.wish,
         code=code,
         place=one.place,
         whole=page_queries.whole(code),

@@ -12,6 +12,7 @@ from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal.models import ProposalVersion
+from micro_projects.proposals.proposal.withheld import told_texts
 from micro_projects.statements import built_once
 from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.models import Round, RoundProject
@@ -75,13 +76,13 @@ def _lines(round_id: int) -> Executable:
 def told(round_id: int, codes: Sequence[str]) -> dict[str, Told]:
     """The texts of a few projects, as frozen."""
     query = (
-        select(
-            RoundProject.code, ProposalVersion.problem, ProposalVersion.wish, ProposalVersion.beneficiaries
-        )
+        select(RoundProject.code, ProposalVersion)
         .join(ProposalVersion, _SAME_TEXT)
         .where(RoundProject.round_id == round_id, RoundProject.code.in_(codes))
     )
-    return {row[0]: Told(*row) for row in db.session.execute(query)}
+    versions = {row[0]: row[1] for row in db.session.execute(query)}
+    texts = zip(versions, told_texts([*versions.values()]), strict=True)
+    return {code: Told(code, text.problem, text.wish, text.beneficiaries) for code, text in texts}
 
 
 def terms_of(round_: Round, shown: Sequence[BallotLine]) -> Terms:

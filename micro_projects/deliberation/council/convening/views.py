@@ -26,6 +26,7 @@ from micro_projects.deliberation.council.sessions.forms import Convene, Suppleme
 from micro_projects.deliberation.council.sessions.rules import FREE
 from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import found, require
+from micro_projects.proposals.proposal.withheld import told_texts
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, now
 from micro_projects.web.answering import handle_form
@@ -189,10 +190,13 @@ def supplement_post(code: str) -> Any:
 def papers(code: str) -> Any:
     """The papers of each item, as they were when called."""
     session, place = queries.session_and_place(code)
+    sent = convening_supplement.papers(session, now())
+    versions = [one.version for one in sent if one.version]
     return render_template(
         "deliberation/council/convening/papers.html",
         session=session,
         place=place,
-        papers=convening_supplement.papers(session, now()),
+        papers=sent,
+        texts=dict(zip(versions, told_texts(versions), strict=True)),
         shown=wording.shown,
     )

@@ -20,6 +20,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.forms import fill_from
 from micro_projects.proposals.proposal.moving import is_worker, require_author
+from micro_projects.proposals.proposal.withheld import gone_of, without
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web.access import allow
 from micro_projects.web.acting import me, me_or_none
@@ -151,17 +152,20 @@ def merge_post(token: str) -> Any:
 def _merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
     actor, offer = me_or_none(), queries.merge(token)
     parts = queries.merge_parts(offer.id)
-    joint, texts = text_actions.words_of(offer), queries.merged_texts(offer.id)
+    texts = queries.merged_texts(offer.id)
+    gone = {words for some in gone_of([*texts.values()]) for words in some}
+    joint = without(text_actions.words_of(offer), gone)
     mine = [
         p
         for m, p, _ in parts
         if actor and m.agreed is None and (p.author_id == actor.person_id or is_worker(actor, p.path))
     ]
-    differences = [(p, field_changes(proposals.text_of(texts[p.id]), joint)) for _, p, _ in parts]
+    differences = [(p, field_changes(without(texts[p.id].words, gone), joint)) for _, p, _ in parts]
     differences.sort(key=lambda one: one[0] not in mine)  # one's own first
     return render_template(
         "deliberation/discussion/texts/merge.html",
         offer=offer,
+        joint=joint,
         parts=parts,
         survivor=parts[0][1],
         mine=mine if offer.outcome == "open" else [],

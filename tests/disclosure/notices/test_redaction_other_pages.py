@@ -1,0 +1,235 @@
+"""Words withheld from the log leave the pages of proposals, the council, projects and firms, and are not told again."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from neighbourhood.troubles.test_urgent import WHY, ordered
+from sqlalchemy import select
+
+from makers import conditions
+from makers.council import Council
+from makers.oversight import Watched
+from makers.projects import Works
+from makers.proposals import OTHER, TEXT, Story
+from makers.troubles import Neighbourhood
+from makers.visits import Visits
+from micro_projects.deliberation.council.convening import actions as convening
+from micro_projects.deliberation.council.minutes import actions as minutes
+from micro_projects.deliberation.council.recusals import interest_actions
+from micro_projects.deliberation.council.requirements import actions as requirements
+from micro_projects.deliberation.discussion.opinions import actions as opinions
+from micro_projects.deliberation.discussion.texts import actions as texts
+from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.execution.contracts import pause_actions
+from micro_projects.execution.funds.pledges import actions as pledges
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.proposals.conditions import actions as promises
+from micro_projects.proposals.conditions import risk_actions
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.supervision.oversight.supervisors import seat_actions
+from micro_projects.supervision.oversight.visits import report_actions
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def pages(inside, clock) -> Visits:
+    return Visits(inside, clock)
+
+
+def holding(words: str) -> dict[int, list[str]]:
+    """By entry, the parts of the log in which the words stand."""
+    found: dict[int, list[str]] = {}
+    db.session.rollback()
+    for index, name, body in db.session.execute(
+        select(ContentPart.index, ContentPart.name, ContentPart.body)
+    ):
+        if words.encode() in (body or b""):
+            found.setdefault(index, []).append(name)
+    return found
+
+
+def leaves(pages: Visits, words: str, at: Sequence[str], stays: str = "") -> str:
+    """A stranger reads the words on each page, and no more once the log has them nowhere; the last redaction."""
+    assert [one for one in at if words not in pages.sees("", one)] == []
+    why = {"ground": "personal", "reference": "第四十七条"}
+    for index, names in holding(words).items():
+        case = pages.sends("officer", f"/disclosures/QH/{index}/withhold", parts=names, **why)
+        pages.sends("district", f"{case}/confirm")
+    shown = {one: pages.sees("", one) for one in at}
+    assert [one for one in at if words in shown[one]] == []
+    assert stays in shown[at[0]]
+    return case
+
+
+@pytest.mark.each_database
+def test_of_a_proposals_text(inside, clock, founded, pages: Visits) -> None:
+    story = Story(inside, clock, founded).begin()
+    proposal = story.deliberating()
+    with act() as now:
+        texts.amend(story.as_("resident01"), proposal, replace(TEXT, wish="装两张。"), now)
+    own = f"/proposals/{proposal.code}"
+    at = (
+        own,
+        f"{own}/versions/1",
+        f"{own}/versions/2",
+        f"/pass-on/proposal/{proposal.code}",
+        "/search?q=座椅",
+    )
+    case = leaves(pages, TEXT.problem, at, stays=TEXT.beneficiaries)
+    assert proposal.code not in pages.sees("", "/search?q=摔倒")
+    pages.sends("resident01", f"{case}/appeal", text="应当公开。")
+    pages.sends("officer2", f"{case}/decide", upheld="yes")
+    assert [one for one in at if TEXT.problem not in pages.sees("", one)] == []
+    leaves(pages, TEXT.problem, at)
+    leaves(pages, TEXT.wish, [f"{own}/versions/1"])
+    assert "消防通道" not in pages.sees("", f"{own}/versions")
+    pages.days(20)  # its bytes are destroyed
+    with act() as now:
+        texts.amend(story.as_("resident01"), proposals.by_id(proposal.id), TEXT, now)
+    assert [one for one in at if TEXT.problem in pages.sees("", one)] == []
+
+
+@pytest.mark.each_database
+def test_of_a_screening_its_reason_alone(inside, clock, founded, pages: Visits) -> None:
+    story = Story(inside, clock, founded).begin()
+    out = story.screened(False, OTHER, "resident02")
+    story.pass_until(story.screened(), "deliberating")
+    assert [name[:4] for names in holding("形式要件齐备。").values() for name in names] == ["said", "said"]
+    leaves(pages, "形式要件齐备。", [f"/proposals/{out.code}", "/notices/FT-LH-2026-D1"], stays=OTHER.problem)
+
+
+@pytest.mark.each_database
+def test_of_an_opinion_a_risk_and_a_consent_which_the_next_notice_leaves_out(
+    inside, clock, founded, pages: Visits
+) -> None:
+    story = Story(inside, clock, founded).begin()
+    proposal, officer = story.deliberating(), story.as_("officer")
+    with act() as now:
+        given = opinions.Given("feasibility", explanation="老张家挡着路。")
+        opinions.give_opinion(officer, proposal, given, now)
+        opinions.give_opinion(officer, proposal, conditions.priced(proposal.estimate), now)
+        risk_actions.assess_risk(officer, proposal, "街道平安办", conditions.risky(1, 1), now)
+        promises.record_promise(officer, proposal, conditions.consent(officer, proposal, now), now)
+    own = f"/proposals/{proposal.code}"
+    leaves(pages, "老张家挡着路。", [f"{own}/opinion"])
+    leaves(pages, "二栋住户", [f"{own}/risk"], stays="只在白天施工")
+    leaves(pages, "同意在公共部位实施。", [f"{own}/conditions"], stays="三号院业主委员会")
+    leaves(pages, "三号院业主委员会", [f"{own}/conditions", own])
+    story.advance(proposals.by_id(proposal.id))
+    assert (holding("老张家挡着路。"), holding("三号院业主委员会")) == ({}, {})
+
+
+@pytest.mark.each_database
+def test_of_an_interest_which_the_next_declaration_leaves_out(inside, clock, founded, pages: Visits) -> None:
+    council, at = Council(inside, clock, founded), ["/c/FT-LH/council/register", "/c/FT-LH/council"]
+    with act() as now:
+        interest_actions.declare(council.member(1), founded.place(), "property", "和老张合住502", now)
+    leaves(pages, "和老张合住502", at)
+    clock.forward(timedelta(minutes=1))
+    with act() as now:
+        interest_actions.declare(council.member(1), founded.place(), "property", "二栋有一间铺面", now)
+    assert (holding("和老张合住502"), "二栋有一间铺面" in pages.sees("", at[0])) == ({}, True)
+
+
+def test_of_a_session_that_was_required_or_called_off(inside, clock, founded, pages: Visits) -> None:
+    council = Council(inside, clock, founded)
+    session = council.convene("楼道照明")
+    with act() as now:
+        convening.cancel(council.moderator, session, "老张住院了", now)
+        required = requirements.start(council.member(1), founded.place(), "老张占用楼道", now)
+        for n in range(2, required.needed + 1):
+            requirements.sign(council.member(n), required, now)
+    leaves(pages, "老张住院了", [f"/sessions/{session.code}"])
+    leaves(pages, "老张占用楼道", ["/c/FT-LH/sessions"])
+
+
+@pytest.mark.each_database
+def test_of_minutes_and_their_corrections(inside, clock, founded, pages: Visits) -> None:
+    council = Council(inside, clock, founded)
+    council.convene("楼道照明")
+    council.open()
+    council.put_off()
+    council.close()
+    with act() as now:
+        minutes.suggest(council.member(1), council.session, 1, "欧阳阿姨没来", now)
+        minutes.decide_suggestion(council.moderator, council.session, 1, False, "老张记错了", now)
+    council.draw()
+    council.sign()
+    at = [f"/sessions/{council.session.code}/minutes"]
+    leaves(pages, "老张记错了", at, stays="欧阳阿姨")
+    leaves(pages, "欧阳阿姨", at, stays="法定人数")
+    leaves(pages, "法定人数", at, stays="（已遮盖）")
+
+
+@pytest.mark.each_database
+def test_of_quotations_an_award_a_pause_and_an_end(inside, clock, founded, pages: Visits) -> None:
+    works = Works(inside, clock, founded)
+    works.begin()
+    works.to_execution()
+    own = f"/projects/{works.project.code}"
+    leaves(pages, "含安装", [f"{own}/procurement"], stays="报价合理")
+    leaves(pages, "报价合理", [f"{own}/procurement"], stays="座椅四张")
+    leaves(pages, "座椅四张", [f"{own}/procurement"])
+    with act() as now:
+        pause_actions.suspend(
+            works.as_("officer"), works.project, "老张阻工", works.today() + timedelta(5), now
+        )
+    leaves(pages, "老张阻工", [own, f"{own}/plan"])
+    works.put_to_terminate("老板跑路了", "contractor")
+    leaves(pages, "我们有困难", [own], stays="老板跑路了")
+    leaves(pages, "老板跑路了", [own])
+
+
+@pytest.mark.each_database
+def test_of_why_a_firm_is_suspended(inside, clock, founded, pages: Visits) -> None:
+    works = Works(inside, clock, founded)
+    works.begin()
+    works.to_execution().replaced("contractor")
+    (index,) = db.session.scalars(select(LogEntry.index).where(LogEntry.kind == "notice.E7"))
+    assert index in holding("停工四十天")
+    leaves(pages, "停工四十天", [f"/contractors/{works.firm(1).credit_code}"])
+
+
+@pytest.mark.each_database
+def test_of_a_fault_found_at_acceptance(inside, clock, founded, pages: Visits) -> None:
+    works = Works(inside, clock, founded)
+    works.oversee()
+    works.begin()
+    works.to_execution().verified(1, 2).asked_to_accept().failed(1, "老张偷工").looked_at(1)
+    leaves(pages, "老张偷工", [f"/projects/{works.project.code}/acceptance"])
+
+
+@pytest.mark.each_database
+def test_of_a_supervisors_report(inside, clock, founded, pages: Visits) -> None:
+    works = Watched(inside, clock, founded)
+    works.begin()
+    who = works.as_(works.drawn().seated()[0])
+    with act() as now:
+        seat_actions.leave(who, works.project, now)
+        report_actions.report(who, works.project, "看了螺丝", "做得结实", "老张总不来", now)
+    leaves(pages, "老张总不来", [f"/projects/{works.project.code}/oversight"], stays="做得结实")
+
+
+def test_of_what_is_to_be_done_urgently(inside, clock, founded, pages: Visits) -> None:
+    here = Neighbourhood(inside, clock, founded)
+    here.begin()
+    matter = ordered(here, inside.test_client())
+    leaves(pages, WHY["urgent-wish"], [f"/proposals/{proposals.by_id(matter.proposal_id or 0).code}"])
+
+
+@pytest.mark.each_database
+def test_of_who_gives_money(inside, clock, founded, pages: Visits) -> None:
+    works = Works(inside, clock, founded)
+    works.begin()
+    terms = pledges.Terms("person", "欧阳阿姨", Money.yuan(2_000), "", "协议 1 号")
+    works.born()
+    with act() as now:
+        pledges.agree(works.as_("worker1"), works.project.subject, terms, now)
+    leaves(pages, "欧阳阿姨", [f"/projects/{works.project.code}/sources"], stays="协议 1 号")
