@@ -30,7 +30,7 @@ def find(due: Due) -> Found:
     """Figure the groups, ahead of the act: the lock is not held meanwhile."""
     conversation = int(due.key.partition(":")[0])
     version = group_queries.version(conversation)  # read first: newer answers only make it due again
-    answers = group_queries.of_open(conversation)
+    answers = group_queries.but_the_last(conversation, rules.MORE)
     found, of = results.figure(answers.matrix, answers.numbers)
     clusters = {
         int(entry): int(group) if group >= 0 else None

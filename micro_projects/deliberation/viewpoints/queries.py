@@ -163,7 +163,7 @@ def to_group(now: datetime) -> list[tuple[int, int, datetime | None]]:
         select(Conversation, OpinionResult)
         .outerjoin(OpinionResult, OpinionResult.conversation_id == Conversation.id)
         .where(Conversation.state == "open", Conversation.closes_at > now)
-        .where(Conversation.participants >= rules.FEWEST)
+        .where(Conversation.participants >= rules.FEWEST + rules.MORE)
         .where(or_(OpinionResult.version.is_(None), OpinionResult.version != Conversation.answers))
         .order_by(Conversation.id)
     )
@@ -172,7 +172,7 @@ def to_group(now: datetime) -> list[tuple[int, int, datetime | None]]:
         conversation: Conversation = row[0]
         last: OpinionResult | None = row[1]
         shown = read(last.content).participants if last is not None else -rules.MORE
-        if conversation.participants >= shown + rules.MORE:
+        if conversation.participants - rules.MORE >= shown + rules.MORE:
             waiting.append((conversation.id, conversation.answers, last.at if last is not None else None))
     return waiting
 

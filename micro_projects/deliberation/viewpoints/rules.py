@@ -25,7 +25,7 @@ FEWEST = 20
 AGAIN = timedelta(minutes=10)
 """Groups are found anew at most so often."""
 MORE = 5
-"""So many more participants until a result is shown again: while it is open no two differ by one person's answers."""
+"""No two results differ by fewer people: so many more until the next, and so many wait for it while it is open."""
 SEEN = 10
 """Answers until a statement is no longer new."""
 VALUES = {"agree": 1, "disagree": -1, "pass": 0}

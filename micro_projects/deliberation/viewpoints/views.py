@@ -94,6 +94,7 @@ def conversation(code: str) -> Any:
     c = sheet.conversation
     found = sheet.read
     known = results.shown(found) if found and not rules.missing(c.participants) else None
+    waiting = rules.MORE if c.state == "open" and not found else 0
     statements = queries.statements(c.id)
     entry = actor.roll_entry(c.place_id) if actor else None
     return render_template(
@@ -105,14 +106,14 @@ def conversation(code: str) -> Any:
         picture=picture(known.sizes) if known else None,
         heads=[(_(name), "number") for name in NAMES[: len(known.sizes)]] if known else [],
         names=NAMES,
-        missing=rules.missing(c.participants),
+        missing=rules.missing(c.participants - waiting),
         statements=statements,
         text={s.number: s.text for s in statements},
         tokens=conduct.standing_of({"statement": [s.id for s in statements]}) if actor else {},
         listed=entry is not None,
         mine=queries.mine(c.id, entry) if entry is not None and c.state == "open" else None,
         worker=may(actor, "conversation.answer_for", c.place_id, c.path),
-        fewest=rules.FEWEST,
+        fewest=rules.FEWEST + waiting,
         smallest=representing.FEWEST,
     )
 

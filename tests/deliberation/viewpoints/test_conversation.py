@@ -216,11 +216,23 @@ def _hide(statement_id: int, talk: Talk) -> None:
 # -- groups --------------------------------------------------------------------------------------------
 
 
+@pytest.mark.each_database
+def test_the_last_result_has_five_people_more_than_any_before_it(talk: Talk) -> None:
+    talk.two_camps(25)
+    talk.pass_time(minutes=1)
+    before = queries.sheet(talk.code).read
+    talk.answer("resident26", s1="agree")
+    talk.pass_time(days=11)
+    last = queries.sheet(talk.code).read
+    assert [one.participants for one in (before, last) if one] == [20, 26]
+    assert not [found for check in checks.CHECKS for found in check()]
+
+
 def test_the_clock_finds_groups_when_enough_take_part_and_answers_changed(talk: Talk) -> None:
-    talk.two_camps(19)
+    talk.two_camps(24)
     tick(talk.app)
     assert count(OpinionResult) == 0
-    talk.two_camps(26)
+    talk.two_camps(31)
     tick(talk.app)
     found = queries.sheet(talk.code).read
     assert found is not None
@@ -238,7 +250,7 @@ def test_the_clock_finds_groups_when_enough_take_part_and_answers_changed(talk: 
     talk.pass_time(minutes=2)
     # two results never differ by what one person answered: they are public, and can be compared
     assert queries.sheet(talk.code).result.version == version  # type: ignore[union-attr]
-    for n in range(27, 32):
+    for n in range(32, 37):
         talk.answer(f"resident{n:02d}", s1="agree", s2="disagree")
     talk.pass_time(minutes=11)
     assert queries.sheet(talk.code).result.version == talk.row.answers  # type: ignore[union-attr]

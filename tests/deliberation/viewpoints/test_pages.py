@@ -98,12 +98,12 @@ def test_at_the_counter(talk: Talk, client: Client) -> None:
     assert talk.row.answers == 2
 
 
-def test_hidden_under_twenty_then_shown_and_nobody_is_seen(talk: Talk, client: Client) -> None:
+def test_hidden_until_twenty_are_counted_then_shown_and_nobody_is_seen(talk: Talk, client: Client) -> None:
     here = f"/conversations/{talk.code}"
-    talk.two_camps(19)
+    talk.two_camps(24)
     talk.pass_time(minutes=1)
     assert "再有 1 人参加，就显示结果" in client.get(here).text
-    talk.two_camps(26)
+    talk.two_camps(31)
     assert "正在统计" in client.get(here).text
     talk.pass_time(minutes=1)
     seen = client.get(here).text
@@ -133,7 +133,7 @@ def test_hidden_under_twenty_then_shown_and_nobody_is_seen(talk: Talk, client: C
 
 def test_two_houses_that_differ_only_in_who_said_what_show_the_same(talk: Talk, client: Client) -> None:
     """Two residents of one group change places: to all others every page stays as it is."""
-    talk.two_camps(26)
+    talk.two_camps(31)
     talk.pass_time(minutes=1)
     here = f"/conversations/{talk.code}"
 
@@ -156,7 +156,7 @@ def test_two_houses_that_differ_only_in_who_said_what_show_the_same(talk: Talk, 
 
 def test_each_page_asks_a_few_questions(talk: Talk, client: Client) -> None:
     here = f"/conversations/{talk.code}"
-    talk.two_camps(21)
+    talk.two_camps(26)
     talk.pass_time(minutes=1)
     assert statements(client, here) <= 8
     assert statements(client, "/c/FT-LH/conversations") <= 8
@@ -207,7 +207,7 @@ def test_arguments(story: Story, client: Client) -> None:
 
 
 def test_english(talk: Talk, client: Client) -> None:
-    talk.two_camps(21)
+    talk.two_camps(26)
     talk.pass_time(minutes=1)
     sign_in(client, "resident01")
     client.set_cookie("lang", "en", domain="127.0.0.1")

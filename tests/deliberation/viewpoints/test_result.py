@@ -33,7 +33,7 @@ def test_one_who_answered_everything_is_no_majority(talk: Talk, client: Client) 
 
 
 def test_what_few_have_answered_neither_joins_nor_parts_the_groups(talk: Talk, client: Client) -> None:
-    talk.two_camps(26)
+    talk.two_camps(31)
     with act() as now:
         for words in ("楼道要装摄像头。", "楼道要装喷淋。"):
             actions.say(talk.as_("resident02"), talk.row, words, now)
@@ -45,7 +45,7 @@ def test_what_few_have_answered_neither_joins_nor_parts_the_groups(talk: Talk, c
 
 
 def test_a_hidden_statement_leaves_no_verdict_behind(talk: Talk, client: Client) -> None:
-    talk.two_camps(26)
+    talk.two_camps(31)
     talk.pass_time(minutes=1)
     here, visits = f"/conversations/{talk.code}", Objecting(talk)
     for report in re.findall(r"/words/[^/]+/report", Person(talk.app, "resident03").open(here).html)[:2]:

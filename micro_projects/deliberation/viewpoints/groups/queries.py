@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy import Row, func, select
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.viewpoints.models import (
@@ -39,6 +39,20 @@ def of_open(conversation_id: int) -> Answers:
         )
     )
     return _put_together(conversation_id, rows)
+
+
+def but_the_last(conversation_id: int, few: int) -> Answers:
+    """The same without the `few` who came last: whenever it closes, its last result has so many people more."""
+    answers = of_open(conversation_id)  # first: who comes meanwhile is left out anyway
+    came = (
+        select(func.coalesce(JournalEntry.on_behalf_of, JournalEntry.person_id))
+        .where(JournalEntry.subject_id == conversation_id, JournalEntry.act == "conversation.answer")
+        .order_by(JournalEntry.id.desc())
+        .limit(few)
+    )
+    last = set(db.session.scalars(select(RollEntry.id).where(RollEntry.person_id.in_(came))))
+    lines = [at for at, entry in enumerate(answers.who) if entry not in last]
+    return Answers([int(answers.who[at]) for at in lines], answers.numbers, answers.matrix[lines])
 
 
 def of_closed(conversation_id: int) -> Answers:
