@@ -39,6 +39,7 @@ class FirmMark(Base):
     __table_args__ = (
         CheckConstraint("kind IN ('name','phone','address')", name="kind"),
         Index("ix_firm_mark_contractor_id", "contractor_id"),
+        Index("ix_firm_mark_mark", "mark"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

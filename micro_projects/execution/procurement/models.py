@@ -109,6 +109,7 @@ class BidderTie(Base):
         CheckConstraint("(other_id IS NULL) <> (person_id IS NULL)", name="one_end"),
         CheckConstraint("(person_id IS NULL) = (role IS NULL)", name="role"),
         Index("ix_bidder_tie_procurement_id", "procurement_id"),
+        Index("ix_bidder_tie_person_id", "person_id", "procurement_id"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
