@@ -2,53 +2,84 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from collections.abc import Collection
+from datetime import date, datetime
 
-from sqlalchemy import exists, select
+from sqlalchemy import Executable, Select, case, exists, select
 
+from micro_projects import bulk
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.people import alike
 from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
-from micro_projects.execution.procurement import rules, tie_queries
+from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import queries, waiting
-from micro_projects.execution.project.models import Award, BidderTie, Contractor, Procurement, Quotation, Wait
+from micro_projects.execution.project.models import Award, BidderTie, Procurement, Quotation, Wait
 from micro_projects.extensions import db
-from micro_projects.statements import starts_with
+from micro_projects.statements import another, built_once, starts_with
+from micro_projects.web.show import ZONE
+
+MOST_ASKED = 3
+"""For so many steps another is asked for at once: who is registered then takes the others too."""
 
 
 def compare(holding: RoleHolding, now: datetime) -> None:
     """Keep what ties them to a firm that won in their places, with each invitation that it won."""
-    if holding.role not in tie_queries.OFFICES:
+    who, role = holding.person_id, holding.role
+    ties = tie_queries.own_ties(who, role, now) if role in tie_queries.OFFICES else []
+    if not ties:
         return
-    there = select(Place.id).where(starts_with(Place.path, db.session.get_one(Place, holding.place_id).path))
-    projects = select(SubjectRow.id).where(SubjectRow.place_id.in_(there), SubjectRow.kind == "project")
-    won = select(Quotation.contractor_id).where(
-        Quotation.procurement_id.in_(select(Procurement.id).where(Procurement.project_id.in_(projects))),
-        exists().where(Award.quotation_id == Quotation.id),
-    )
-    firms = db.session.scalars(select(Contractor).where(Contractor.id.in_(won))).all()
-    if not firms:
-        return
-    person_id = holding.person_id
-    own = rules.Overseer(person_id, holding.role, alike.marks_of([person_id])[person_id])
-    tied_in: set[int] = set()
-    for tie in rules.ties(tie_queries.bidders(firms, now), [own]):
-        facts = {"contractor_id": tie.firm, "person_id": person_id, "role": tie.role, "why": tie.why}
-        known = select(BidderTie.id).filter_by(**facts, procurement_id=Quotation.procurement_id)
-        its = won.with_only_columns(Quotation.procurement_id).where(Quotation.contractor_id == tie.firm)
-        new = db.session.scalars(its.where(~known.exists())).all()
-        db.session.add_all(BidderTie(procurement_id=one, other_id=None, at=now, **facts) for one in new)
-        tied_in.update(new)
     db.session.flush()
-    if tied_in:
-        _ask_for_another(holding.role, tied_in, now)
+    path = db.session.get_one(Place, holding.place_id).path
+    won = db.session.execute(*_won([tie.firm for tie in ties], path)).all()
+    found = select(BidderTie.procurement_id, BidderTie.contractor_id, BidderTie.why)
+    known = {tuple(row) for row in db.session.execute(found.filter_by(person_id=who, role=role))}
+    new = {(one, firm, tie.why) for tie in ties for one, firm in won if firm == tie.firm} - known
+    if new:
+        rows = [(*row, who, role, bulk.stored(now)) for row in sorted(new)]
+        bulk.put(BidderTie, "procurement_id contractor_id why person_id role at", rows)
+        _ask_for_another(role, {row[0] for row in new}, now)
+
+
+@built_once
+def _won(firms: Collection[int], path: str) -> Executable:
+    return (
+        select(Quotation.procurement_id, Quotation.contractor_id)
+        .join(Award, Award.quotation_id == Quotation.id)
+        .join(SubjectRow, SubjectRow.id == Award.project_id)
+        .where(Quotation.contractor_id.in_(firms), starts_with(SubjectRow.path, path))
+    )
 
 
 def _ask_for_another(role: str, invitations: set[int], now: datetime) -> None:
     """What waits for their office in those projects may be on no desk."""
-    projects = select(Procurement.project_id).where(Procurement.id.in_(invitations))
-    open_ = select(Wait).where(Wait.project_id.in_(projects), Wait.met_at.is_(None))
-    for wait in db.session.scalars(open_.order_by(Wait.id)).all():
-        if role == ("finance" if wait.what == "reclaim" else wait.holder):
-            waiting.ask_for_another(queries.by_id(wait.project_id), wait.what, wait.holder, now, wait.ref_id)
+    today = now.astimezone(ZONE).date()
+    for wait in db.session.scalars(*_waits(role, list(invitations), today)).unique().all():
+        waiting.ask_for_another(queries.by_id(wait.project_id), wait.what, wait.holder, now, wait.ref_id)
+
+
+@built_once
+def _waits(role: str, invitations: Collection[int], today: date) -> Select[Wait]:
+    """Those first for which the office has nobody who was not found tied."""
+    above = another(Place, "above")
+    tied = exists().where(
+        BidderTie.person_id == RoleHolding.person_id, BidderTie.procurement_id == Procurement.id
+    )
+    free = exists().where(
+        RoleHolding.place_id.in_([Place.id, Place.parent_id, above.parent_id]),
+        RoleHolding.role == role,
+        in_force(today),
+        ~tied.correlate(RoleHolding, Procurement),
+    )
+    return (
+        select(Wait)
+        .join(Procurement, Procurement.project_id == Wait.project_id)
+        .join(SubjectRow, SubjectRow.id == Wait.project_id)
+        .join(Place, Place.id == SubjectRow.place_id)
+        .outerjoin(above, above.id == Place.parent_id)
+        .where(Procurement.id.in_(invitations), Wait.met_at.is_(None))
+        .where(Wait.what.in_((*waiting.OF_OFFICES, "reclaim")))
+        .where(case((Wait.what == "reclaim", "finance"), else_=Wait.holder) == role)
+        .order_by(free, Wait.id)
+        .limit(MOST_ASKED)
+    )

@@ -7,13 +7,15 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
-from sqlalchemy import ColumnElement, exists, or_, select
+from sqlalchemy import ColumnElement, Select, exists, or_, select, union
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import alike
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.sessions import queries as council
 from micro_projects.execution.payments.queries import tied_to_payee
@@ -31,6 +33,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal.author_queries import select_authors
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 OFFICES = ("officer", "worker", "finance")
@@ -52,10 +55,9 @@ def bidders(firms: Sequence[Contractor], now: datetime) -> list[Bidder]:
 
 
 def overseers(project: Project, now: datetime) -> list[Overseer]:
-    """Officers, workers and finance there, the authors, supervisors drawn, members in office; one may be several."""
+    """Officers, workers and finance there or named for later, the authors, supervisors drawn, members in office."""
     today = now.astimezone(ZONE).date()
-    offices = people.holders(project.path, now, OFFICES)
-    roles = [(h.role, h.person_id) for h in offices]
+    roles = [(row[0], row[1]) for row in db.session.execute(*_offices(people.above(project.path), today))]
     authors = {project.author_id, *db.session.scalars(select_authors(project.proposal_id))}
     roles += [("author", person_id) for person_id in sorted(authors)]
     roles += [("supervisor", person_id) for person_id in sorted(parties.supervisors(project))]
@@ -82,6 +84,18 @@ def overseers(project: Project, now: datetime) -> list[Overseer]:
         )
         for role, person_id in dict.fromkeys(roles)
     ]
+
+
+@built_once
+def _offices(paths: Sequence[str], today: date) -> Select[str, int]:
+    until = RoleHolding.until_on
+    return (
+        select(RoleHolding.role, RoleHolding.person_id)
+        .join(Place, Place.id == RoleHolding.place_id)
+        .where(Place.path.in_(paths), RoleHolding.role.in_(OFFICES))
+        .where(until.is_(None) | ((until > today) & (until > RoleHolding.from_on)))
+        .order_by(RoleHolding.role, RoleHolding.id)
+    )
 
 
 def with_overseers(project: Project, firm: Contractor, now: datetime) -> list[Tie]:
@@ -143,6 +157,31 @@ def _tied_to_any(person_id: int, firms: ColumnElement[bool], now: datetime) -> b
     }
     own = Overseer(person_id, "", alike.marks_of([person_id])[person_id])
     return any(was.values()) or bool(ties(bidders(list(was), now), [own]))
+
+
+def own_ties(person_id: int, role: str, now: datetime) -> list[Tie]:
+    """What ties somebody to any firm as it is now: found by their own marks, however many firms there are."""
+    own = Overseer(person_id, role, alike.marks_of([person_id])[person_id])
+    firms = db.session.scalars(*_alike(person_id, [mark for _kind, mark in own.marks])).all()
+    return ties(bidders(firms, now), [own]) if firms else []
+
+
+@built_once
+def _alike(person_id: int, marks: Sequence[bytes]) -> Select[Contractor]:
+    marked = select(FirmMark.contractor_id).where(FirmMark.mark.in_(marks))
+    spoken_for = select(Contractor.id).where(Contractor.person_id == person_id).correlate(None)
+    return select(Contractor).where(Contractor.id.in_(union(marked, spoken_for)))
+
+
+def tied_firms(person_id: int, now: datetime) -> set[int]:
+    """Every firm of which `is_tied` holds."""
+    won = exists().where(
+        Quotation.procurement_id == BidderTie.procurement_id,
+        Quotation.contractor_id == BidderTie.contractor_id,
+        Award.quotation_id == Quotation.id,
+    )
+    found = db.session.scalars(select(BidderTie.contractor_id).where(BidderTie.person_id == person_id, won))
+    return {*found, *(tie.firm for tie in own_ties(person_id, "", now))}
 
 
 def require_untied(person_id: int, firm_id: int | None, now: datetime) -> None:

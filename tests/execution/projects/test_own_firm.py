@@ -20,6 +20,7 @@ from micro_projects.execution.payments import advance_actions, reversal_actions
 from micro_projects.execution.project import queries
 from micro_projects.web.acting import act
 from support.desks import desk_lines
+from support.statements import counted
 from support.terms import leaves, takes_office
 
 pytestmark = pytest.mark.founded
@@ -129,6 +130,32 @@ def test_who_takes_office_after_the_award_is_compared_too(
     visits, at = Visits(works.app, works.clock), f"/projects/{works.code}/payments/{number}/verify"
     visits.sends("resident10", at, 403)
     visits.sends("resident11", at)
+
+
+@pytest.mark.each_database
+def test_so_is_who_was_named_before_the_award_for_a_term_after_it(works: Works, pages: ProjectPages) -> None:
+    owns(works.born().registered(), "resident10")
+    takes_office(works.founded, "resident10", "worker", "FT-LH", 30)
+    works.procuring().quoted().awarded().contracted().executing().pass_days(30)
+    number = works.requested("advance", 4_000)
+    assert pages.read("", "/procurement").count(f"{name(1)}和社区工作者") == 1
+    Visits(works.app, works.clock).sends(
+        "resident10", f"/projects/{works.code}/payments/{number}/verify", 403
+    )
+
+
+def test_a_newcomer_is_compared_by_as_many_statements_however_much_waits(works: Works) -> None:
+    owns(owns(works.born().registered(), "resident10"), "resident11").procuring().quoted().awarded()
+    works.contracted().executing()
+    asked = []
+    for login, requests in (("resident10", range(4)), ("resident11", range(4, 12))):
+        for n in requests:
+            works.requested("advance", 100, invoice=f"A-{n}")
+        with counted() as statements:
+            takes_office(works.founded, login, "worker", "FT-LH")
+        asked.append(len(statements))
+        leaves(works.founded, login, "worker")
+    assert asked[1] <= asked[0]
 
 
 @pytest.mark.parametrize("replaced", [False, True])
