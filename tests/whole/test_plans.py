@@ -28,6 +28,7 @@ from micro_projects.execution.bank.differences import queries as differences
 from micro_projects.execution.bank.statements import explain_queries as explained
 from micro_projects.execution.bank.statements import queries as bank
 from micro_projects.execution.payments import queries as payments
+from micro_projects.execution.procurement import tie_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import Refused
@@ -46,7 +47,7 @@ from micro_projects.web.acting import now
 
 ALL_OF_IT = re.compile(
     r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting|voting_code|dispatch|argument_mark|bank_\w+"
-    r"|service_rating|contract|termination|payment_\w+|quotation|legal_question)\b"
+    r"|service_rating|contract|termination|payment_\w+|quotation|firm_mark|bidder_tie|legal_question)\b"
     r"|\(log_id[=<]\?\)|ix_journal_at|ix_objection_state|dispatch USING AUTOMATIC"
 )
 WORKER = Actor(1, "", (Holding("worker", 3, "QH/FT/FT-LH/"),), ())
@@ -86,6 +87,8 @@ ASKED = {
     "arguments for who is not signed in": lambda: arguments.ranked([1]),
     "how communities did": lambda: indicators.of_year(2026),
     "whether an invoice was used": lambda: payments.invoice_use("91440300DEM000003A", "1"),
+    "how a firm's invoices are kept": lambda: payments.ending_in("91440300DEM000003A", "1"),
+    "which firms somebody is tied to": lambda: tie_queries.tied_firms(1, now()),
     "what the bank's statements cover": lambda: differences.coverage("QH/FT/FT-LH/"),
     "what finance said once": lambda: explained.remembered(1),
     "whether a letter comes too late": lambda: objections.moved_on(1, None),

@@ -43,11 +43,9 @@ def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typ
     require(len(said) == 1, SEVERAL)
     (written,) = said
     number = _bare(written)
-    used = payment_queries.invoice_use(firm.credit_code, number)
-    if used is None and written != number:  # older requests keep it as it was typed
-        used = payment_queries.invoice_use(firm.credit_code, written)
-    if used is not None:
-        raise Refused(refusals.INVOICE_USED, invoice=number, **used._asdict())
+    for kept in payment_queries.ending_in(firm.credit_code, number):  # older requests keep it as it was typed
+        if _bare(kept) == number and (used := payment_queries.invoice_use(firm.credit_code, kept)):
+            raise Refused(refusals.INVOICE_USED, invoice=number, **used._asdict())
     return Invoice(number, False)
 
 

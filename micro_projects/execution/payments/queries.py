@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, func, or_, select
+from sqlalchemy import Select, func, or_, select, text
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.ending import retention_queries
@@ -56,6 +56,18 @@ def invoice_use(issuer: str, number: str) -> InvoiceUse | None:
     )
     row = db.session.execute(query.limit(1)).first()
     return InvoiceUse(*row) if row else None
+
+
+def ending_in(issuer: str, number: str) -> Sequence[str]:
+    """A firm's invoices in use whose numbers, as they are kept, end like this one but for dashes."""
+    query = select(PaymentRequest.invoice_number).where(
+        PaymentRequest.invoice_issuer == issuer,
+        func.replace(PaymentRequest.invoice_number, "-", "").endswith(
+            number.replace("-", ""), autoescape=True
+        ),
+        text("state NOT IN ('returned', 'reversed') AND NOT used_before"),  # in the words of its index
+    )
+    return db.session.scalars(query).all()
 
 
 def kept_from(contract_id: int) -> Sequence[str]:

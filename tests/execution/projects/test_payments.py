@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import insert, select
 
 from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works, credit
@@ -24,6 +24,7 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import reversal_actions as reversals
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.project import asked_queries, queries
+from micro_projects.execution.project.models import PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, found
@@ -208,6 +209,19 @@ def test_an_invoice_is_the_same_with_what_is_printed_before_its_number(works: Wo
     for typed in ("26442000000012345678", "№26442000000012345678", "2644-2000-0000-1234-5678"):
         with pytest.raises(Refused, match="invoice_used"):
             asked(works, (credit(1), typed), 600)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("kept", ["NO.26442000000012345678", "2644-2000-0000-1234-5678"])
+def test_so_is_one_that_an_older_version_kept_as_it_was_typed(works: Works, kept: str) -> None:
+    asked(works.to_execution(), (credit(1), "A-1"))
+    with act():
+        row = db.session.execute(select(PaymentRequest.__table__)).mappings().one()
+        older = {name: row[name] for name in row if name != "id"} | {"number": 2, "invoice_number": kept}
+        db.session.execute(insert(PaymentRequest).values(older))
+    with pytest.raises(Refused, match="invoice_used"):
+        asked(works, (credit(1), "26442000000012345678"), 600)
+    asked(works, (credit(1), "12345678"), 600)
 
 
 def test_an_invoice_is_known_however_it_is_typed(works: Works) -> None:
