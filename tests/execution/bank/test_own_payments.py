@@ -1,11 +1,13 @@
-"""Who is tied to a firm does nothing by which its payment could be ordered a second time."""
+"""Who is tied to a firm does nothing by which its payment could be ordered a second time, or go unseen."""
 
 from __future__ import annotations
 
 import pytest
+from execution.projects.test_advance_back import ended
 from execution.projects.test_own_firm import owns
 
-from makers.bank import Bank, Entry, csv_of, refused
+from makers.bank import NUMBERS, Bank, Entry, csv_of, name, refused
+from makers.project_pages import ProjectPages
 from makers.projects import tied
 from makers.visits import Visits
 from micro_projects.execution.bank import queries
@@ -76,3 +78,35 @@ def test_another_undoes_its_match_and_matches_it_by_hand(paid: Bank) -> None:
         match_actions.settle(by, paid.place, paid.account, line, key, "是这一笔", now)
     with act() as now:
         match_actions.settle(other, paid.place, paid.account, line, key, "是这一笔", now)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("how", "tie"), [("replaced", tied), ("terminated", owns)])
+def test_another_says_which_line_is_its_repayment(bank: Bank, how: str, tie) -> None:
+    pages, visits = ProjectPages(bank), Visits(bank.app, bank.clock)
+    ended(bank, pages, how, 4_000)
+    takes_office(bank.with_account().founded, "worker2", "finance", "FT-LH")
+    tie(bank, "worker2")
+    pages.press("finance", "/reclaim")
+    (back,) = [one for one in match_actions.open_movements(bank.account) if one.act == "reclaim"]
+    bank.imported(csv_of([Entry(bank.today(), back.amount, "某人")], Money.yuan(9_000)))
+    at = "/c/FT-LH/bank/statements/1/1"
+    assert "请由另一位财务办理" in visits.sends("worker2", at, 403, what=back.key, reason="是这一笔")
+    visits.sends("finance", at, what=back.key, reason="是这一笔")
+    with refused("tied_to_firm"), act() as now:
+        line = statement_queries.line(bank.place.id, 1, 1).line
+        match_actions.undo_match(bank.as_("worker2"), bank.place, line, "不是这一笔", now)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("tie", [tied, owns])
+def test_another_explains_a_line_that_names_it_or_its_payment(paid: Bank, tie) -> None:
+    tie(paid, "worker2")
+    theirs = [{"who": name(1)}, {"number": NUMBERS[1]}, {"text": f"{paid.code}-P1"}]
+    lines = [Entry(paid.today(), Money.yuan(-70), **said) for said in (*theirs, {"who": name(2)})]
+    paid.imported(csv_of(lines, Money.yuan(9_000)))
+    visits, said = Visits(paid.app, paid.clock), {"what": "other_money", "reason": "别的事"}
+    for n in (1, 2, 3):
+        visits.sends("worker2", f"/c/FT-LH/bank/statements/1/{n}", 403, **said)
+        visits.sends("finance", f"/c/FT-LH/bank/statements/1/{n}", **said)
+    visits.sends("worker2", "/c/FT-LH/bank/statements/1/4", **said)

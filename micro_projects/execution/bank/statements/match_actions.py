@@ -13,9 +13,15 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import letters, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAccount, PaymentOrder
 from micro_projects.execution.bank.rules import Movement
-from micro_projects.execution.bank.statements import back_queries, explain_actions, ledger_queries
+from micro_projects.execution.bank.statements import (
+    back_queries,
+    explain_actions,
+    firm_queries,
+    ledger_queries,
+)
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.procurement.tie_queries import require_untied_from_payees
+from micro_projects.execution.procurement.tie_queries import require_untied_from_payees, tied_firms
+from micro_projects.execution.project.refusals import TIED_TO_FIRM
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
@@ -91,6 +97,8 @@ def settle(
     permit(by, "bank.settle", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     require(not statement_queries.matches([line.id]), refusals.DECIDED_ALREADY)
+    own = tied_firms(by.id, now)
+    require(not (own and firm_queries.is_named(own, line, account.path)), TIED_TO_FIRM)
     if choice in rules.GROUNDS:
         explain_actions.explain(by, line, choice, reason, now)
     elif choice.startswith(CAME_BACK):
@@ -101,6 +109,7 @@ def settle(
         )
         require(movement.amount == line.amount, refusals.NOT_EQUAL)
         require_untied_from_payees(by.id, [one.payment_id for one in movement.parts or (movement,)], now)
+        require(not (own and firm_queries.paid_back(own, movement.postings)), TIED_TO_FIRM)
         _match(by, [(line.id, movement)], reason, now)
     journal.write(by, "bank.settle", None, now, place=place.id, line=line.id, choice=choice)
 
@@ -130,6 +139,8 @@ def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: dateti
     matched = found(statement_queries.matches([line.id]).get(line.id), refusals.NO_SUCH)
     said = [one.match for one in matched]
     require_untied_from_payees(by.id, back_queries.paid_by(said), now)
+    own = tied_firms(by.id, now)
+    require(not (own and firm_queries.paid_back(own, [one.posting_id for one in said])), TIED_TO_FIRM)
     for match in back_queries.said_together(said[0]) if said[0].sent_back else said:
         match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
     db.session.flush()

@@ -1,0 +1,64 @@
+"""Whether a line of the bank, or what it is taken for, is the money of certain firms."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from sqlalchemy import exists, or_, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.bank.accounts import seals
+from micro_projects.execution.bank.accounts.queries import working
+from micro_projects.execution.bank.models import BankLine, PayeeAccount
+from micro_projects.execution.bank.rules import payment_code
+from micro_projects.execution.funds.models import Posting
+from micro_projects.execution.project.models import (
+    AdvanceOwed,
+    Contract,
+    Contractor,
+    PaymentRequest,
+    Termination,
+)
+from micro_projects.extensions import db
+from micro_projects.statements import starts_with
+
+
+def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:
+    """Whether a line names one of them that works in a place or below it, its account, or one of its payments."""
+    worked = working(starts_with(SubjectRow.path, path))
+    here = select(worked.c.contractor_id).where(worked.c.contractor_id.in_(firms))
+    query = select(Contractor.name, PayeeAccount.number_index).where(Contractor.id.in_(here))
+    rows = db.session.execute(query.outerjoin(PayeeAccount, PayeeAccount.contractor_id == Contractor.id))
+    theirs = {index for name, number in rows for index in (seals.name_index(name), number) if index}
+    return bool(theirs & {line.name_index, line.number_index}) or _names_payment(firms, line)
+
+
+def _names_payment(firms: Collection[int], line: BankLine) -> bool:
+    codes = line.codes.split()
+    projects = select(SubjectRow.id).where(
+        SubjectRow.kind == "project", SubjectRow.code.in_([code.rpartition("-")[0] for code in codes])
+    )
+    query = (
+        select(PaymentRequest.id, SubjectRow.code, PaymentRequest.number)
+        .join(SubjectRow, SubjectRow.id == PaymentRequest.project_id)
+        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .where(Contractor.id.in_(firms))
+        .where(or_(PaymentRequest.project_id.in_(projects), PaymentRequest.id == (line.returned_id or 0)))
+    )
+    rows = db.session.execute(query)
+    return any(one == line.returned_id or payment_code(code, n) in codes for one, code, n in rows)
+
+
+def paid_back(firms: Collection[int], posting_ids: Collection[int | None]) -> bool:
+    """Whether one of these postings says that one of them paid its advance back."""
+    replaced = exists().where(AdvanceOwed.contract_id == Contract.id, AdvanceOwed.returned_at == Posting.at)
+    terminated = exists().where(
+        Termination.project_id == Contract.project_id, Termination.reclaimed_at == Posting.at
+    )
+    query = (
+        select(Posting.id)
+        .join(Contract, Contract.project_id == Posting.subject_id)
+        .where(Posting.id.in_(posting_ids), Posting.act == "reclaim", Contract.contractor_id.in_(firms))
+        .where(replaced | (Contract.ended_at.is_(None) & terminated))
+    )
+    return db.session.scalar(query.limit(1)) is not None
