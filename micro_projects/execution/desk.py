@@ -61,7 +61,7 @@ def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """The items of `actor`'s roles in the places they hold them, soonest first; three statements, more for mendings."""
+    """The items of `actor`'s roles in the places they hold them, soonest first; mostly three statements."""
     items = [
         DeskItem(
             TITLES[row.what],

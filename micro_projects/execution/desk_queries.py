@@ -29,6 +29,7 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.funds.models import Posting, Strike
+from micro_projects.execution.funds.strikes.queries import is_asked
 from micro_projects.execution.payments.queries import select_tied_to_payee
 from micro_projects.execution.procurement.tie_queries import found_tied, mendings_barred
 from micro_projects.execution.project.asked_queries import has_interest
@@ -62,8 +63,8 @@ from micro_projects.web import acting
 
 OFFICES = frozenset({"worker", "officer", "finance", "district"})
 OF_ACCOUNT = ("answer_account", "decide_account")
-STRIKING = frozenset({"officer", "finance"})
-"""On whose desks a project's counter-entry waits."""
+STRIKING = frozenset({"officer", "finance", "district"})
+"""On whose desks a project's counter-entry may wait."""
 
 
 class Row(NamedTuple):
@@ -83,10 +84,15 @@ def waiting_for(actor: Actor, limit: int = MOST, now: datetime | None = None) ->
         return []
     supervised = list(calls("supervised_by", "project", actor.id)) if supervises else []
     rows = db.session.execute(*_waiting_for(actor, supervised, limit)).all()
-    # no table says who is tied to a firm that mends: it is compared whenever it is to be paid
-    mendings = [row[-1] for row in rows if row[-1] is not None]
-    barred = mendings_barred(actor.id, mendings, now or acting.now()) if mendings else set()
-    return [Row(*row) for *row, mending in rows if mending not in barred]
+    # no table says who is tied to a firm that mends or is to owe again: it is compared whenever that waits
+    at = now or acting.now()
+    mendings = [row[-1] for row in rows if row[-1] is not None and row[0] != "confirm_strike"]
+    barred = mendings_barred(actor.id, mendings, at) if mendings else set()
+    return [
+        Row(*row)
+        for *row, key in rows
+        if (is_asked(actor, key, at) if row[0] == "confirm_strike" else key not in barred)
+    ]
 
 
 @built_once
@@ -154,19 +160,16 @@ def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
 
 
 def _strikes_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
-    """As waits, with the number of the posting as their title."""
+    """As waits, with the number of the posting as their title and their own id in the place of a mending's."""
     about = (cast(Strike.number, String), null(), SubjectRow.code, Project.title)
     here = [starts_with(SubjectRow.path, h.path) for h in actor.holdings if h.role in STRIKING]
-    owing = (Contract.id == Strike.contract_id, Contractor.id == Contract.contractor_id)
-    tied = exists().where(*owing, found_tied(actor.id))
     return (
-        select(literal("confirm_strike"), *about, null(), Strike.id)
+        select(literal("confirm_strike"), *about, Strike.id.label("strike"), Strike.id)
         .select_from(Strike)
         .join(Posting, and_(Posting.cycle_id == Strike.cycle_id, Posting.number == Strike.number))
         .join(Project, Project.id == Posting.subject_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .where(Strike.decided_at.is_(None), Strike.proposed_by != actor.id, or_(*here))
-        .where(~has_interest(actor.id), ~tied)
     )
 
 

@@ -132,5 +132,6 @@ def owe_again(contract_id: int, now: datetime) -> None:
     else:
         found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaimed_at = None
     db.session.flush()
+    waiting.ask_for_another(project, "reclaim", "contractor", now, contract.id)
     words = say(OWED_STILL, title=project.title, amount=unearned(contract))
     inbox.send([queries.firm_person(contract.contractor_id)], words, url(project), now)

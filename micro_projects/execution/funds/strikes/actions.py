@@ -18,7 +18,6 @@ from micro_projects.execution.funds.strikes import queries, rules
 from micro_projects.execution.funds.strikes.queries import Typed
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.project.refusals import HAS_INTEREST
-from micro_projects.execution.project.waiting import administers
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -35,6 +34,7 @@ STRUCK = {
     "top_up": N_("%(code)s周期的追加拨款%(amount)s（第%(number)d号分录）记错了，已冲销。"),
 }
 TO_CONFIRM = N_("财务说%(code)s登记到账的%(amount)s记错了，提出冲销。请对照银行流水，确认或者退回。")
+NOBODY = N_("%(code)s登记到账的%(amount)s提出了冲销，但现在没有人可以确认：请管理员再登记一位区专员。")
 CONFIRMED = N_("%(code)s登记到账的%(amount)s已经冲销。确实到账的钱，请照凭据重新登记。")
 DECLINED = N_("您提出的冲销被退回，%(code)s登记到账的%(amount)s照旧有效。")
 
@@ -53,34 +53,28 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
         if first.act == "reclaim"
         else None
     )
-    db.session.add(
-        Strike(
-            cycle_id=cycle.id,
-            number=number,
-            last_number=typed.parts[-1].posting.number,
-            amount=typed.amount,
-            contract_id=repaid.id if repaid else None,
-            reason=reason.strip(),
-            proposed_by=by.id,
-            proposed_at=now,
-            decided_by=None,
-            decided_at=None,
-            confirmed=None,
-            decided_reason=None,
-        )
+    made = Strike(
+        cycle_id=cycle.id,
+        number=number,
+        last_number=typed.parts[-1].posting.number,
+        amount=typed.amount,
+        contract_id=repaid.id if repaid else None,
+        reason=reason.strip(),
+        proposed_by=by.id,
+        proposed_at=now,
+        decided_by=None,
+        decided_at=None,
+        confirmed=None,
+        decided_reason=None,
     )
+    db.session.add(made)
     db.session.flush()
     journal.write(by, "funds.propose_strike", cycle.ref, now, posting=number, fen=typed.amount.fen)
-    _tell(by, _to_ask(by, cycle, queries.one(cycle.id, number), now), TO_CONFIRM, cycle, typed, now)
-
-
-def _to_ask(by: Actor, cycle: Cycle, typed: Typed, now: datetime) -> set[int]:
-    """Finance and the officers; the district of a further grant, and where all of them stand aside."""
-    held = people.holders(cycle.path, now, ("finance", "officer", "district"))
-    apart = {by.id, *(one.person_id for one in held if queries.stands_aside(one.person_id, typed, now))}
-    free = [one for one in held if one.person_id not in apart and not administers(one.person_id, now)]
-    near = {one.person_id for one in free if one.role != "district" and typed.first.posting.act != "top_up"}
-    return near or {one.person_id for one in free if one.role == "district"}
+    if asked := queries.to_ask(made, typed.first.subject, now):
+        _tell(asked, TO_CONFIRM, cycle, typed, now)
+    else:
+        admins = {one.person_id for one in people.holders(cycle.path, now, ("admin",))}
+        _tell({by.id, *admins}, NOBODY, cycle, typed, now)
 
 
 def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
@@ -98,7 +92,7 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
     _post(by, made, typed, now)
     if made.contract_id is not None:
         advance_actions.owe_again(made.contract_id, now)
-    _tell(by, {made.proposed_by}, CONFIRMED, cycle, typed, now)
+    _tell({made.proposed_by}, CONFIRMED, cycle, typed, now)
 
 
 def _post(by: Actor, made: Strike, typed: Typed, now: datetime) -> None:
@@ -129,10 +123,10 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     made.decided_by, made.decided_at, made.confirmed, made.decided_reason = by.id, now, False, reason.strip()
     db.session.flush()
     journal.write(by, "funds.decline_strike", cycle.ref, now, posting=number)
-    _tell(by, {made.proposed_by}, DECLINED, cycle, typed, now)
+    _tell({made.proposed_by} - {by.id}, DECLINED, cycle, typed, now)
 
 
-def _tell(by: Actor, whom: set[int], text: str, cycle: Cycle, typed: Typed, now: datetime) -> None:
+def _tell(whom: set[int], text: str, cycle: Cycle, typed: Typed, now: datetime) -> None:
     page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.year}/money/strikes/{typed.first.posting.number}"
     words = say(text, code=typed.first.subject.code, amount=typed.amount)
-    inbox.send(whom - {by.id}, words, page, now, at_once=text == TO_CONFIRM)
+    inbox.send(whom, words, page, now, at_once=text in (TO_CONFIRM, NOBODY))

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from datetime import datetime
+from collections.abc import Iterator, Sequence
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import Select, and_, exists, func, select
@@ -22,6 +22,7 @@ from micro_projects.execution.funds.strikes.standing_queries import stands
 from micro_projects.execution.procurement.tie_queries import is_tied
 from micro_projects.execution.project import asked_queries
 from micro_projects.execution.project.models import Contract, Project
+from micro_projects.execution.project.waiting import administers
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -29,6 +30,9 @@ from micro_projects.kernel.refusal import Refused, found
 from micro_projects.statements import another
 from micro_projects.web.access import may
 from micro_projects.web.show import ZONE
+
+NEAREST = ("finance", "officer")
+"""Who is asked first to confirm a project's counter-entry."""
 
 
 class Part(NamedTuple):
@@ -134,10 +138,39 @@ def stands_aside(person_id: int, typed: Typed, now: datetime) -> bool:
     """Whether somebody has an interest in a waiting counter-entry's project, or is tied to the firm that would owe."""
     if typed.open is None or typed.first.posting.act == "top_up":
         return False
-    if person_id in asked_queries.standing_aside(typed.first.subject.id):
+    return _stands_aside(person_id, typed.open, typed.first.subject, now)
+
+
+def _stands_aside(person_id: int, made: Strike, project: SubjectRow, now: datetime) -> bool:
+    if person_id in asked_queries.standing_aside(project.id):
         return True
-    owing = db.session.get(Contract, typed.open.contract_id) if typed.open.contract_id else None
+    owing = db.session.get(Contract, made.contract_id) if made.contract_id else None
     return owing is not None and is_tied(person_id, owing.contractor_id, now)
+
+
+def to_ask(made: Strike, about: SubjectRow, now: datetime) -> set[int]:
+    """Finance and the officers; the district of a further grant, and where all of them stand aside."""
+    near = set(_free(made, about, NEAREST, now)) if about.kind == "project" else set()
+    return near or set(_free(made, about, ("district",), now))
+
+
+def _free(made: Strike, about: SubjectRow, roles: Sequence[str], now: datetime) -> Iterator[int]:
+    for one in {held.person_id for held in people.holders(about.path, now, roles)} - {made.proposed_by}:
+        aside = about.kind == "project" and _stands_aside(one, made, about, now)
+        if not aside and not administers(one, now):
+            yield one
+
+
+def is_asked(actor: Actor, strike_id: int, now: datetime) -> bool:
+    """Whether a project's counter-entry, proposed by another in their places, is somebody's to confirm."""
+    its = and_(Posting.cycle_id == Strike.cycle_id, Posting.number == Strike.number)
+    query = (
+        select(Strike, SubjectRow).join(Posting, its).join(SubjectRow, SubjectRow.id == Posting.subject_id)
+    )
+    made, project = db.session.execute(query.where(Strike.id == strike_id)).one()
+    near = actor.holds(frozenset(NEAREST), project.path)
+    turn = near or next(_free(made, project, NEAREST, now), None) is None
+    return turn and not _stands_aside(actor.id, made, project, now)
 
 
 def may_decline(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
@@ -149,7 +182,12 @@ def may_decline(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> 
 
 def may_be(line: BankLine, amount: Money, at: datetime) -> bool:
     """Whether a line of the bank may be the money that was recorded at that moment."""
-    return line.amount == amount and abs(line.booked_on - at.astimezone(ZONE).date()) <= rules.NEAR
+    return line.amount == amount and is_near(line.booked_on, at)
+
+
+def is_near(booked_on: date, at: datetime) -> bool:
+    """The same of its day alone."""
+    return abs(booked_on - at.astimezone(ZONE).date()) <= rules.NEAR
 
 
 def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
