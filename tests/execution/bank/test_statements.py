@@ -191,6 +191,17 @@ def test_a_file_whose_balances_were_both_mistyped_is_brought_again(bank: Bank, c
         statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
 
 
+@pytest.mark.parametrize("afternoon", [-1, -2])
+def test_two_files_of_one_day_are_neither_a_correction_nor_a_gap(bank: Bank, afternoon: int) -> None:
+    bank.with_account()
+    held = Money.yuan(100)
+    for n, (ago, yuan) in enumerate([(2, -1), (1, -1), (1, afternoon), (0, -1)]):
+        entry = Entry(bank.today() - timedelta(days=ago), Money.yuan(yuan), serial=f"S{n}")
+        bank.imported(csv_of([entry], held))
+        held += entry.amount
+        assert difference_queries.coverage(bank.place.path).gap_after is None
+
+
 def test_a_statement_of_another_account_is_refused(bank: Bank) -> None:
     bank.with_account()
     entries = [Entry(bank.today(), Money(-1))]

@@ -18,8 +18,10 @@ from micro_projects.execution.bank.differences.rules import Comparison, Foreign,
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
 from micro_projects.execution.bank.rules import SENT_BACK
 from micro_projects.execution.bank.statements import ledger_queries
-from micro_projects.execution.bank.statements.rules import Covered, gap_after
-from micro_projects.execution.funds.models import Posting
+from micro_projects.execution.bank.statements.rules import Covered, digest_after, gap_after
+from micro_projects.execution.funds.models import Posting, Strike
+from micro_projects.execution.funds.strikes.queries import is_near
+from micro_projects.execution.funds.strikes.standing_queries import select_struck
 from micro_projects.extensions import db
 from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
@@ -68,16 +70,16 @@ def coverage(path: str) -> Coverage | None:
     """
     covered = (BankStatement.since, BankStatement.until, BankStatement.opening, BankStatement.closing)
     query = (
-        select(PayingAccount, *covered)
+        select(PayingAccount, BankStatement.digest, *covered)
         .outerjoin(BankStatement, BankStatement.account_id == PayingAccount.id)
         .where(PayingAccount.path.in_(people.above(path)))
-        .order_by(BankStatement.id)
     )
     of: dict[PayingAccount, list[Covered]] = {}
     rows: Sequence[Any] = db.session.execute(query).all()
     entered = last_entered({row[0] for row in rows})
-    for account, *rest in rows:
-        if rest[0] is not None:
+    came = {(row[0], row[1]) for row in rows}
+    for account, digest, *rest in rows:
+        if digest is not None and (account, digest_after(digest)) not in came:
             of.setdefault(entered[account.id], []).append(Covered(*rest))
     if not of:
         return None

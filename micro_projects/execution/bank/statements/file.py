@@ -16,7 +16,15 @@ from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.statements import csv as csv_statement
 from micro_projects.execution.bank.statements import known_queries, ledger_queries, queries
 from micro_projects.execution.bank.statements import xml as xml_statement
-from micro_projects.execution.bank.statements.rules import Line, Read, Statement, former_marks, is_of, marks
+from micro_projects.execution.bank.statements.rules import (
+    Line,
+    Read,
+    Statement,
+    digest_after,
+    former_marks,
+    is_of,
+    marks,
+)
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.tables import marked_up
@@ -76,7 +84,7 @@ def _anew(account: PayingAccount, one: Statement, digest: bytes) -> bytes:
     first = digest
     last: tuple[bytes, Money | None] = digest, None
     while (opening := known_queries.opening(account.id, digest)) is not None:
-        last, digest = (digest, opening), hashlib.sha256(digest).digest()
+        last, digest = (digest, opening), digest_after(digest)
     if last[1] in (None, one.opening):
         return last[0]
     return digest if known(account, [one]) == len(one.lines) else first

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -130,17 +131,24 @@ class Covered:
     closing: Money
 
 
+def digest_after(digest: bytes) -> bytes:
+    """Under which a file is kept that is brought again with other balances: then the earlier counts no more."""
+    return hashlib.sha256(digest).digest()
+
+
 def gap_after(statements: Sequence[Covered]) -> date | None:
     """The day after which lines are missing: the next statement begins with more or less than was left.
 
-    They are given as they came: of one that came again with other balances, the last counts.
+    Several may end or begin on one day; it is enough that one goes on from another.
     """
-    standing = {(s.since, s.until, s.closing - s.opening): s for s in statements}
-    ordered = sorted(standing.values(), key=lambda s: (s.since, s.until))
-    last = ordered[0] if ordered else None
-    for one in ordered[1:]:
-        assert last is not None
-        if one.since > last.until and one.opening != last.closing:
-            return last.until
-        last = max(last, one, key=lambda s: s.until)
+    opened: dict[date, set[Money]] = {}
+    closed: dict[date, set[Money]] = {}
+    for one in statements:
+        opened.setdefault(one.since, set()).add(one.opening)
+        closed.setdefault(one.until, set()).add(one.closing)
+    last: date | None = None
+    for one in sorted(statements, key=lambda s: s.since):
+        if last and one.since > last and not opened[one.since] & closed[last]:
+            return last
+        last = max(last or one.until, one.until)
     return None
