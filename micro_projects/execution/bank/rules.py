@@ -57,8 +57,12 @@ GROUNDS = {
 }
 """Why a line of the bank has no posting in the ledger, as everybody reads it."""
 SENT_BACK = "sent_back"
-SAID_GROUNDS = GROUNDS | {SENT_BACK: N_("退给出资方的钱被银行退回，一出一进")}
-"""The same with what is only said of two lines together."""
+STRUCK = "struck"
+SAID_GROUNDS = GROUNDS | {
+    SENT_BACK: N_("退给出资方的钱被银行退回，一出一进"),
+    STRUCK: N_("与冲销的登记同额，可能确实到了账"),
+}
+"""The same with what is only said of two lines together, and what stands against a counter-entry."""
 
 OUTSIDE = frozenset({"grant", "contributed", "paid", "returned"})
 """Ledger accounts whose money is not in the bank account: what goes there or comes from there, the bank shows."""

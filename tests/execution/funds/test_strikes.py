@@ -34,6 +34,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.acting import act
 from support import published_schemas as schemas
 from support.ballot import stamp
@@ -337,6 +338,27 @@ def test_money_that_was_struck_before_the_bank_showed_it_is_not_explained_away(b
     assert said("other_money") == [True, True]
     arrived(bank, 1, 500)
     assert said(f"{bank.cycle.code}:{newest(bank)}") == [False, False]
+
+
+@pytest.mark.each_database
+def test_it_stays_a_difference_of_the_month_and_a_red_flag(bank: Bank) -> None:
+    bank.born().with_account()
+    pledge = agreed(bank, 500)
+    for _twice in range(2):
+        arrived(bank, pledge, 500)
+        struck(bank)
+    days = (bank.today(), bank.today() + timedelta(days=61))
+    bank.pass_days(62)
+    bank.imported(csv_of([Entry(day, Money.yuan(500), "某人") for day in days], Money.yuan(9_000)))
+    with act() as now:
+        by = bank.as_("finance")
+        for row in statement_queries.undecided_of([bank.account.id]):
+            match_actions.settle(by, bank.place, bank.account, row.line, "other_money", "别的事", now)
+    compared = comparison(bank.cycle, bank.now)
+    assert [one.on for one in compared.explained] == [days[1]]
+    assert [one.on for one in compared.not_in_ledger] == [days[0]]
+    assert "与冲销的登记同额" in read(bank, "", "/c/FT-LH/2026/bank")
+    assert [one.booked_on for one in money_queries.money([bank.place.path], bank.now).lines] == [days[0]]
 
 
 @pytest.mark.each_database

@@ -16,7 +16,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.execution.bank.accounts.queries import last_entered
 from micro_projects.execution.bank.differences.rules import Comparison, Foreign, compare
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
-from micro_projects.execution.bank.rules import SENT_BACK
+from micro_projects.execution.bank.rules import SENT_BACK, STRUCK
 from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements.rules import Covered, digest_after, gap_after
 from micro_projects.execution.funds.models import Posting, Strike
@@ -36,13 +36,18 @@ def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
 
 
 def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Foreign]:
-    """Lines of the account that pays for the cycle's place and are no posting, since the cycle has money."""
+    """Lines of the account that pays for the cycle's place and are no posting, since the cycle has money.
+
+    One that may be money which was struck stays a difference, whatever finance said of it.
+    """
+    struck = select_struck().where(Strike.cycle_id == cycle.id).subquery()
     match = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
     said = case((BankMatch.sent_back, SENT_BACK), else_=BankMatch.ground)
     query = (
-        select(BankLine.booked_on, BankLine.amount, said, BankLine.returned_id)
+        select(BankLine.booked_on, BankLine.amount, said, BankLine.returned_id, BankLine.id, struck.c.at)
         .join(PayingAccount, PayingAccount.id == BankLine.account_id)
         .outerjoin(BankMatch, match)
+        .outerjoin(struck, struck.c.amount == BankLine.amount)
         .where(
             PayingAccount.path.in_(people.above(cycle.path)),
             BankMatch.posting_id.is_(None),
@@ -52,7 +57,13 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
     )
     if until is not None:
         query = query.where(BankLine.booked_on < until.astimezone(ZONE).date())
-    return [Foreign(row[0], row[1], row[2] or "", row[3] is not None) for row in db.session.execute(query)]
+    found: dict[int, Foreign] = {}
+    for on, amount, ground, returned_id, line, recorded in db.session.execute(query):
+        if recorded and is_near(on, recorded) and returned_id is None and ground != SENT_BACK:
+            found[line] = Foreign(on, amount, STRUCK)
+        elif line not in found:
+            found[line] = Foreign(on, amount, ground or "", returned_id is not None)
+    return list(found.values())
 
 
 class Coverage(NamedTuple):

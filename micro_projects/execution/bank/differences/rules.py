@@ -6,7 +6,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from micro_projects.execution.bank.rules import SHOWN_WITHIN, Movement, came_in, went_out, without_undone
+from micro_projects.execution.bank.rules import (
+    SHOWN_WITHIN,
+    STRUCK,
+    Movement,
+    came_in,
+    went_out,
+    without_undone,
+)
 from micro_projects.kernel.money import Money
 
 
@@ -72,7 +79,7 @@ def compare(shown: Sequence[Money], open_: Sequence[Movement], lines: Sequence[F
     Ledger less what the bank lacks, and with what only the bank has, is the bank's sum.
     """
     missing = without_undone(open_)
-    unknown = [line for line in lines if not line.ground]
+    unknown = [line for line in lines if line.ground in ("", STRUCK)]
     ledger = [*shown, *(movement.amount for movement in missing)]
     bank = [*shown, *(line.amount for line in unknown)]
     return Comparison(
@@ -80,5 +87,5 @@ def compare(shown: Sequence[Money], open_: Sequence[Movement], lines: Sequence[F
         Side(went_out(bank), came_in(bank)),
         missing,
         unknown,
-        [line for line in lines if line.ground],
+        [line for line in lines if line.ground not in ("", STRUCK)],
     )

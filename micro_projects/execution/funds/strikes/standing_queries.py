@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, exists, select
+from sqlalchemy import ColumnElement, Select, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.funds.models import Posting, Strike
@@ -33,14 +33,19 @@ def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
     return ~struck.correlate_except(posted, counter)
 
 
-def struck_sums(path: str) -> list[tuple[Money, datetime]]:
-    """What was struck in a place and below it: how much, and when it had been recorded."""
-    query = (
+def select_struck() -> Select[Money, datetime]:
+    """What was struck: how much, and when it had been recorded. The `SubjectRow` in it is its cycle."""
+    return (
         select(Strike.amount, Posting.at)
         .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
         .join(SubjectRow, SubjectRow.id == Strike.cycle_id)
-        .where(Strike.confirmed.is_(True), SubjectRow.path.startswith(path, autoescape=True))
+        .where(Strike.confirmed.is_(True))
     )
+
+
+def struck_sums(path: str) -> list[tuple[Money, datetime]]:
+    """The same of a place and below it."""
+    query = select_struck().where(SubjectRow.path.startswith(path, autoescape=True))
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 

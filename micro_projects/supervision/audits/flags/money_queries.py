@@ -24,11 +24,13 @@ from sqlalchemy import (
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement
+from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
+from micro_projects.execution.funds.strikes.queries import is_near
+from micro_projects.execution.funds.strikes.standing_queries import select_struck
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest
 from micro_projects.extensions import db
-from micro_projects.statements import another, built_once
+from micro_projects.statements import another, built_once, starts_with
 from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, Line, Paid
 from micro_projects.supervision.audits.flags.scope import place_name, within
 
@@ -47,19 +49,22 @@ class Money(NamedTuple):
 def money(paths: Sequence[str], now: datetime) -> Money:
     """All three, over the places audited: one statement."""
     found, rows = Money([], [], []), db.session.execute(*_newest(paths, now - UNEXPLAINED))
+    lines: dict[int, Line] = {}
     for kind, code, place, number, other, name, amount, flag, *times in rows:
         if kind == "bid":
             found.bids.append(Bid(code, place, number, other, name, amount, bool(flag)))
         elif kind == "payment":
             found.payments.append(Paid(code, other, amount, *times))
         else:
-            found.lines.append(_line(code, place, other, name, amount, flag))
-    return found
+            line = _line(code, place, other, name, amount, flag)
+            if kind == "line" or is_near(line.booked_on, times[0]):
+                lines.setdefault(number, line)
+    return found._replace(lines=list(lines.values()))
 
 
 @built_once
 def _newest(below: Sequence[str], late: datetime) -> Executable:
-    asked = (_bids(below), _payments(below), _lines(below, late))
+    asked = (_bids(below), _payments(below), _struck(below), _lines(below, late))
     return union_all(
         *(select(one.order_by(one.selected_columns[3].desc()).limit(LOOKED_AT).subquery()) for one in asked)
     )
@@ -72,6 +77,8 @@ def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
 
 
 _NEVER = cast(null(), PaymentRequest.requested_at.type)
+_WORDS = cast(BankLine.booked_on, String) + " " + BankLine.codes
+_OF_LINE = (Place.code, BankLine.id, BankStatement.number, _WORDS, BankLine.amount, BankLine.number)
 
 
 def _bids(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
@@ -128,21 +135,8 @@ def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
     newest = func.coalesce(own.scalar_subquery(), below.scalar_subquery())  # a community's is found by index
     said = exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
     denied = said.where(BankMatch.ground != "", ~BankMatch.sent_back)
-    words = cast(BankLine.booked_on, String) + " " + BankLine.codes
     return (
-        _row(
-            "line",
-            newest,
-            Place.code,
-            BankLine.id,
-            BankStatement.number,
-            words,
-            BankLine.amount,
-            BankLine.number,
-            _NEVER,
-            _NEVER,
-            _NEVER,
-        )
+        _row("line", newest, *_OF_LINE, _NEVER, _NEVER, _NEVER)
         .select_from(BankLine)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
@@ -150,6 +144,26 @@ def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
             within(Place.path, paths),
             or_(and_(~said, BankStatement.at < late), and_(denied, BankLine.codes != "")),
         )
+    )
+
+
+def _struck(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
+    """Lines that were said to be no posting and are as much as something struck, with when that was recorded."""
+    struck = select_struck().add_columns(SubjectRow.code, SubjectRow.path).subquery()
+    denied = exists().where(
+        BankMatch.line_id == BankLine.id,
+        BankMatch.undone_at.is_(None),
+        BankMatch.ground != "",
+        ~BankMatch.sent_back,
+    )
+    accounts = select(PayingAccount.id).where(starts_with(struck.c.path, PayingAccount.path))
+    return (
+        _row("struck", struck.c.code, *_OF_LINE, struck.c.at, _NEVER, _NEVER)
+        .select_from(struck)
+        .join(BankLine, BankLine.account_id.in_(accounts.correlate(struck)))
+        .join(BankStatement, BankStatement.id == BankLine.statement_id)
+        .join(Place, Place.id == BankStatement.place_id)
+        .where(within(Place.path, paths), BankLine.amount == struck.c.amount, denied)
     )
 
 
