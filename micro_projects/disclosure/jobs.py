@@ -6,10 +6,12 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.queries import newest_act
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.disclosure.log import drawing, queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions, reminder_jobs
+from micro_projects.disclosure.objections import bearing
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection
@@ -40,13 +42,20 @@ def open_gate(due: Due, now: datetime) -> None:
 
 
 def overdue(now: datetime) -> Iterator[Due]:
-    """Objections neither taken up nor decided in time."""
-    return _each(objection_queries.overdue(now))
+    """Objections neither taken up nor decided in time, and those whose handler may no longer."""
+    late = objection_queries.overdue(now)
+    yield from _each(late)
+    for one in bearing.set_aside():
+        if one not in late:
+            yield Due(f"{one.id}:{one.level}:{one.handler_id}:{one.due_at}:aside", now)
 
 
 def escalate(due: Due, now: datetime) -> None:
-    """Hand one on to the next office."""
-    objection_deciding.escalate(CLOCK_ACTOR, _objection(due), now)
+    """Hand one on."""
+    hand_on = (
+        objection_deciding.replace_handler if due.key.endswith(":aside") else objection_deciding.escalate
+    )
+    hand_on(CLOCK_ACTOR, _objection(due), now)
 
 
 def unappealed(now: datetime) -> Iterator[Due]:
@@ -103,7 +112,13 @@ JOBS = (
         among=any_of(extension_queries.select_never_posted(NOW)),
     ),
     Job("objection.lapse", unappealed, lapse, among=Objection.state == "rejected"),
-    Job("objection.escalate", overdue, escalate, among=Objection.state.in_(("received", "acknowledged"))),
+    Job(
+        "objection.escalate",
+        overdue,
+        escalate,
+        among=Objection.state.in_(("received", "acknowledged")),
+        turns_on=newest_act,
+    ),
     Job("notice.gate", gates, open_gate, among=any_of(queries.select_releasable(NOW))),
     drawing.JOB,
     *reminder_jobs.JOBS,

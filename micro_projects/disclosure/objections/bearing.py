@@ -15,7 +15,9 @@ from micro_projects.disclosure.objections.models import Objection, ObjectionDeci
 from micro_projects.disclosure.objections.rules import AT_ONCE, OPEN
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
+
+_UNDECIDED = Objection.state.in_(("received", "acknowledged"))
 
 
 def subjects(objections: Sequence[Objection]) -> Sequence[SubjectRow]:
@@ -57,6 +59,18 @@ def has_part(person_id: int) -> ColumnElement[bool]:
         else_=tuple_(Objection.notice_id, Objection.subject_id).in_(acted),
     )
     return or_(interest.correlate(Objection), and_(Objection.office != "panel", did))
+
+
+def set_aside() -> list[Objection]:
+    """Objections whose handler has come to have a part: one statement, and one for each who handles any."""
+    handlers = select(Objection.handler_id).where(_UNDECIDED, Objection.handler_id.is_not(None)).distinct()
+    those = db.session.scalars(handlers).all()
+    return [one for handler in those for one in db.session.scalars(*_set_aside(handler))]
+
+
+@built_once
+def _set_aside(person_id: Any) -> Select[Objection]:
+    return select(Objection).where(Objection.handler_id == person_id, _UNDECIDED, has_part(person_id))
 
 
 def _acted_on(person_id: int) -> Select[int, int]:

@@ -52,6 +52,8 @@ UNDRAWN = N_("异议%(code)s的抽签到%(due)s没有完成，小组没有组成
 SOMEBODY = N_("异议%(code)s到%(due)s逾期没有办完；此前没有人可以办理，现在已经找到办理人。")
 TAKEN_UP = N_("异议%(code)s已受理，%(due)s前答复；答复全文会公开。")
 SPLIT = N_("异议%(code)s的抽签小组意见不一，没有形成决定，重新抽签组成小组。")
+STOOD_ASIDE = N_("异议%(code)s原来的办理人要回避，改由他人办理，时限顺延到%(due)s。")
+NOBODY_LEFT = N_("异议%(code)s原来的办理人要回避；现在没有别人可以办理，由区里负责，%(due)s再找办理人。")
 
 Abouts = Mapping[int | None, handling.About]
 
@@ -149,6 +151,22 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
     journal.write(by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office)
     if msgid == OVERDUE[office]:
         msgid, due = letters.ESCALATED, objection.due_at
+    letters.about([objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded)
+
+
+def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
+    """The clock: its handler has come to have a part. Another of the office has it, else the next; nobody was late."""
+    notice, handler = queries.notice_of(objection), objection.handler_id
+    permit(by, "objection.escalate", notice.place_id, notice.path)
+    waits = objection.state in ("received", "acknowledged") and handler is not None
+    require(waits and handler in handling.barred(objection, [handler or 0]), rules.NOT_DUE)
+    found = handling.find(objection, notice, now, "", set()) if objection.office == "officer" else None
+    if found is None or found.handler is None:
+        found = handling.find(objection, notice, now, "officer", set())
+    handling.hand_to(by, objection, notice, found, now)
+    journal.write(by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office)
+    msgid, due = STOOD_ASIDE if found.handler or found.members else NOBODY_LEFT, objection.due_at
+    handling.disclose_step(objection, notice, "objection.undecided", msgid, now, due=due)
     letters.about([objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded)
 
 

@@ -167,7 +167,7 @@ NOT_HANDLER = Refusal(
 TOOK_PART = Refusal(
     "took_part",
     N_("您参与过异议所涉及的事，不能答复这件异议。"),
-    N_("系统会在时限届满时改派他人；您不需要做任何事。"),
+    N_("系统很快会改派他人，抽签小组由其他成员表决；您不需要做任何事。"),
     403,
 )
 WRONG_OUTCOME = Refusal(

@@ -9,6 +9,7 @@ from makers.objecting import Objecting, newest
 from makers.projects import Works, tied
 from micro_projects.community.people.models import Account
 from micro_projects.disclosure.log import lots
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.execution.acceptance import impression_actions
 from micro_projects.extensions import db
@@ -39,6 +40,24 @@ def test_who_came_to_have_a_part_has_neither_task_nor_form(works: Works, since, 
     assert at in visits.opens("resident10", "/desk").html
     works.pass_days(21)
     assert visits.handler(at) == "district"
+
+
+@pytest.mark.parametrize("since", [tied, acts_on_it])
+@pytest.mark.parametrize("other", ["resident12", "district"])
+def test_another_has_it_at_once_and_nobody_is_called_late(works: Works, since, other: str) -> None:
+    visits = Objecting(works.to_execution().verified(1, 2).accepted())
+    at = visits.takes_up(visits.objects("resident10", newest(works.project, "E3"), works.code))
+    if other != "district":
+        takes_office(works.founded, other, "officer", "FT")
+    works.pass_days(0)
+    assert visits.handler(at) == "officer2"
+    since(works, "officer2")
+    works.pass_days(1 / 24 if since is tied else 0)
+    assert at in visits.opens(other, "/desk").html
+    assert "改由" in visits.opens("resident10", "/letters").text
+    kinds = db.session.scalars(select(LogEntry.kind)).all()
+    assert (kinds.count("objection.undecided"), kinds.count("objection.overdue")) == (1, 0)
+    visits.sends(other, f"{at}/decide", outcome="rejected", answer="经查不属实。")
 
 
 def test_who_lives_with_the_author_is_not_given_it(works: Works) -> None:
