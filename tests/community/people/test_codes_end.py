@@ -15,6 +15,7 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.activation.letters import CHANGE_PASSWORD, NEEDS_CODE
+from micro_projects.community.people.own_data.actions import close_account
 from micro_projects.community.people.roll import renewal_actions, renewing
 from micro_projects.community.people.roll.actions import open_resident_account
 from micro_projects.community.people.roll.rules import RollLine
@@ -212,3 +213,19 @@ def test_who_takes_an_office_is_asked_to_change_a_password_that_a_worker_typed(
         changes(visits, founded)
     counter.give(visits, "resident05", "finance")
     assert (CHANGE_PASSWORD in inbox(counter.person_of("resident05"))) == asked
+
+
+def test_a_new_administrator_is_not_the_one_asked_to_help_themselves(visits, founded):
+    person = counter.add(visits)
+    slip(founded, person)
+    counter.give(visits, NUMBER, "admin")
+    assert [NEEDS_CODE in inbox(one) for one in (person, counter.person_of("admin"))] == [False, True]
+
+
+def test_who_closed_their_account_is_not_asked_to_change_its_password(visits, founded):
+    account = queries.account("resident05")
+    with act() as now:
+        actions.reset_password(founded.actor("worker1", now), founded.place(), account, "x", now)
+        close_account(founded.actor("resident05", now), now)
+        actions.hold(CLOCK_ACTOR, founded.community, account.person_id, "supervisor", now.date(), None, now)
+    assert CHANGE_PASSWORD not in inbox(account.person_id)

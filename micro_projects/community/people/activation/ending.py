@@ -48,7 +48,7 @@ def after_new_role(person_id: int, now: datetime) -> None:
 
     The caller's act is journalled.
     """
-    typed = office_queries.password_typed_by_other(person_id)
+    typed = office_queries.password_typed_by_other(person_id) if codes.logins([person_id]) else None
     if typed and not _could_still(typed.person_id, typed.place_id, person_id, now):
         calls.emit("letter", "person", [person_id], say(CHANGE_PASSWORD), "/account", now, at_once=True)
     code = codes.last_code(person_id)
@@ -83,7 +83,7 @@ def _ask_for_another(person_id: int, now: datetime) -> None:
     able = [
         one
         for one in queries.holders(paths[0], now, ["admin"])
-        if all(at.startswith(one.path) for at in paths)
+        if one.person_id != person_id and all(at.startswith(one.path) for at in paths)
     ]
     if nearest := max((one.path for one in able), key=len, default=""):
         told, place = [one.person_id for one in able if one.path == nearest], nearest.split("/")[-2]
