@@ -28,6 +28,7 @@ from micro_projects.voting.reconciliation.checks import beside_paper, reconciled
 from micro_projects.voting.rounds import enrolment, queries, record_content, rules
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.actions import few_voted
+from micro_projects.voting.rounds.households import VOTES
 from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProject, RoundVoter, SealedBallot
 
 TEXT, ONE_BALLOT, RECOUNT, SECRECY = "3 text", "4 one ballot", "5 recount", "6 secrecy"
@@ -90,6 +91,7 @@ def one_ballot() -> Iterator[Finding]:
         select(SubjectRow.code, RollEntry.person_id)
         .join(RoundVoter, RoundVoter.round_id == SubjectRow.id)
         .join(RollEntry, RollEntry.id == RoundVoter.entry_id)
+        .where(VOTES)
         .group_by(SubjectRow.code, RollEntry.person_id)
         .having(func.count() > 1)
     )

@@ -11,6 +11,9 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import enrol
 from micro_projects.community.people.joining_actions import join
 from micro_projects.community.people.models import Person, RollEntry
+from micro_projects.community.people.roll.actions import remove_from_roll
+from micro_projects.community.people.rules import VOTE_JOINED
+from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -117,3 +120,28 @@ def test_the_doubles_household_keeps_its_ballot(story: Story) -> None:
     assert "twice on the frozen roll" in joined(voting, "resident01", "resident39")
     voting.cast("resident40", voting.codes[0])
     assert queries.turnout(voting.round.id) == {"web": 1}
+
+
+def test_no_reason_that_a_worker_types_ends_a_vote(voting: Story) -> None:
+    entry = papers.entry_of(voting, "resident40")
+    with act() as now:
+        place = db.session.get_one(Place, entry.place_id)
+        remove_from_roll(voting.actor("worker1"), place, entry, VOTE_JOINED, now)
+    assert casting_queries.voter_of(voting.round.id, entry.person_id) == entry.id
+
+
+def test_joined_back_the_other_way_round_it_is_one_vote_still(voting: Story) -> None:
+    one, other = (db.session.get_one(Person, voting.actor(who).id) for who in ("resident39", "resident40"))
+    voter = casting_queries.voter_of(voting.round.id, one.id)
+    for kept, double in ((one, other), (other, one)):
+        with act() as now:
+            join(CLOCK_ACTOR, kept, double, now)
+    assert [casting_queries.voter_of(voting.round.id, who.id) for who in (one, other)] == [None, voter]
+    assert list(checks.one_ballot()) == []
+
+
+def test_a_round_with_a_vote_ended_is_counted_and_in_order(voting: Story) -> None:
+    joined(voting, "resident01", "resident40")
+    voting.cast_many([[voting.codes[0]]] * 20)
+    assert voting.close().ballots == 20
+    assert [finding for check in checks.CHECKS for finding in check()] == []

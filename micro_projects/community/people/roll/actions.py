@@ -16,7 +16,7 @@ from micro_projects.community.people.own_data.actions import let_go
 from micro_projects.community.people.own_data.queries import is_gone
 from micro_projects.community.people.roll import clues, comparing, renewal_actions, sealing
 from micro_projects.community.people.roll import rules as roll_rules
-from micro_projects.community.people.roll.resident_rules import DIED
+from micro_projects.community.people.roll.resident_rules import DIED, REASONS
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -47,6 +47,8 @@ def enrol_all(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime)
 def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now: datetime) -> None:
     """Take somebody off the roll, with a reason; the row stays. Of the dead who hold no office the account closes."""
     permit(by, "people.remove_from_roll", place.id, place.path)
+    if reason == rules.VOTE_JOINED:  # those words end a vote, which only joining does
+        reason = REASONS[-1]
     changed = db.session.execute(
         update(RollEntry)
         .where(RollEntry.id == entry.id, RollEntry.place_id == place.id, RollEntry.removed_at.is_(None))
