@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import and_, case, or_, select
+from sqlalchemy import and_, case, exists, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.activation import queries as slips
@@ -48,25 +48,28 @@ def open_year(place_id: int, now: datetime) -> Year | None:
 
 
 class Open(NamedTuple):
-    """A proposal that still seeks seconds, or a draft of the resident's own."""
+    """A proposal that still seeks seconds, or one of the resident's own."""
 
     proposal: Proposal
     seconded: bool
 
 
 def proposals(entry: RollEntry) -> list[Open]:
-    """Those that can be seconded, the nearest to enough first; and the drafts that this resident began."""
+    """This resident's drafts and this year's own; then those that can be seconded, the nearest to enough first."""
+    own = Proposal.author_id == entry.person_id
+    this_year = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     query = (
         select(Proposal, proposal_queries.seconded_by(entry.id))
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .where(SubjectRow.place_id == entry.place_id, SubjectRow.kind == Proposal.KIND)
         .where(
             or_(
-                and_(Proposal.state == "submitted", Proposal.author_id != entry.person_id),
-                and_(Proposal.state == "draft", Proposal.author_id == entry.person_id),
+                Proposal.state == "submitted",
+                and_(own, Proposal.state == "draft"),
+                and_(own, Proposal.number.is_not(None), this_year),
             )
         )
-        .order_by(case((Proposal.state == "draft", 0), else_=1), Proposal.seconds.desc(), Proposal.id)
+        .order_by(case((own, 0), else_=1), Proposal.seconds.desc(), Proposal.id)
         .limit(3 * MOST)
     )
     return [Open(row[0], bool(row[1])) for row in db.session.execute(query)]

@@ -18,6 +18,7 @@ from micro_projects.counter import queries
 from micro_projects.disclosure.notices import showing
 from micro_projects.neighbourhood import page_queries as matters
 from micro_projects.neighbourhood.rules import STATES
+from micro_projects.proposals.proposal.machine import STATES as PROPOSAL_STATES
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.rounds import pages as round_pages
@@ -123,6 +124,13 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
         for one in there
         if one.proposal.state == "draft"
     ]
+    own = [
+        Way(one.title, f"/proposals/{one.code}", f"{one.code} · {_(PROPOSAL_STATES[one.state])}")
+        for one, _seconded in there
+        if one.author_id == who.entry.person_id and one.state != "draft"
+    ]
+    if own:
+        yield Group(_("提过的提案：看进展，申诉、修改、撤回"), own)
     in_time = window.starts_at <= now and (window.ends_at is None or now < window.ends_at)
     new = url_for("proposals.new", place=place.code, year=cycle.year, resident=who.entry.code)
     proposing = [Way(_("提一个提案"), new, until=window.ends_at)] if in_time else []
@@ -136,7 +144,7 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
                 fields={"proposal": one.proposal.code, SHOWN: mark(one.proposal.version)},
             )
             for one in there
-            if one.proposal.state == "submitted" and not one.seconded
+            if one.proposal.author_id != who.entry.person_id and not one.seconded
         ][: queries.MOST],
         _("没有还能附议的提案，或者都附议过了。"),
     )
