@@ -53,7 +53,7 @@ def offer_merge(
 ) -> Merge:
     """An author proposes to make one of several, with the joint text; the offerer's own consent is given."""
     permit(by, "deliberation.merge", survivor.place_id, survivor.path)
-    require_author(by, survivor)
+    behalf = require_author(by, survivor)
     parts = [survivor, *others]
     require(others and len({p.id for p in parts}) == len(parts), rules.MERGE_NEEDS_OTHERS)
     together = all(p.state == "deliberating" and p.cycle_id == survivor.cycle_id for p in parts)
@@ -86,7 +86,9 @@ def offer_merge(
         for p in parts
     )
     db.session.flush()
-    journal.write(by, "proposal.offer_merge", survivor.ref, now, others=[p.id for p in others])
+    journal.write(
+        by, "proposal.offer_merge", survivor.ref, now, on_behalf_of=behalf, others=[p.id for p in others]
+    )
     for p in others:
         letters.send({p.author_id} - {survivor.author_id}, letters.MERGE_OFFERED, p, now)
     if len(own) == len(parts):
@@ -130,7 +132,7 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
             _require_free(p, now)
     offer.outcome, offer.closed_at = "agreed", now
     survivor = proposals.by_id(offer.survivor_id)
-    proposal_actions.add_version(survivor, words_of(offer), offer.offered_by, now)
+    proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
     journal.write(by, "proposal.amend", survivor.ref, now, version=survivor.version)
     _join_seconds(survivor, [p for _, p, _ in parts if p.id != survivor.id], now)
     for _, p, _ in parts:
