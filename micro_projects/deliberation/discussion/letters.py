@@ -21,6 +21,9 @@ OPINION = N_("提案《%(title)s》有了专业意见，请查看价格和可行
 LEGALITY_LATE = N_("提案《%(title)s》的合法性意见已经逾期，没有它不能列入投票。")
 OPINION_LATE = N_("提案《%(title)s》的专业意见已经逾期，议事会可以委托报价。")
 MERGE_OFFERED = N_("有人建议把您的提案《%(title)s》与别的提案合并，请表示同意或不同意。")
+TELL_OF_MERGE = N_(
+    "有人建议合并提案《%(title)s》，提案人收不到来信。请告诉本人：要按期表示同意或不同意，窗口可以代办。"
+)
 MERGED = N_("提案《%(title)s》的合并已经全体提案人同意。")
 MERGE_ENDED = N_("提案《%(title)s》的合并建议到期或已经失效，各自继续。")
 NOT_MERGED = N_("提案《%(title)s》的合并建议没有达成一致，各自继续。")

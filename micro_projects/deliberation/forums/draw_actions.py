@@ -11,6 +11,7 @@ from typing import Any
 from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
+from micro_projects.community.letters import passing_on
 from micro_projects.community.people.roll import seen
 from micro_projects.deliberation.forums import actions, draw_rules, letters, queries, refusals, rules
 from micro_projects.deliberation.forums.draw_rules import Cell, Quota
@@ -143,6 +144,7 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     late = until <= now
     told = say(letters.DRAWN_LATE) if late else say(letters.DRAWN, until=until)
     inbox.send([people[code] for code in picked.chosen], told, actions.url(forum), now, at_once=late)
+    _pass_on(forum, [*people.values()], until, now)
     actions.disclose_of(
         forum,
         "forum.drawn",
@@ -175,6 +177,7 @@ def replace(by: Actor, forum: Forum, gone: ForumParticipant, because: str, now: 
         person = queries.drawn_as(forum.lot_id, next_code)
         actions.new_participant(forum, now, person_id=person, code=next_code, reply_until=until)
         inbox.send([person], say(letters.DRAWN, until=until), actions.url(forum), now)
+        _pass_on(forum, [person], until, now)
     actions.disclose_of(
         forum,
         "forum.replaced",
@@ -182,3 +185,11 @@ def replace(by: Actor, forum: Forum, gone: ForumParticipant, because: str, now: 
         now,
         {"asked_next": next_code, "forum": forum.code, "gone": gone.code, "gone_because": because},
     )
+
+
+def _pass_on(forum: Forum, asked: Sequence[int], until: datetime, now: datetime) -> None:
+    """The workers hear whom no letter reaches, by their numbers on the list, while there is time to answer."""
+    if now < until and (unreached := passing_on.unreached(asked, forum.place_id)):
+        numbers = [str(one.number) for one in queries.numbered(forum.id) if one.row.person_id in unreached]
+        told = say(letters.ASK_DRAWN, forum=forum.code, numbers=", ".join(numbers), until=until)
+        passing_on.ask_workers(forum.path, [(told, f"{actions.url(forum)}/run")], now)

@@ -256,7 +256,9 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, now: datetime) -> None:
     at, owing = bulk.stored(now), _in(proposals, *rules.MAY_OWE, "on_ballot", "selected")
     rows = [(one.id, notice.id, notice.kind, one.version, at) for one in owing]
     bulk.put(Rerun, "proposal_id notice_id kind version at", rows)
-    _tell_authors(_in(owing, *rules.MAY_OWE), letters.AMEND, now)
+    asked = _in(owing, *rules.MAY_OWE)
+    _tell_authors(asked, letters.AMEND, now)
+    letters.pass_on(asked, letters.TELL_TO_AMEND, now)
 
 
 def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:

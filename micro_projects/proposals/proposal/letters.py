@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 
 from micro_projects.community.letters import actions as inbox
+from micro_projects.community.letters import passing_on
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.sentence import say
@@ -61,6 +64,12 @@ BY_OFFICE = {
     ),
 }
 OVERDUE = N_("提案《%(title)s》%(step)s已经逾期，现在区里也可以办理。")
+TELL_OF_APPEAL = N_(
+    "提案《%(title)s》没有通过初审，提案人收不到来信。请告诉本人：提议公开期满以前可以申诉一次，窗口可以代办。"
+)
+TELL_TO_AMEND = N_(
+    "对提案《%(title)s》的异议成立，提案人收不到来信。请告诉本人：要按期修改文本，窗口可以代办。"
+)
 _AT_ONCE = frozenset({SCREENED_OUT, AMEND, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE})
 """A limit runs, or has run out, for whoever reads these, though they name none to come."""
 
@@ -71,3 +80,16 @@ def send(
     """One message about a proposal."""
     told = say(msgid, title=proposal.title, **facts)
     inbox.send(people, told, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
+
+
+def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
+    """Of one community's proposals, those whose author no letter reaches: a worker is led to them at the counter."""
+    authors = [one.author_id for one in proposals]
+    if authors and (entries := passing_on.unreached(authors, proposals[0].place_id)):
+        place = db.session.get_one(Place, proposals[0].place_id)
+        told = [
+            (say(msgid, title=one.title), f"/c/{place.code}/counter/{entries[one.author_id]}")
+            for one in proposals
+            if one.author_id in entries
+        ]
+        passing_on.ask_workers(place.path, told, now)

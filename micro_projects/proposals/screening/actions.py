@@ -47,6 +47,8 @@ def screen(
     take(proposal, "screen_in" if passed else "screen_out", by=by, at=now, ground=row.ground)
     told = letters.SCREENED_IN if passed else letters.SCREENED_OUT
     letters.send([proposal.author_id], told, proposal, now)
+    if not passed:
+        letters.pass_on([proposal], letters.TELL_OF_APPEAL, now)
 
 
 def require_turn(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:

@@ -19,6 +19,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import disclosure_actions
+from micro_projects.proposals.proposal import letters as proposal_letters
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal, Second
@@ -91,6 +92,7 @@ def offer_merge(
     )
     for p in others:
         letters.send({p.author_id} - {survivor.author_id}, letters.MERGE_OFFERED, p, now)
+    proposal_letters.pass_on([p for p in others if p.id not in own], letters.TELL_OF_MERGE, now)
     if len(own) == len(parts):
         _carry_out(by, offer, now)
     return offer

@@ -1,0 +1,35 @@
+"""Whom no letter reaches while a limit runs against them: the workers of their community are asked to go there."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+
+from sqlalchemy import select
+
+from micro_projects.community.letters import actions
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.activation.rules import ADDRESSES
+from micro_projects.community.people.models import RollEntry
+from micro_projects.extensions import db
+from micro_projects.web.sentence import Sentence
+
+
+def unreached(person_ids: Sequence[int], place_id: int) -> dict[int, str]:
+    """Who of these is on that roll with neither an account nor an address that is served: their entry's code."""
+    unread = codes.without_password(person_ids)
+    reached = codes.reached_by(unread, ADDRESSES)
+    left = [one for one in unread if one not in reached]
+    query = select(RollEntry.person_id, RollEntry.code).where(
+        RollEntry.person_id.in_(left), RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
+    )
+    return dict(db.session.execute(query).all()) if left else {}
+
+
+def ask_workers(path: str, told: Iterable[tuple[Sentence, str]], now: datetime) -> None:
+    """Each sentence, with where it leads, at once to the workers of a place."""
+    workers = [one.person_id for one in people.holders(path, now, ["worker"])]
+    with actions.together():
+        for sentence, url in told:
+            actions.send(workers, sentence, url, now, at_once=True)

@@ -1,0 +1,128 @@
+"""A limit runs against somebody whom no letter reaches: the workers hear of it, and find them at the counter."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import select, update
+
+from makers import counter
+from makers.objecting import newest
+from makers.proposals import OTHER, TEXT, Story
+from makers.visits import Visits
+from micro_projects.clockwork import tick
+from micro_projects.community.letters.models import Letter
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import Account
+from micro_projects.deliberation.discussion.texts import actions as texts
+from micro_projects.deliberation.forums import actions as forums
+from micro_projects.deliberation.forums import draw_actions, part_actions
+from micro_projects.deliberation.forums import queries as forum_queries
+from micro_projects.disclosure.log import lots
+from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.screening import actions as screening
+from micro_projects.proposals.versions import queries as versions
+from micro_projects.web.acting import act
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+
+
+@pytest.fixture
+def story(inside, clock, founded):
+    return Story(inside, clock, founded).begin()
+
+
+def never_signs_in(proposal):
+    with act():
+        db.session.execute(update(Account).filter_by(person_id=proposal.author_id).values(password_hash=""))
+
+
+def asked(login="worker1"):
+    query = select(Letter).filter_by(person_id=counter.person_of(login)).order_by(Letter.id)
+    return [one for one in db.session.scalars(query) if "收不到来信" in one.msgid]
+
+
+@pytest.mark.parametrize("reached_by", ["account", "sms", ""])
+def test_a_worker_is_led_to_an_author_who_may_appeal_and_on_to_the_appeal(story, inside, clock, reached_by):
+    proposal, visits = story.seconded(), Visits(inside, clock)
+    if reached_by != "account":
+        never_signs_in(proposal)
+    if reached_by == "sms":
+        assert people.secret(proposal.author_id, "phone")
+        counter.settle(visits, sms_url="http://127.0.0.1/never-asked")
+    with act() as now:
+        screening.screen(story.as_("officer"), proposal, False, "manager_duty", "应由物业办理。", now)
+    assert len(asked()) == (0 if reached_by else 1)
+    for letter in asked():
+        assert letter.url == f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
+        assert proposal.code in visits.sees("worker1", letter.url)
+        assert "申诉" in visits.sees("worker1", f"/proposals/{proposal.code}")
+
+
+def test_the_counter_lists_an_authors_proposal_and_offers_no_second_of_it(story, inside, clock):
+    proposal = story.submitted()
+    page = Visits(inside, clock).sees(
+        "worker1", f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
+    )
+    assert f"{proposal.code} · 征集附议" in page
+    assert f"附议：{proposal.title}" not in page
+
+
+def test_the_workers_hear_of_an_author_who_must_amend(story):
+    proposal = story.screened()
+    never_signs_in(proposal)
+    story.pass_days(8)
+    with act() as now:
+        notice = newest(proposal, "D1")
+        calls("objection_upheld", "proposal", proposal.id, notice, "substance", story.as_("officer2"), now)
+    assert ["修改文本" in one.msgid for one in asked()] == [True]
+
+
+def test_a_merge_is_passed_on_and_its_text_is_the_authors_whoever_entered_it(story):
+    first, second = story.screened(), story.screened(True, OTHER, "resident02")
+    story.pass_until(first, "deliberating")
+    first, second = proposals.by_id(first.id), proposals.by_id(second.id)
+    for one in (first, second):
+        never_signs_in(one)
+    with act() as now:
+        offer = texts.offer_merge(story.as_("worker1"), first, [second], TEXT, now)
+    assert [OTHER.title in one.facts for one in asked()] == [True]
+    with act() as now:
+        texts.answer_merge(story.as_("worker1"), offer, second, True, now)
+    assert [line.version.made_by for line in versions.of(first.id)] == [first.author_id] * 2
+
+
+def test_the_workers_hear_whom_of_those_drawn_for_a_forum_they_must_ask(inside, clock, founded):
+    with act() as now:
+        worker, soon = founded.actor("worker1", now), now + timedelta(hours=1)
+        plan = forums.Plan(
+            form="talk",
+            topic="楼道堆物怎么办",
+            starts_at=now + timedelta(days=10),
+            venue="二楼会议室",
+            method="每人三分钟。",
+            chosen="lot",
+            places=6,
+            responsible="committee",
+            parts=(("moderator", "林主持"), ("notes", "周记录")),
+            dimensions=("sex",),
+        )
+        forum = forums.call(worker, founded.place(), plan, now)
+    with act() as now:
+        lot = draw_actions.prepare(worker, forum, "体彩排列五第26001期", soon, now)
+        db.session.execute(update(Account).values(password_hash=""))
+    clock.move_to(soon)
+    for login in ("worker1", "moderator"):
+        with act() as now:
+            lots.enter_number(founded.actor(login, now), lot, "52017", now)
+    tick(inside)
+    with act() as now:
+        part_actions.reply(
+            worker, forum, "decline", now, participant_id=forum_queries.numbered(forum.id)[0].row.id
+        )
+    drawn, next_ = asked()
+    assert ('"1, 2, 3, 4, 5, 6"' in drawn.facts, '"7"' in next_.facts) == (True, True)
+    assert drawn.url == f"/forums/{forum.code}/run"
