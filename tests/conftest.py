@@ -55,8 +55,8 @@ if TYPE_CHECKING:
 
 __all__ = ["browser", "listening", "live_server", "page"]
 
-START = datetime.fromisoformat("2026-03-02T09:00+08:00")
-"""A Monday morning: when every test begins."""
+START = datetime.fromisoformat("2026-03-02T09:00:00.123456+08:00")
+"""A Monday morning: when every test begins. Like a real clock it is not on a whole second."""
 
 hypothesis_settings.register_profile(
     "ours",
