@@ -19,6 +19,10 @@ from verification.verifying.conftest import asked, found
 from makers.cycles import dates
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from makers.proposals import TEXT
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.places import actions as place_actions
+from micro_projects.community.places import queries as places
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log import queries as log
@@ -30,6 +34,7 @@ from micro_projects.disclosure.signing import succession
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.evidence.commands import evidence
 from micro_projects.web.acting import act
@@ -260,3 +265,20 @@ def test_what_was_disclosed_between_two_seconds_verifies_also_as_it_was_dated_ea
         assert other != files[name]
         changed = zipped(with_manifest(files | {name: other}, works.code), tmp_path / "b.zip")
         assert found(asked(changed)[1]) == faults
+
+
+def test_a_community_whose_code_reads_like_a_notices_has_bundles_that_verify(
+    works: Works, verify: Verify
+) -> None:
+    with act() as now:
+        admin = works.as_("admin")
+        place = place_actions.add_place(admin, places.place("FT"), "community", "FT-C12", "景田社区", "", now)
+        people_actions.hold(admin, place.id, works.as_("worker2").id, "moderator", works.today(), None, now)
+    with act() as now:
+        cycle = cycle_actions.plan(works.as_("worker2"), place, 2026, Pack(), dates(now), now)
+        cycle_actions.decided(cycle.id, True, works.as_("worker2"), now)
+        cycle_actions.open_cycle(works.as_("officer"), cycle, now)
+        urgent_actions.order(works.as_("officer"), works.as_("worker1").id, cycle, TEXT, now, matter=None)
+    works.pass_days(14)
+    assert verify("FT-C12/2026")["findings"] == []
+    assert verify("FT-C12-2026-001")["findings"] == []

@@ -30,7 +30,8 @@ PROGRAMS = ("check.html", "verifier/")
 _OTHERS = (FOLDER, "logs/", "verifier/")
 DESCRIBED = ("dictionary.csv", "dictionary.json")
 """What a version says of its own columns: no fact of the log."""
-_NOTICE = re.compile(rf"-({'|'.join(KINDS)})(\.[0-9]+)?")
+_NOTICE = re.compile(rf"-({'|'.join(KINDS)})(\.[0-9]+)?$")
+"""What a notice's code has after its owner's. A community's own code may have the same: ``FT-C12``."""
 _FRACTION = re.compile(rb'("datePublished": "[0-9T:-]{19})\.[0-9]{6}')
 """Earlier versions dated documents to the microsecond, the log only to the second."""
 _WRONG = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
