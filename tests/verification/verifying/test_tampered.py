@@ -246,6 +246,8 @@ WRONG: dict[str, tuple[tuple[str, int], Edit, set[tuple[str, str]]]] = {
         {("ledger", "posting_other")},
     ),
     "the final account's paid": (("notice.E4", 0), put(1, "paid"), {("ledger", "sum_other")}),
+    "the final account's contract": (("notice.E4", 0), put(1, "contracted"), {("ledger", "sum_other")}),
+    "the final account's penalty": (("notice.E4", 0), put(1, "penalty"), {("ledger", "sum_other")}),
     "the final account leaves one out": (
         ("notice.E4", 0),
         drop("postings", 3),

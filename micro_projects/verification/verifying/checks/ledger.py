@@ -264,6 +264,11 @@ def _final(
         "supplements": sums["act:supplement"] - sums["act:reduce"],
         "remainder": sums["act:settle"],
     }
+    signed = [one.fen for one in said if (one.act, one.receives) == ("contract", "contracted")]
+    if len(signed) == 1:  # what a replaced firm earned is not in the postings
+        right["contracted"] = signed[0]
+    if "penalty" in facts:
+        right["penalty"] = sums["act:penalty"]
     for what, fen in right.items():
         if shape.number(facts, what, -(2**53)) != fen:
             yield fault(entry.where, "sum_other", what=what, said=str(facts[what])[:40], right=fen)
