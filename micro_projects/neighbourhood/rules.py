@@ -52,7 +52,7 @@ MACHINE = Machine(
         step("reported", "dispatch", "dispatched", f"resident {CLOCK}", "matters"),
         step("dispatched", "answer", "answered", _HANDLERS, "matters"),
         step("reported", "join", "joined", "resident", "matters"),
-        step("dispatched", "join", "joined", _HANDLERS, "matters"),
+        step("dispatched", "join", "joined", f"{_HANDLERS} {CLOCK}", "matters"),  # the clock: into a signal
         # the clock takes these two only once more, for a matter whose proposal is carried into the next cycle
         step("dispatched", "price", "costly", f"worker officer district {CLOCK}", "matters"),
         step("costly", "propose", "proposed", f"resident worker {CLOCK}", "matters"),

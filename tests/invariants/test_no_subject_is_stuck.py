@@ -163,7 +163,7 @@ ACTS: dict[str, dict[str, str]] = {
         "lapse": "objection.lapse",
     },
     "project": {
-        "fund": "proposal.decide proposal.decide_finally",
+        "fund": "proposal.decide proposal.decide_finally notice.release",
         "procure": "project.procure",
         "contract": "project.contract",
         "start": "project.start",
@@ -232,7 +232,7 @@ ACTS: dict[str, dict[str, str]] = {
     "matter": {
         "dispatch": "matter.report evaluation.close",
         "answer": "matter.answer",
-        "join": "matter.join matter.report",
+        "join": "matter.join matter.report matter.gather",
         "confirm": "matter.reply",
         "reopen": "matter.reply",
         "fail": "matter.reply",
@@ -296,8 +296,8 @@ ACTS: dict[str, dict[str, str]] = {
         "close": "finding.review",
     },
     "supervisor": {
-        "take_seat": "lot.enter_number supervision.discharge",
-        "excuse": "supervision.leave supervision.discharge",
+        "take_seat": "lot.enter_number supervision.leave supervision.discharge",
+        "excuse": "lot.enter_number supervision.leave supervision.discharge",
         "leave": "supervision.leave supervision.discharge",
     },
 }

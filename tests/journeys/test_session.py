@@ -14,7 +14,6 @@ from flask import Flask
 
 from makers import conditions
 from makers.proposals import TEXT, Story
-from micro_projects import doctor
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.demo import debating, meeting
@@ -24,7 +23,7 @@ from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.acting import act
-from support import boards
+from support import boards, examined
 
 pytestmark = pytest.mark.founded
 
@@ -57,10 +56,7 @@ def test_a_session_from_its_call_to_minutes_that_nobody_corrects(
     meeting.sign(stage, code, "352614")
     with app.app_context():
         assert read(code) == TOLD
-        found = [
-            str(one) for one in doctor.examine(app) if one.check != "schema"
-        ]  # no migration made these tables
-        assert found == []
+        assert examined.findings() == []
 
 
 def read(code: str) -> str:

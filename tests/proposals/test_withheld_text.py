@@ -9,7 +9,6 @@ import pytest
 from makers import conditions
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, TEXT, Story
-from micro_projects import doctor
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Log
@@ -20,6 +19,7 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.withheld import withheld_words
 from micro_projects.web.acting import act
+from support import examined
 
 pytestmark = pytest.mark.founded
 
@@ -72,7 +72,7 @@ def test_the_next_notice_leaves_it_withheld_until_it_is_written_anew(story: Stor
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
     assert (problem in printed(proposal, "D2")) == (problem != TEXT.problem)
-    assert [one.what for one in doctor.examine(story.app) if one.check[0].isdigit()] == []
+    assert examined.findings() == []
 
 
 def test_the_same_words_of_another_author_are_printed(story: Story) -> None:

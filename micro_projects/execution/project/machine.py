@@ -12,7 +12,8 @@ _OBJECTABLE = ("accepted", "settling")
 MACHINE = Machine(
     "project",
     (
-        step("approved", "fund", "funded", "officer district", "X1"),
+        # the clock: what an officer ordered as urgent, once its notice is over
+        step("approved", "fund", "funded", f"officer district {CLOCK}", "X1"),
         step("funded", "procure", "procuring", "officer", "X3"),
         step("procuring", "contract", "contracted", "officer", "X4"),
         step("contracted", "start", "executing", "officer worker", "X5"),

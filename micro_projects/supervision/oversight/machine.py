@@ -5,11 +5,13 @@ from __future__ import annotations
 from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_
 
+_FILLING = f"moderator worker affairs officer supervisor {CLOCK}"
+"""Those standing by are seated or passed over by who enters a lot's number, and by who resigns."""
 SEAT = Machine(
     "supervisor",
     (
-        step("reserve", "take_seat", "serving", f"moderator worker affairs officer {CLOCK}", "X2"),
-        step("reserve", "excuse", "ended", f"supervisor {CLOCK}", "X2"),
+        step("reserve", "take_seat", "serving", _FILLING, "X2"),
+        step("reserve", "excuse", "ended", _FILLING, "X2"),
         step("serving", "leave", "ended", f"supervisor {CLOCK}", "X2"),
     ),
     finals=("ended",),

@@ -16,6 +16,7 @@ from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.troubles import actions, joint_actions, signals
 from micro_projects.neighbourhood.troubles.rules import Spot
 from micro_projects.web.acting import act
+from support import examined
 
 pytestmark = pytest.mark.founded
 
@@ -155,6 +156,7 @@ def test_five_of_a_kind_raise_one_signal(here: Neighbourhood) -> None:
     assert early.state == "dispatched"
     last = here.read(here.trouble("窨井盖不见了", "resident09"))
     assert last.state == "joined"
+    assert examined.findings() == []
     assert last.signal_id is not None
     signal = queries.by_id(last.signal_id)
     assert (signal.kind, signal.office, signal.about_title) == ("signal", "worker", "井盖缺失（莲花社区）")

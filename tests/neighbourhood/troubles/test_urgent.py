@@ -10,7 +10,6 @@ from sqlalchemy.exc import IntegrityError
 from makers.council import Council
 from makers.objecting import Objecting, newest
 from makers.troubles import Neighbourhood
-from micro_projects import doctor
 from micro_projects.community.letters.models import Letter
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log import queries as notices
@@ -34,6 +33,7 @@ from micro_projects.proposals.proposal.queries import by_code, by_id
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run as verify
 from micro_projects.web.acting import act
+from support import examined
 
 pytestmark = pytest.mark.founded
 WHY = {
@@ -79,7 +79,7 @@ def test_a_day_on_notice_then_built_and_ratified(here: Neighbourhood, client, tm
     assert reserve - funds.balance(here.cycle_id, "urgent_reserve") == project.approved
     assert ratify(here, here.read(matter), "carry") == "ratified"
     assert "没有追认" not in text(client.get("/"))
-    assert [one.what for one in doctor.examine(here.app) if one.check[0].isdigit()] == []
+    assert examined.findings() == []
     sign_due(here.app)
     db.session.rollback()
     (tmp_path / "cycle.zip").write_bytes(b"".join(bundle.make("FT-LH/2026", None)))

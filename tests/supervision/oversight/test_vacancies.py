@@ -14,6 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.acting import act
+from support import examined
 from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
@@ -122,3 +123,9 @@ def test_the_silent_stay_where_those_standing_by_cannot_take_over(works: Watched
     becomes_worker(works, *works.standing_by())
     works.delivered(1).pass_days(12)
     assert works.seated() == silent
+
+
+def test_doctor_finds_nothing_in_who_is_seated_or_passed_over_after_a_resignation(works: Watched) -> None:
+    becomes_worker(works, works.drawn(FOUR).standing_by()[0])
+    resigns(works, works.seated()[0])
+    assert examined.findings() == []
