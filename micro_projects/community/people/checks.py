@@ -25,8 +25,8 @@ CAUSES = frozenset({"motion.carry", "motion.lose", "motion.grant", "motion.deny"
 STANDS_FOR = {"panel": ("council_member",), "resident": ("worker",)}
 """A panel is drawn from the council; a worker enters for residents who come in person (代办)."""
 ANYBODY = "count"
-BY_ANYBODY = frozenset({"objection", "matter"})
-"""Whoever is affected may object and take it back, or say whether what they reported is solved, on the roll or not."""
+BY_ANYBODY = frozenset({"objection", "matter", "partner", "need", "words_review", "forum_participant"})
+"""Here a resident is whom it concerns, on the roll or not: an objector, a partner, who has moved away since."""
 OTHER_KEY = (
     "keys/people-1.key does not open the personal data in this database. Before anybody is served or imported, put "
     "the district's own in its place (or mount MICRO_PROJECTS_SHARED) and restart"
@@ -47,7 +47,7 @@ class Step(NamedTuple):
 
 
 class _Term(NamedTuple):
-    """A role, or a place on the roll (``resident``), held from a day and before another."""
+    """A role, or a place on the roll (``resident``), held from a day until another."""
 
     role: str
     path: str
@@ -79,7 +79,7 @@ def _holds(terms: list[_Term], by: frozenset[str], step: Step) -> bool:
     return any(
         h.role in roles
         and h.since <= day
-        and (h.until is None or day < h.until or (h.role == "resident" and day == h.until))
+        and (h.until is None or day <= h.until)  # it may have been ended later that day
         and (step.path is None or step.path.startswith(h.path))
         for h in terms
     )

@@ -12,6 +12,7 @@ from makers import counter
 from makers.visits import Visits
 from micro_projects.community.journal import queries as journal
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.people import checks
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import enrol
 from micro_projects.community.people.roll import actions as roll
@@ -402,3 +403,10 @@ def test_an_agreement_is_said_to_last_until_its_last_day(visits: Visits) -> None
     last = visits.clock.now().date() + timedelta(days=99)
     assert f"到{last.year}年{last.month}月{last.day}日为止" in visits.sees("", partner(visits, end=100))
     assert f"到{last.isoformat()}为止" in visits.sees("", "/log/QH/entries")
+
+
+def test_doctor_lets_a_partner_sign_and_serve_who_is_not_on_the_roll(visits: Visits) -> None:
+    partner(visits)
+    at = listed(visits)
+    visits.sends("contractor1", f"{at}/take")
+    assert list(checks.holders()) == []
