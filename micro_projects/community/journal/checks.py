@@ -15,6 +15,8 @@ from micro_projects.kernel.finding import Finding
 from micro_projects.kernel.machine import CLOCK, Machine
 
 TRANSITIONS, CLOCKED, ONCE, STUCK = "1 transitions", "11 clock", "13 once", "14 stuck"
+UNNAMED = frozenset({"mediation"})
+"""Kinds whose steps are journalled without whose they are: that nobody is named does not make them the clock's."""
 Move = tuple[str, str, str, int | None]
 """Act, from, to, and who (None: the clock)."""
 
@@ -49,7 +51,7 @@ def _life(machine: Machine, key: int, state: str, moves: list[Move]) -> Iterator
         allowed = [s for s in known if (s.act, s.source, s.target) == (act, source, target)]
         if not allowed:
             yield Finding(TRANSITIONS, f"{what}: the table has no {act} from {source} to {target}")
-        elif person is None and not allowed[0].by & {CLOCK, "count"}:
+        elif person is None and machine.kind not in UNNAMED and not allowed[0].by & {CLOCK, "count"}:
             yield Finding(CLOCKED, f"{what}: the clock took {act}, which is for {sorted(allowed[0].by)}")
 
 

@@ -9,6 +9,7 @@ import pytest
 
 from makers import counter
 from makers.visits import Visits
+from micro_projects.community.journal import checks
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
@@ -379,3 +380,8 @@ def test_no_answer_is_promised_where_there_is_no_counsel(visits: Visits, founded
         assert "现在没有能答复您的法律顾问" in said
         assert not re.search("前答复|已经提醒", said)
     assert "没有法律顾问，请尽快安排" in " ".join(db.session.scalars(db.select(Letter.msgid)))
+
+
+def test_doctor_does_not_take_the_steps_of_the_unnamed_for_the_clocks(visits: Visits) -> None:
+    signed(visits)
+    assert list(checks.transitions()) == []
