@@ -26,6 +26,7 @@ from micro_projects.disclosure.log.models import (
 from micro_projects.disclosure.log.queries import told_in_full
 from micro_projects.disclosure.log.rules import gate_at
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
+from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_queries import current_outage
 from micro_projects.disclosure.redactions.checks import CHECKS as REDACTION_CHECKS
 from micro_projects.disclosure.sheets.checks import CHECKS as SHEET_CHECKS
@@ -47,10 +48,18 @@ AT_ONCE = 1_000
 
 
 def gates() -> Iterator[Finding]:
-    """No gate was let go before its time, or over an objection that was open then."""
-    query = select(Notice, NoticeSubject).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-    for notice, listed in db.session.execute(query.where(NoticeSubject.released_at.is_not(None))):
-        at = gate_at(notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None)
+    """No gate was let go before its time, or over an objection that was open then.
+
+    Where the period grew afterwards, for what was still held, that time is the end that it had then.
+    """
+    grew: Any = select(NoticeExtension.ended_at).where(
+        NoticeExtension.notice_id == Notice.id, NoticeExtension.at > NoticeSubject.released_at
+    )
+    query = select(Notice, NoticeSubject, grew.order_by(NoticeExtension.id).limit(1).scalar_subquery())
+    query = query.join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
+    for notice, listed, ended in db.session.execute(query.where(NoticeSubject.released_at.is_not(None))):
+        box = notice.letter_box_at is not None
+        at = ended or gate_at(notice.gate_confirmed_at, notice.gate_unconfirmed_at, box)
         if at is None or (listed.released_at is not None and listed.released_at < at):
             yield Finding(GATES, f"notice {notice.code} let subject {listed.subject_id} go before its time")
     open_then = or_(

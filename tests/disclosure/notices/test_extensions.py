@@ -11,6 +11,7 @@ from verification.verifying.conftest import asked
 
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure import checks
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.letters import EXTENDED
 from micro_projects.disclosure.log.models import LogEntry, Notice, PostingReport
@@ -248,6 +249,19 @@ def test_hung_in_the_second_run_it_is_still_whole(unhung):
     unhung.at("2026-03-13T10:00+08:00")
     report(unhung)
     assert local(again(unhung).ends_at) == "03-21 00:00"
+
+
+@pytest.mark.unhung
+@pytest.mark.each_database
+def test_what_was_let_go_before_the_period_grew_for_the_rest_went_in_time(d1, heard):
+    d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[1], "错"))
+    d1.clock.forward(timedelta(days=40))
+    d1.tick()
+    assert [s for s, _ in heard.opened] == [d1.things[0].id]
+    d1.clock.forward(timedelta(hours=1))
+    report(d1)
+    assert [e["extended_for"] for e in extended() if e["notice"] == d1.code] == ["unposted", "posted_late"]
+    assert list(checks.gates()) == []
 
 
 @pytest.mark.unhung
