@@ -151,21 +151,22 @@ def recount() -> Iterator[Finding]:
 def _published() -> dict[int, list[Any]]:
     found: dict[int, list[Any]] = {}
     for round_id, _at, facts in _said("round.counted"):
-        found.setdefault(round_id, []).append(facts)
+        if facts is not None:
+            found.setdefault(round_id, []).append(facts)
     return found
 
 
 def _said(kind: str) -> Iterator[tuple[int, Any, Any]]:
-    """Round, instant and facts of every entry of that kind; destroyed ones left out."""
+    """Round, instant and facts of every entry of that kind; None for facts that are withheld."""
     query = (
         select(LogEntry.subject_id, LogEntry.issued_at, ContentPart.body)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
-        .where(LogEntry.kind == kind, ContentPart.name == "facts", ContentPart.body.is_not(None))
+        .where(LogEntry.kind == kind, ContentPart.name == "facts")
     )
     for round_id, at, body in db.session.execute(query):
-        assert round_id is not None and body is not None
+        assert round_id is not None
         try:
-            yield round_id, at, canonical.load(body)
+            yield round_id, at, None if body is None else canonical.load(body)
         except ValueError:
             continue  # changed bytes are invariant 12's to name
 
@@ -178,7 +179,7 @@ def roots() -> Iterator[Finding]:
             continue
         at, facts = logged.get(round_.id, (None, {}))
         kept = tuple(root.hex() if root else None for root in (round_.mark_root, round_.sealed_root))
-        if None in kept or kept != (facts.get("mark_root"), facts.get("sealed_root")):
+        if None in kept or (facts is not None and kept != (facts.get("mark_root"), facts.get("sealed_root"))):
             yield Finding(RECOUNT, f"round {code}: its roots are not those in the log")
         elif at is None or at > round_.opened_at:
             yield Finding(RECOUNT, f"round {code}: opened before its roots stood in the log")

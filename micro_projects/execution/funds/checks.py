@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import datetime
 from typing import Any
 
 from sqlalchemy import and_, func, select
@@ -40,7 +41,7 @@ def balances() -> Iterator[Finding]:
 
 def postings() -> Iterator[Finding]:
     """Postings are numbered without a gap, went only the ways money may go, and are those disclosed."""
-    disclosed = _disclosed()
+    disclosed, withheld = _disclosed(), _withheld()
     debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
     query = (
         select(
@@ -51,6 +52,7 @@ def postings() -> Iterator[Finding]:
             credit.kind,
             debit.kind,
             Posting.amount,
+            Posting.at,
         )
         .select_from(Posting)
         .join(SubjectRow, SubjectRow.id == Posting.cycle_id)
@@ -59,14 +61,15 @@ def postings() -> Iterator[Finding]:
         .order_by(Posting.cycle_id, Posting.number)
     )
     last: dict[int, int] = {}
-    for code, cycle, number, act, gives, receives, amount in db.session.execute(query):
+    for code, cycle, number, act, gives, receives, amount, at in db.session.execute(query):
         where = f"cycle {code}: posting {number}"
         if number != last.get(cycle, 0) + 1:
             yield Finding(CHECK, f"{where}: one before it is missing")
         last[cycle] = number
         if (act, gives, receives) not in FLOWS:
             yield Finding(CHECK, f"{where}: {act} from {gives} to {receives} is no movement of the ledger")
-        if disclosed.pop((cycle, number), None) != (act, gives, receives, _fen(amount)):
+        said = disclosed.pop((cycle, number), None)
+        if said != (act, gives, receives, _fen(amount)) and (said or (f"money.{act}", at) not in withheld):
             yield Finding(CHECK, f"{where} is not disclosed as it stands")
     for cycle, number in disclosed:
         yield Finding(CHECK, f"cycle {cycle}: posting {number} was disclosed, but is missing")
@@ -101,6 +104,16 @@ def _disclosed() -> dict[tuple[int, int], Line]:
             key = (cycle if cycle is not None else subject, line["number"])
             found[key] = (line["act"], line["from"], line["to"], line["fen"])
     return found
+
+
+def _withheld() -> set[tuple[str, datetime]]:
+    """Kind and instant of the acts whose facts are not there; whether by right is invariant 12's to say."""
+    query = (
+        select(LogEntry.kind, LogEntry.issued_at)
+        .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
+        .where(LogEntry.kind.like("money.%"), ContentPart.name == "facts", ContentPart.body.is_(None))
+    )
+    return {(kind, at) for kind, at in db.session.execute(query)}
 
 
 def vouchers() -> Iterator[Finding]:

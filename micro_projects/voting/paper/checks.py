@@ -96,17 +96,21 @@ def _counted(column: Any, condition: ColumnElement[bool]) -> Counter[int]:
 
 
 def _published(round_id: int) -> set[str]:
-    """The fingerprints in the log; parts that were destroyed are left out, changed ones are invariant 12's to name."""
+    """The fingerprints in the log since the last one withheld; changed ones are invariant 12's to name."""
     query = (
         select(ContentPart.body)
         .join(LogEntry, and_(LogEntry.log_id == ContentPart.log_id, LogEntry.index == ContentPart.index))
         .where(LogEntry.kind == "round.paper_printed", LogEntry.subject_id == round_id)
-        .where(ContentPart.name == "facts", ContentPart.body.is_not(None))
+        .where(ContentPart.name == "facts")
+        .order_by(LogEntry.log_id, LogEntry.index)
     )
     found: set[str] = set()
     for body in db.session.scalars(query):
+        if body is None:
+            found.clear()
+            continue
         try:
-            facts: Any = canonical.load(body or b"")
+            facts: Any = canonical.load(body)
         except ValueError:
             continue
         found.add(facts["serials_hash"])

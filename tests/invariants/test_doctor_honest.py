@@ -1,0 +1,78 @@
+"""doctor finds nothing in what is unusual and was done by the rules."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy import select
+
+from makers.projects import Works
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.places.models import Place
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.redactions import queries as redaction_queries
+from micro_projects.execution.funds import checks as fund_checks
+from micro_projects.extensions import db
+from micro_projects.voting import checks as voting_checks
+from micro_projects.voting.paper import checks as paper_checks
+from micro_projects.web.acting import act, now
+from support import examined, papers
+from support.voting import Story
+
+pytestmark = pytest.mark.founded
+
+
+def withhold_newest(founded, kind: str) -> None:
+    index = db.session.scalars(select(LogEntry.index).filter_by(kind=kind).order_by(LogEntry.index)).all()[-1]
+    entry, log = redaction_queries.entry("QH", index)
+    officer, district = (founded.actor(login, now()) for login in ("officer", "district"))
+    with act() as at:
+        row = redactions.request(officer, entry, log, ["facts"], "personal", "第四十七条", at)
+        redactions.confirm(district, row, log, at)
+
+
+@pytest.fixture
+def works(inside, clock, founded) -> Works:
+    return Works(inside, clock, founded).begin()
+
+
+@pytest.fixture
+def year(inside, clock, founded) -> Story:
+    story = Story(inside, clock, founded)
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000})
+    story.to(story.freeze().opens_at)
+    return story
+
+
+def test_somebody_may_act_in_the_morning_and_leave_office_that_day(works: Works) -> None:
+    works.screened()
+    holding = db.session.scalars(select(RoleHolding).filter_by(person_id=works.as_("officer").id)).one()
+    with act() as at:
+        place = db.session.get_one(Place, holding.place_id)
+        people_actions.end_role(works.as_("admin"), place, holding, works.today(), at)
+    works.pass_days(1)
+    assert examined.findings() == []
+
+
+@pytest.mark.each_database
+def test_a_posting_whose_facts_are_withheld_was_disclosed(works: Works, founded) -> None:
+    works.born()
+    withhold_newest(founded, "money.commit")
+    assert list(fund_checks.postings()) == []
+
+
+def test_roots_that_are_withheld_stood_in_the_log(year: Story, founded) -> None:
+    year.cast_many([year.codes] * 20)
+    year.close()
+    withhold_newest(founded, "round.closed")
+    assert list(voting_checks.roots()) == []
+
+
+def test_a_fingerprint_that_is_withheld_is_not_taken_for_the_one_before(year: Story, founded) -> None:
+    papers.print_sheets(year, 2)
+    year.pass_days(1)
+    papers.print_sheets(year, 2)
+    withhold_newest(founded, "round.paper_printed")
+    assert list(paper_checks.fingerprints()) == []
