@@ -53,9 +53,9 @@ def money() -> Iterator[Finding]:
     query = select(Project, SubjectRow.code).join(SubjectRow, SubjectRow.id == Project.id)
     for project, code in db.session.execute(query):
         sums = moved[project.id]
-        more = sums["supplement"]
+        more = sums["supplement"] + sums["rescope"]
         # what a replaced contract left unused came back to the project
-        contracted = sums["contract"] - sums["replace"] + more - sums["reduce"]
+        contracted = sums["contract"] - sums["replace"] + sums["supplement"] - sums["reduce"]
         if project.id in moved and sums["commit"] != project.approved.fen:
             yield Finding(
                 LEDGER, f"project {code}: {sums['commit']} fen were committed, not what was resolved"
@@ -69,18 +69,21 @@ def money() -> Iterator[Finding]:
 
 
 def _moved() -> defaultdict[int, defaultdict[str, int]]:
-    """Fen by project and act; of a contract only what was bound by it, of a reversal what came back to it."""
+    """Fen by project and act; of a contract only what was bound by it, of a reversal what came back to it.
+
+    A supplement before a contract is a ``rescope``: what is bound of it is in that contract's amount.
+    """
     debit = aliased(LedgerAccount)
     query = (
-        select(Posting.subject_id, Posting.act, func.sum(Posting.amount))
+        select(Posting.subject_id, Posting.act, debit.kind, func.sum(Posting.amount))
         .join(debit, debit.id == Posting.debit_id)
         .join(Project, Project.id == Posting.subject_id)
         .where(or_(Posting.act.not_in(("contract", "reverse")), debit.kind == "contracted"), stands())
-        .group_by(Posting.subject_id, Posting.act)
+        .group_by(Posting.subject_id, Posting.act, debit.kind)
     )
     found: defaultdict[int, defaultdict[str, int]] = defaultdict(lambda: defaultdict(int))
-    for project, act, amount in db.session.execute(query):
-        found[project][act] = _fen(amount)
+    for project, act, into, amount in db.session.execute(query):
+        found[project]["rescope" if (act, into) == ("supplement", "committed") else act] += _fen(amount)
     return found
 
 

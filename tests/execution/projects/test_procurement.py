@@ -13,6 +13,7 @@ import sqlalchemy as sa
 
 from makers.projects import Works, credit
 from micro_projects.clockwork import tick
+from micro_projects.execution import checks
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.funds import queries as ledger
@@ -304,6 +305,7 @@ def test_too_dear_for_what_was_approved_the_council_adds_money(works: Works) -> 
     assert ledger.reconcile() == []
     works.awarded().contracted(amount=19_000)
     assert works.project.state == "contracted"
+    assert list(checks.money()) == []
 
 
 def test_other_content_voids_what_was_quoted_and_begins_anew(works: Works) -> None:
