@@ -17,6 +17,7 @@ from micro_projects import keeping
 from micro_projects.app import create_app
 from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import checks
 from micro_projects.voting.keepers import actions as keeper_actions
@@ -183,3 +184,54 @@ def test_workers_are_told_to_leave_the_box_shut_when_a_vote_goes_on(voting, why)
         outages.down(voting.clock, voting.clock.now() + DAY)
     assert voting.close().state == "open"
     assert "票箱" in told(voting, "worker1")
+
+
+@pytest.mark.each_database
+def test_the_motion_to_void_is_withdrawn_when_the_key_is_back(voting, sees):
+    voting.cast_many([[voting.codes[0]]] * 16)
+    file = keys.path(voting.round.code)
+    aside = file.rename(file.with_name("aside"))
+    assert (voting.close().state, moved(voting)) == ("reconciled", "key")
+    aside.rename(file)
+    voting.to(voting.clock.now())
+    assert (voting.round.state, voting.round.ballots, moved(voting)) == ("counted", 16, None)
+    assert "只能作废" not in sees("resident01", f"/rounds/{voting.round.code}")
+    assert "请议事会确认" in sees("moderator", "/desk")
+    assert "撤回" in told(voting, "moderator")
+
+
+def test_so_it_is_when_the_keys_are_brought_after_the_restore(voting, back_up):
+    restored, file = back_up(voting), keys.path(voting.round.code)
+    aside = file.rename(file.with_name("aside"))
+    with restored() as again:
+        assert moved(again) == "key"
+        aside.rename(file)
+        again.to(again.clock.now())
+        assert (again.round.state, moved(again)) == ("open", None)
+
+
+@pytest.mark.parametrize("other", [bytes(range(32)), b""], ids=["another round's", "empty"])
+def test_a_file_that_is_not_its_key_opens_and_destroys_no_ballot(voting, other):
+    voting.cast_many([[voting.codes[0]]] * 16)
+    file = keys.path(voting.round.code)
+    own = file.read_bytes()
+    file.write_bytes(other)
+    assert (voting.close().state, voting.round.ballots, moved(voting)) == ("reconciled", None, "key")
+    file.write_bytes(own)
+    voting.to(voting.clock.now())
+    assert (voting.round.state, voting.round.ballots) == ("counted", 16)
+
+
+def test_a_key_that_keepers_gave_back_and_is_gone_again_is_lost(story):
+    shares = keepers.opened(keepers.frozen(story))
+    story.cast_many([[story.codes[0]]] * 16)
+    story.close()
+    for seat in ("affairs", "auditor"):
+        with act() as now:
+            typed = " ".join(keeper_words.words(shares[seat]))
+            keeper_actions.give_back(story.actor(seat), story.round, typed, now)
+    with act() as now:
+        keeper_actions.restore(CLOCK_ACTOR, story.round, now)
+    keys.destroy(story.round.code)
+    story.to(story.clock.now())
+    assert (story.round.state, moved(story)) == ("reconciled", "key")

@@ -229,6 +229,15 @@ def _witness(found: Assignment | None) -> dict[str, Any] | None:
     }
 
 
+def withdraw_void(by: Actor, round_: Round, now: datetime) -> None:
+    """The key is back for whose loss the program moved to void the round: the council has nothing to decide."""
+    permit(by, "round.run", round_.place_id, round_.path)
+    request = queries.request_or_refuse(round_.id)
+    request.carried, request.decided_at = False, now
+    journal.write(by, "round.withdraw_void", round_.ref, now, ground=request.ground)
+    reconcile_letters.void_withdrawn(round_, now)
+
+
 def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference") -> VoidRequest:
     """Nothing else is left for the round: its motion to void is put on the agenda by the program."""
     permit(by, "round.run", round_.place_id, round_.path)

@@ -116,6 +116,8 @@ def to_void(now: datetime) -> Iterator[Due]:
         yield Due(f"{round_.id}:{moved}", round_.state_since)
     for round_, moved in reconcile_queries.keyless(now):
         yield Due(f"{round_.id}:{moved}:key", round_.closes_at)
+    for round_ in reconcile_queries.key_found():  # once in each state, though machines should disagree
+        yield Due(f"{round_.id}:{round_.state}:found", now)
 
 
 def _round(due: Due) -> Round:
@@ -174,8 +176,12 @@ def prove(due: Due, now: datetime, ahead: Verdict) -> None:
 
 
 def move_void(due: Due, now: datetime) -> None:
-    """Put one on the agenda."""
+    """Put one on the agenda, or take it off."""
     round_ = _round(due)
+    if due.key.endswith(":found"):
+        require_due(round_ in reconcile_queries.key_found())
+        reconcile_actions.withdraw_void(CLOCK_ACTOR, round_, now)
+        return
     if due.key.endswith(":key"):
         require_due(round_.state in RUNNING and keys.is_lost(round_))
         reconcile_actions.move_void(CLOCK_ACTOR, round_, now, "key")
@@ -202,6 +208,7 @@ JOBS = (
         "round.move_void",
         to_void,
         move_void,
-        among=Round.state.in_(("open", "entering", "reconciled", "counted")) & (Round.closes_at <= NOW),
+        among=Round.state.in_(("open", "entering", "reconciled", "counted")) & (Round.closes_at <= NOW)
+        | reconcile_queries.MOVED_FOR_KEY,
     ),
 )

@@ -16,6 +16,7 @@ EXPLAIN = N_(
 )
 OVERDUE = N_("%(round)s的“%(step)s”应在%(until)s前办完，已经逾期，并已公开。")
 VOID = N_("%(round)s只能作废重投，作废动议已由系统列入议程，请召集居民议事会表决。")
+WITHDRAWN = N_("%(round)s不再缺开票钥匙，系统已撤回作废动议，这一轮照常进行。")
 
 
 def enter(round_: Round, until: datetime, now: datetime) -> None:
@@ -43,6 +44,11 @@ def overdue(round_: Round, step: str, until: datetime, now: datetime) -> None:
 def void_moved(round_: Round, now: datetime) -> None:
     """To the moderator, who calls the council."""
     _tell(round_, ("moderator",), say(VOID, round=round_.code), "", now)
+
+
+def void_withdrawn(round_: Round, now: datetime) -> None:
+    """To the moderator, who was told to call it."""
+    _tell(round_, ("moderator",), say(WITHDRAWN, round=round_.code), "", now)
 
 
 def _tell(round_: Round, roles: tuple[str, ...], words: Sentence, page: str, now: datetime) -> None:

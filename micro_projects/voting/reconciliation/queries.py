@@ -210,6 +210,21 @@ def keyless(now: datetime) -> Sequence[tuple[Round, int]]:
     return [(round_, moved) for round_, moved in over if keys.is_lost(round_)]
 
 
+MOVED_FOR_KEY = Round.state.in_(rules.RUNNING) & exists().where(
+    VoidRequest.round_id == Round.id,
+    VoidRequest.carried.is_(None),
+    VoidRequest.by_id.is_(None),
+    VoidRequest.ground == "key",
+)
+"""The program's motion to void the round for its lost key waits."""
+
+
+def key_found() -> Sequence[Round]:
+    """Those of them whose key is back, or needed no more."""
+    moved = db.session.scalars(select(Round).where(MOVED_FOR_KEY).order_by(Round.id)).all()
+    return [round_ for round_ in moved if not keys.is_lost(round_)]
+
+
 def _unmoved(*which: ColumnElement[bool]) -> Sequence[tuple[Round, int]]:
     moved = select(func.count()).select_from(VoidRequest).where(VoidRequest.round_id == Round.id)
     waits = exists().where(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None))

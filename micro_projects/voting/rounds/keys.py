@@ -7,7 +7,9 @@ from pathlib import Path
 from flask import current_app
 from nacl.public import PrivateKey
 
+from micro_projects.extensions import db
 from micro_projects.kernel import kept_file
+from micro_projects.voting.keepers.models import KeySplit
 from micro_projects.voting.rounds.models import Round
 
 
@@ -56,9 +58,24 @@ def is_lost(round_: Round) -> bool:
     """Whether a running round's ballots wait for a key that is gone, or that ended with other ballots than these."""
     if round_.public_key is None or round_.resolve_by != "residents" or round_.ballots is not None:
         return False
-    if not round_.keepers:
-        return not is_kept(round_.code)
-    return _end(round_).exists() and _end(round_).read_bytes() != _roots(round_)
+    if round_.keepers:
+        if _end(round_).exists() and _end(round_).read_bytes() != _roots(round_):
+            return True
+        split = db.session.get(KeySplit, round_.id)
+        if split is None or split.restored_at is None:
+            return False  # it is on their papers, which are given back once
+    return not _may_be(path(round_.code), round_.public_key)
+
+
+def _may_be(file: Path, public_key: bytes) -> bool:
+    """Whether a file may be the private half of `public_key`: one that this account cannot read is not lost."""
+    try:
+        kept = file.read_bytes()
+    except FileNotFoundError:
+        return False
+    except PermissionError:
+        return True
+    return len(kept) == PrivateKey.SIZE and bytes(PrivateKey(kept).public_key) == public_key
 
 
 def _end(round_: Round) -> Path:

@@ -287,6 +287,7 @@ WORDS = talking_acts.WORDS | {
     "round.differ": N_("票数有差异"),
     "round.explain": N_("说明票数差异"),
     "round.move_void": N_("作废动议列入议程"),
+    "round.withdraw_void": N_("系统撤回作废动议"),
     "round.overdue": N_("投票环节逾期"),
     "round.prove": N_("证明差异能不能改变结果"),
     "round.freeze": N_("冻结选票和名册"),
