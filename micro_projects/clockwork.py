@@ -25,7 +25,7 @@ from sqlalchemy.exc import IntegrityError
 from micro_projects import packages
 from micro_projects.community.journal import waiting
 from micro_projects.community.journal.models import DueWork
-from micro_projects.disclosure.periods import uptime_actions
+from micro_projects.disclosure.periods import uptime_actions, uptime_watch
 from micro_projects.extensions import Overtaken, db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, meanwhile
@@ -121,9 +121,13 @@ def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PAC
 
 
 def by_hand(app: Flask) -> int:
-    """A tick of the command line. It serves no page: where none was seen of late, the outage is noted first."""
-    with app.app_context(), act() as at:
-        uptime_actions.beat(CLOCK_ACTOR, False, at)
+    """A tick of the command line. Where no page was seen of late it asks for one, and notes an outage first."""
+    with app.app_context():
+        in_doubt = uptime_actions.in_doubt(now())
+    if in_doubt:
+        served = uptime_watch.is_served(app.extensions["settings"].port)
+        with app.app_context(), act() as at:
+            uptime_actions.glance(CLOCK_ACTOR, served, at)
     return tick(app)
 
 

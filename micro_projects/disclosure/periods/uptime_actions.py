@@ -52,6 +52,20 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
         send(admins, say(LASTS, since={"moment": outage.starts_at.isoformat()}), "/uptime", now, at_once=True)
 
 
+def in_doubt(now: datetime) -> bool:
+    """Whether pages were seen once, and not of late."""
+    return _gone(queries.heartbeat("pages"), now)
+
+
+def glance(by: Actor, served: bool, now: datetime) -> None:
+    """A look now and then, where no clockwork runs: the time since the last is no outage when a page comes."""
+    permit(by, "uptime.beat", 0, "")
+    if served and queries.current_outage() is None:
+        _seen("pages", now)
+    else:
+        beat(by, served, now)
+
+
 def _gone(last: Heartbeat | None, now: datetime) -> bool:
     return last is not None and now - last.seen_at >= NOTICED_AFTER
 

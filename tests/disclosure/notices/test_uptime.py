@@ -165,7 +165,47 @@ def test_an_outage_that_lasts_is_named_by_doctor_and_told_to_the_administrator_o
     assert list(checks.outage()) == []
 
 
-def test_a_tick_by_hand_notes_the_outage_before_it_ends_any_time(beat, environment):
+@pytest.fixture
+def web():
+    """A server that answers every page with its `status`."""
+
+    class Pages(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_response(server.status)
+            self.end_headers()
+
+    with HTTPServer(("127.0.0.1", 0), Pages) as server:
+        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield server
+        server.shutdown()
+
+
+@pytest.fixture
+def tick(web, environment):
+    """The command, by the machine's clock, which is later."""
+
+    def run(status: int) -> None:
+        web.status, port = status, {"MICRO_PROJECTS_PORT": str(web.server_port)}
+        assert CliRunner().invoke(cli, ["tick"], env=environment | port).exit_code == 0
+
+    return run
+
+
+def test_a_tick_by_hand_notes_the_outage_before_it_ends_any_time(beat, tick):
     beat(0)
-    assert CliRunner().invoke(cli, ["tick"], env=environment).exit_code == 0  # by the machine's clock, later
+    tick(503)
     assert rows() == [("all", None)]
+    tick(200)
+    assert [seconds is None for _, seconds in rows()] == [False]
+
+
+def test_the_time_between_ticks_by_hand_is_no_outage_where_pages_are_served(beat, tick, clock):
+    beat(0)
+    tick(200)
+    assert rows() == []
+    assert uptime_queries.heartbeat("pages").seen_at > clock.now()
+
+
+def test_a_tick_by_hand_notes_nothing_where_no_clockwork_ever_looked(story, tick):
+    tick(503)
+    assert (rows(), uptime_queries.heartbeat("pages")) == ([], None)
