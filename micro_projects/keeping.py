@@ -35,7 +35,7 @@ from micro_projects.disclosure.signing import succession as log_succession
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.web.acting import act
+from micro_projects.web.acting import CLOCK_LEAPT, act, leapt
 
 NOT_EMPTY = Refusal("not_empty", N_("目标数据库里已有数据，没有恢复。"), N_("请换一个空的数据库再恢复。"))
 NO_BACKUP = Refusal("no_backup", N_("这个文件夹里没有备份。"), N_("请指定 backup 命令写出的文件夹。"), 422)
@@ -104,6 +104,7 @@ def restore(app: Flask, folder: Path) -> Log | None:
     kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
     require(kept.is_file(), OTHER_KIND if any((folder / name).is_file() for name in KINDS) else NO_BACKUP)
     require(migrating.is_empty(engine), NOT_EMPTY)
+    require(leapt(app) is None, CLOCK_LEAPT)  # what follows the copy are acts
     if engine.dialect.name == "sqlite":
         _restore_sqlite(engine, kept)
     else:

@@ -7,6 +7,7 @@ import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from datetime import timedelta
 from io import BytesIO
 from pathlib import Path
 
@@ -35,8 +36,10 @@ from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.steady import Steady
 from micro_projects.proposals.similar.models import SimilarTerm
-from micro_projects.web.acting import act
+from micro_projects.web.acting import CLOCK_LEAPT, act
 from micro_projects.web.sentence import say
 from support import ballot
 from support.databases import Databases
@@ -126,6 +129,17 @@ def test_an_empty_database_does_not_take_the_place_of_a_back_up(copy, environmen
     assert done.exit_code == 1
     assert "MICRO_PROJECTS_HOME" in done.output
     assert (copy / keeping.SQLITE).read_bytes() == before
+
+
+def test_by_a_clock_that_leapt_nothing_is_restored_until_it_is_right(copy, emptied, clock, tmp_path):
+    with emptied() as app:
+        steady = app.extensions["steady"] = Steady(tmp_path / "clocks", synchronised=lambda: False)
+        steady.note(clock.now() - timedelta(days=365))
+        with pytest.raises(Refused, match=CLOCK_LEAPT.code):
+            keeping.restore(app, copy)
+        assert inspect(db.engine).get_table_names() == []
+        steady.note(clock.now())
+        keeping.restore(app, copy)
 
 
 @pytest.mark.each_database
