@@ -72,6 +72,8 @@ def _place(app: Flask) -> Iterator[Finding]:
             "clock", f"the machine's clock leapt by {by}; nothing is done: see micro-projects clock"
         )
     for key in sorted(settings.keys.glob("**/*")):
+        if not os.access(key, os.R_OK, effective_ids=True):
+            yield Finding("keys", f"this account may not read {key}; was a command run with sudo?")
         if key.is_file() and key.stat().st_mode & 0o077:
             yield Finding("keys", f"others may read {Path(key).name}; it should be 0600")
 

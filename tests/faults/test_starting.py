@@ -77,6 +77,21 @@ def test_doctor_names_a_folder_of_another_account(inside: Flask, settings: Setti
     assert str(files) in said
 
 
+@pytest.mark.postgres
+def test_doctor_names_keys_that_a_command_with_sudo_made(
+    inside: Flask, settings: Settings, home: Path
+) -> None:
+    ballot.stamp(settings.database_url)
+    doctor.examine(inside)  # all is loaded
+    give(home, WEB)
+    folder, key = settings.keys / "by root", settings.keys / "root.key"
+    folder.mkdir(mode=0o700)
+    key.touch(mode=0o600)
+    with account(WEB):
+        said = " ".join(one.what for one in doctor.examine(inside) if one.check == "keys")
+    assert (str(folder) in said, str(key) in said) == (True, True)
+
+
 def test_a_machine_that_only_migrates_need_not_write_to_its_data_folder(environment, tmp_path):
     (tmp_path / "no folder").touch()
     there = environment | {
