@@ -89,6 +89,7 @@ OTHER_KEY = Refusal(
 PROBLEM = "application/problem+json"
 """How a program is answered; one of ours asks for it by name."""
 _NO_DISK = frozenset({errno.EACCES, errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO})
+_DAMAGED = frozenset({sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB})
 _BY_STATUS = {404: NOT_FOUND, 405: WRONG_METHOD, 413: TOO_LARGE}
 
 
@@ -215,7 +216,7 @@ def cause(error: Exception) -> Refused | None:
     """A database, disk or key that is not there, for whoever operates it: with what it says itself, in one line."""
     if isinstance(error, InvalidTag):
         return Refused(OTHER_KEY)
-    if not is_unavailable(error):
+    told = getattr(error, "orig", None) or error
+    if not is_unavailable(error) and getattr(told, "sqlite_errorcode", 0) & 0xFF not in _DAMAGED:
         return None
-    told = str(getattr(error, "orig", None) or error)
-    return Refused(NO_STORE, what=" ".join(told.split()))
+    return Refused(NO_STORE, what=" ".join(str(told).split()))

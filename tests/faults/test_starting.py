@@ -92,6 +92,17 @@ def test_doctor_names_keys_that_a_command_with_sudo_made(
     assert (str(folder) in said, str(key) in said) == (True, True)
 
 
+@pytest.mark.parametrize("command", ["init", "doctor"])
+def test_a_damaged_database_file_is_one_line(environment, tmp_path, command):
+    file = tmp_path / "damaged.sqlite3"
+    file.write_bytes(b"x" * 9000)
+    said = CliRunner().invoke(
+        cli, [command], env=environment | {"MICRO_PROJECTS_DATABASE_URL": f"sqlite:///{file}"}
+    )
+    (line,) = said.output.splitlines()
+    assert (said.exit_code, "not a database" in line) == (1, True)
+
+
 def test_a_machine_that_only_migrates_need_not_write_to_its_data_folder(environment, tmp_path):
     (tmp_path / "no folder").touch()
     there = environment | {
