@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.kernel.text import line
+from micro_projects.kernel.text import line, narrowed
 
 LETTER_CODE, SLIP_CODE = 18, 12
 """How long the code of a voting letter is, and that of an activation slip."""
@@ -34,7 +34,7 @@ TOO_MANY_LINES = Refusal(
     N_("请分几次登记，每次一张签名表。"),
     422,
 )
-_OF_SUBJECT = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}?-2[01]\d\d((?:-[A-Z0-9]+)*)", re.IGNORECASE)
+_OF_SUBJECT = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}?-2[01]\d\d((?:-[A-Z0-9.]+)*)", re.IGNORECASE)
 """The code of a proposal, project, round or notice, as it stands on paper: ``FT-LH-2026-001``."""
 
 
@@ -58,7 +58,7 @@ def scanned(typed: str) -> Scanned:
         if behind.kind in ("letter", "slip"):
             return behind
         return Scanned("path", address.path + (f"?{address.query}" if address.query else ""))
-    code, subject = base32.plain(said), _OF_SUBJECT.fullmatch(said)
+    code, subject = base32.plain(said), _OF_SUBJECT.fullmatch(narrowed(said))
     goes_on = subject and subject[1]  # behind its year: no slip does, though its last sign may fit by chance
     if not (goes_on or code[:-1].isdigit()):  # an identity number may end in X
         if base32.is_whole(code, LETTER_CODE):
@@ -66,7 +66,7 @@ def scanned(typed: str) -> Scanned:
         if base32.is_whole(code, SLIP_CODE):
             return Scanned("slip", code)
     if subject:
-        return Scanned("subject", said.upper())
+        return Scanned("subject", subject[0].upper())
     return Scanned("words", said)
 
 

@@ -75,6 +75,11 @@ def test_a_code_on_paper_is_known_whatever_the_founding_called_its_community(com
         assert rules.scanned(code) == Scanned("subject", code)
 
 
+@pytest.mark.parametrize("typed", ["FT-LH-2026-D2.2", "ｆｔ－ｌｈ－２０２６－Ｄ２．２"])
+def test_so_is_that_of_a_second_notice_on_any_keyboard(typed):
+    assert rules.scanned(typed) == Scanned("subject", "FT-LH-2026-D2.2")
+
+
 def test_a_slip_that_ends_like_a_year_is_a_slip():
     assert rules.scanned("ABCD-EFG5-2029") == Scanned("slip", "ABCDEFG52029")
 
