@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import UTC, datetime
 
 import pytest
 from verification.verifying.bench import with_manifest
 from verification.verifying.conftest import Ask, found
 from verification.verifying.story import story
 
+from micro_projects.verification.verifying.case import Entry
 from micro_projects.verification.verifying.checks import tables
 
 PAGE, TABLE = "index.html", "data/ledger.csv"
@@ -115,3 +117,11 @@ def test_what_an_older_version_wrote_otherwise_is_no_forgery(name: str, older: b
         tables._compared(name, today.replace(b"supplier", b"payer").replace(b"789", b"780"), today).code
         == "table_other"
     )
+
+
+@pytest.mark.parametrize("community", ["FT-LH", "FT-C1", "FT-C12", "FT-E2"])
+@pytest.mark.parametrize("notice", ["", "-E2", "-E2.11"])
+def test_a_community_may_be_numbered_like_a_notice(community: str, notice: str) -> None:
+    project, at = f"{community}-2026-001", datetime(2026, 3, 2, tzinfo=UTC)
+    entry = Entry("QH", 1, "", "notice.E2", community, f"project:{project}{notice}", at, None)
+    assert tables._disclosure(entry, {}).about == project

@@ -30,8 +30,8 @@ PROGRAMS = ("check.html", "verifier/")
 _OTHERS = (FOLDER, "logs/", "verifier/")
 DESCRIBED = ("dictionary.csv", "dictionary.json")
 """What a version says of its own columns: no fact of the log."""
-_NOTICE = re.compile(rf"-({'|'.join(KINDS)})(\.[0-9]+)?$")
-"""What a notice's code has after its owner's. A community's own code may have the same: ``FT-C12``."""
+_NOTICE = re.compile(rf"(-.+?)-(?:{'|'.join(KINDS)})(?:\.[0-9]+)?$")
+"""What a notice adds to the code it is filed under; never the second part, for a community may be ``FT-C1``."""
 _FRACTION = re.compile(rb'("datePublished": "[0-9T:-]{19})\.[0-9]{6}')
 """Earlier versions dated documents to the microsecond, the log only to the second."""
 _WRONG = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
@@ -128,7 +128,7 @@ def _disclosure(entry: Entry, parts: Mapping[str, bytes]) -> Disclosure:
         entry.issued_at,
         entry.kind,
         kind,
-        _NOTICE.sub("", code),
+        _NOTICE.sub(r"\1", code),
         parts["text"].decode() if "text" in parts else "",
         whole_facts(parts),
         {},
