@@ -63,8 +63,10 @@ class Application(Flask):
             if name[0] == "_" or not _is_short(value):
                 return super().url_for(endpoint, **values)
             given.append((name, value))
-        if endpoint[0] == "." or not has_request_context():
+        if endpoint[0] == ".":
             return super().url_for(endpoint, **values)
+        if not has_request_context():  # an act of the clock or of a command
+            return self.url_map.bind("").build(endpoint, dict(given))
         return self._built(_request().root_path, endpoint, *given)
 
 

@@ -27,3 +27,8 @@ def test_at_any_address_and_asked_again(app: Flask, base: str) -> None:
 def test_a_path_asked_for_again_is_not_built_again(app: Flask) -> None:
     with app.test_request_context("/"):
         assert url_for("front.community", place="FT-LH") is url_for("front.community", place="FT-LH")
+
+
+def test_the_clock_and_commands_get_the_same_path_without_a_request(app: Flask) -> None:
+    with app.app_context():
+        assert url_for("front.cycle", place="FT-LH", year=2026, after=None) == "/c/FT-LH/2026"
