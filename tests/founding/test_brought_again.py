@@ -197,3 +197,17 @@ def test_a_number_that_a_later_workbook_gives_is_kept(inside, clock, founded):
         known = add_person(CLOCK_ACTOR, counter.NAME, at, phone=counter.PHONE).id
     bring(Visits(inside, clock), "长期")
     assert people.person_with("national_id", counter.NUMBER) == known
+
+
+def test_grids_are_offered_as_the_office_listed_them(inside, clock, founded):
+    names = [f"第{n}网格" for n in range(1, 24)]
+    rows, visits = (
+        [["街道", "社区", "网格"], *(["东湖街道", "新村社区", n] for n in names)],
+        Visits(inside, clock),
+    )
+    page = visits.sends("admin", "/people/add", 200, file=(BytesIO(workbook({"辖区": rows}, {})), "a.xlsx"))
+    visits.sends(
+        "admin", "/people/add/confirm", token=re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
+    )
+    counter.fresh()
+    assert [grid.name for grid in places.grids(places.place("DH-XC").id)] == names

@@ -65,7 +65,7 @@ def _at_their_doors(chosen: Select[RollEntry]) -> list[OnPaper]:
     query = query.outerjoin(grid, grid.id == RollEntry.grid_id)
     return [
         OnPaper(*row)
-        for row in db.session.execute(query.order_by(grid.code, RollEntry.household, RollEntry.id))
+        for row in db.session.execute(query.order_by(grid.id, RollEntry.household, RollEntry.id))
     ]
 
 

@@ -145,13 +145,13 @@ def below(paths: Sequence[str], *, grids: bool = True) -> Sequence[Place]:
 
 
 def grids(community_id: int) -> Sequence[Place]:
-    """The grids of a community."""
+    """The grids of a community, as its office listed them."""
     return db.session.scalars(*_grids(community_id)).all()
 
 
 @built_once
 def _grids(community_id: int) -> Select[Place]:
-    return select(Place).where(Place.parent_id == community_id, Place.level == "grid").order_by(Place.code)
+    return select(Place).where(Place.parent_id == community_id, Place.level == "grid").order_by(Place.id)
 
 
 def code_of(place_id: int) -> str:

@@ -183,7 +183,7 @@ def areas(round_id: int) -> list[Area]:
         .outerjoin(grid, grid.id == RollEntry.grid_id)
         .where(RoundVoter.round_id == round_id, of_its_place(round_id))
         .group_by(RollEntry.grid_id, grid.name)
-        .order_by(grid.name)
+        .order_by(RollEntry.grid_id)
     )
     return [Area(*row) for row in db.session.execute(query)]
 
