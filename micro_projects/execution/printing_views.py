@@ -113,7 +113,7 @@ def _late(contract: Contract) -> str:
 
 
 def _varied(contract: Contract) -> list[Data]:
-    done = sorted(queries.effective(contract.id), key=lambda v: v.number)
+    done = queries.effective(contract.id)
     if not done:
         return []
     columns = [

@@ -203,10 +203,9 @@ def _open_variation(project_id: int) -> Select[Variation]:
 
 
 def effective(contract_id: int) -> Sequence[Variation]:
-    """A contract's variations in effect."""
-    return db.session.scalars(
-        select(Variation).where(Variation.contract_id == contract_id, Variation.state == "effective")
-    ).all()
+    """A contract's variations in effect, in order."""
+    query = select(Variation).where(Variation.contract_id == contract_id, Variation.state == "effective")
+    return db.session.scalars(query.order_by(Variation.number)).all()
 
 
 def payments(project_id: int) -> Sequence[PaymentRequest]:
