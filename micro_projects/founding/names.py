@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Container
 
-from micro_projects.community.places.naming import bare
+from micro_projects.community.places.naming import bare, usual
 from micro_projects.kernel.text import narrowed
 
 _ENGLISH = {
@@ -19,7 +19,7 @@ _ENGLISH = {
 def code(level: str, name: str, above: str, taken: Container[str]) -> str:
     """A code nobody has: LJ for 临江区, WJ-LY for 柳荫社区 in WJ, WJ-LY-G1 for its 第1网格."""  # zh only
     if level == "grid":
-        number = re.search(r"\d+", name)
+        number = re.search(r"\d+", usual(level, name))
         first = f"{above}-G{int(number[0])}" if number else f"{above}-G{_letters(name)}"
     else:
         first = _letters(bare(level, name))
@@ -48,7 +48,7 @@ def _letters(name: str) -> str:
 def english(level: str, name: str) -> str:
     """What the English pages say: Linjiang District, Grid 1."""
     own = bare(level, name)
-    number = re.search(r"\d+", own)
+    number = re.search(r"\d+", own) or re.search(r"\d+", usual(level, own))
     if level == "grid" and number:
         return _ENGLISH[level] % narrowed(number[0])
     return _ENGLISH[level] % "".join(_syllables(own)).capitalize()

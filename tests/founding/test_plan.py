@@ -377,3 +377,9 @@ def test_a_term_that_has_ended_is_pointed_out(last: str, said: list[int]) -> Non
 def test_a_grid_numbered_on_a_chinese_keyboard_has_a_plain_code() -> None:
     (grid,) = of([*PLACES[:2], ("福田坊街道", "莲花社区", "第０１网格")]).of_level("grid")
     assert (grid.code, grid.name_en) == ("FTF-LH-G1", "Grid 01")
+
+
+@pytest.mark.parametrize(("name", "number"), [("第一网格", 1), ("网格十", 10), ("二十三号网格", 23)])
+def test_a_grid_counted_in_chinese_has_its_number(name: str, number: int) -> None:
+    (grid,) = of([*PLACES[:2], ("福田坊街道", "莲花社区", name)]).of_level("grid")
+    assert (grid.name, grid.code, grid.name_en) == (name, f"FTF-LH-G{number}", f"Grid {number}")
