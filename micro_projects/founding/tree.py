@@ -13,7 +13,9 @@ from micro_projects.founding.plan import Line, NewPlace, Remark
 from micro_projects.kernel.refusal import N_
 
 TWICE = N_("“%(place)s”和第%(other)d行重复。")
-TWO_HOMES = N_("“%(place)s”在第%(other)d行属于%(above)s；同一个社区不能属于两个街道。")
+TWO_HOMES = N_(
+    "“%(place)s”在第%(other)d行属于%(above)s；同一个社区不能属于两个街道。确是同名的两个社区，请各写一行，各填一个辖区编号。"
+)
 NO_ABOVE = N_("“%(place)s”上面没有写街道或社区。")
 TOO_LONG = N_("辖区名称太长，或者有名称里不会有的符号：%(place)s。")
 NO_PLACE = N_("没有“%(place)s”这个辖区。")
@@ -56,6 +58,8 @@ class Tree:
         self._taken = {code: key for key, code in reversed(self.codes.items())}
         self._homes: dict[str, dict[Key, int]] = {}
         """By a community's name: where the file has one of that name, and in which row first."""
+        self._sure = set(known)
+        """Places that are there, or have a code of their own: two of these with one name are no slip of the pen."""
         self._there = self._names = Names(known)
         self._named = len(known)
         self._usual = {_usual(key): key for key in known}
@@ -86,6 +90,8 @@ class Tree:
                 street, community = cells["subdistrict"], ""
             community = cells.get("community") or community
             key = self._meant(district, filter(None, (street, community, cells.get("grid", ""))))
+            if cells.get("code"):
+                self._sure.add(key)
             if len(key) == len(district) or self._wrong(row, key, street, community):
                 continue
             self._at[key] = row.line
@@ -140,7 +146,7 @@ class Tree:
             return fault(TWICE, place=key[-1], other=self._at[key])
         if community:
             for other, line in self._homes.get(key[2], {}).items():
-                if other != key[:3]:
+                if other != key[:3] and not {other, key[:3]} <= self._sure:
                     return fault(TWO_HOMES, place=community, other=line, above=other[1])
         return False
 

@@ -383,3 +383,28 @@ def test_a_grid_numbered_on_a_chinese_keyboard_has_a_plain_code() -> None:
 def test_a_grid_counted_in_chinese_has_its_number(name: str, number: int) -> None:
     (grid,) = of([*PLACES[:2], ("福田坊街道", "莲花社区", name)]).of_level("grid")
     assert (grid.name, grid.code, grid.name_en) == (name, f"FTF-LH-G{number}", f"Grid {number}")
+
+
+def twins(*codes: str) -> list[tuple[str, ...]]:
+    return [
+        ("街道", "社区", "网格", "辖区编号"),
+        ("福田坊街道", "莲花社区", "", ""),
+        ("福田坊街道", "中心社区", "", codes[0]),
+        ("河湾街道", "中心社区", "", codes[1]),
+        ("", "", "第1网格", ""),
+    ]
+
+
+def test_two_communities_of_one_name_are_told_apart_by_their_codes() -> None:
+    admin = staff()[:3]
+    assert ["各填一个辖区编号" in one.why for one in of(twins("", ""), admin).faults] == [True, True]
+    found = of(twins("FTF-ZX", "HW-ZX"), admin)
+    assert not found.faults
+    assert [grid.code for grid in found.of_level("grid")] == ["HW-ZX-G1"]
+
+
+def test_two_of_one_name_that_are_there_may_stand_in_one_file() -> None:
+    known = {one.key: one.code for one in of(twins("FTF-ZX", "HW-ZX")).places}
+    assert ("青禾区", "河湾街道", "中心社区") in known
+    again = plan(workbook({"辖区": twins("", "")}), known)
+    assert (list(again.faults), list(again.places)) == ([], [])
