@@ -184,6 +184,7 @@ def _web(app: Flask, settings: Settings, door: socket.socket) -> None:
         "pre_fork": cores.pre_fork,
         "post_fork": cores.post_fork,
         "post_request": memory.post_request,
+        "limit_request_line": 8190,  # as nginx: signing in names the page before, with its Chinese words
         "loglevel": "warning",
         "control_socket_disable": True,  # it would lie in the account's home, the same for every installation
     }

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from html import unescape
 from urllib.parse import unquote
 
 import httpx
@@ -52,3 +54,16 @@ def test_a_file_is_saved_under_any_name(name: str, said: str) -> None:
     answer = Response()
     save_as(answer, name)
     assert answer.headers["Content-Disposition"] == f"attachment; {said}"
+
+
+def test_one_signs_in_from_the_longest_search(app, environment, clock, tmp_path) -> None:
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    served = Served(environment | {"MICRO_PROJECTS_WORKERS": "1"}, tmp_path / "log", clock.now())
+    try:
+        served.start()
+        with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+            page = client.get("/library", params={"q": "路" * 400}).text
+            link = unescape(re.search(r'href="(/sign-in\?next=[^"]+)"', page)[1])
+            assert client.get(link, follow_redirects=True).status_code == 200
+    finally:
+        served.stop()
