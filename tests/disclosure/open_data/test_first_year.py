@@ -15,5 +15,6 @@ def test_before_any_firm_was_paid_their_table_is_empty(inside, clock, founded, c
     for ending in ("csv", "zh.csv"):
         answer = client.get(f"/open-data/firms.{ending}")
         assert (answer.status_code, len(answer.text.splitlines())) == (200, 1)
-    assert client.get("/open-data/firms.json").json["rows"] == []
+    table = client.get("/open-data/firms.json").json
+    assert (table["rows"], table["as_of"]) == ([], None)
     assert client.get("/open-data/firms.xml").status_code == 404

@@ -103,7 +103,7 @@ def table_json(data: Dataset, name: str) -> bytes:
             "table": name,
             "place": data.where.place,
             "year": data.where.year,
-            "as_of": instant(data.newest),
+            "as_of": instant(data.newest) if data.told else None,
             "license": LICENCE.url,
             "dictionary": f"{data.where.base}/open-data/dictionary.json",
             "rows": list(rows(data, name)),
