@@ -160,7 +160,7 @@ def test_the_council_resolves_where_the_pack_says_so(story: Story) -> None:
     # 450,000 to decide over: the second no longer fits
     assert states() == {"一": "selected", "二": "not_funded", "三": "selected"}
     assert story.round.state == "adopted"
-    with pytest.raises(Refused), act() as now:
+    with pytest.raises(Refused, match="not_counted"), act() as now:
         answers.proposal_decided(due[0].subject.id, "carry", story.actor("moderator"), now)
 
 

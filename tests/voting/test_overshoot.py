@@ -56,7 +56,7 @@ def test_what_goes_beyond_the_budget_comes_from_the_urgent_reserve(adopted: Stor
     approve(adopted, a)
     assert (held(adopted, "reserved"), held(adopted, "urgent_reserve")) == (0, 2_000)
     assert sum(money.fen for money in funds.balances_by_kind(adopted.cycle.id).values()) == 0
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match="not_enough_money"):
         approve(adopted, c)
     assert held(adopted, "urgent_reserve") == 2_000
 

@@ -197,9 +197,13 @@ def test_a_letter_is_never_rewritten(write):
             db.session.execute(db.text(statement))
 
 
-def test_another_persons_row_is_not_found(founded, clock):
-    with pytest.raises(Refused):
-        queries.letter(founded.actor("resident01", clock.now()).id, 1)
+def test_another_persons_row_is_not_found(founded, clock, write):
+    write("resident02")
+    own, other = (founded.actor(login, clock.now()).id for login in ("resident02", "resident01"))
+    letter_id = letter_ids()[-1]
+    assert queries.letter(own, letter_id).person_id == own
+    with pytest.raises(Refused, match="no_letter"):
+        queries.letter(other, letter_id)
 
 
 def test_a_proposals_page_offers_to_follow_it(client, founded, clock, inside):

@@ -39,6 +39,6 @@ def test_a_place_as_people_write_it(typed: str, codes: list[str]) -> None:
 def test_a_community_is_found_by_name_and_by_code(inside: object) -> None:
     assert places.named("莲花社区").code == places.named("ft-lh").code == "FT-LH"
     for typed in ("青禾区", "桃源"):
-        with pytest.raises(Refused):
+        with pytest.raises(Refused, match="no_place"):
             places.named(typed)
     assert places.named("青禾区", "").code == "QH"

@@ -55,7 +55,7 @@ def test_a_hidden_comment_leaves_the_card(story: Story) -> None:
     at = f"/proposals/{proposal.code}"
     visits.presses("resident02", f"{at}/comments/{token}/argument", "/argument")
     hides(visits, reported(visits, token))
-    with pytest.raises(Refused), act() as now:
+    with pytest.raises(Refused, match="hidden"), act() as now:
         argument_actions.mark(story.as_("resident04"), proposal, 1, True, now)
     pages = (at, f"{at}/discussion", f"{at}/arguments", on_d2(story, proposal))
     assert [page for page in pages if WORDS in visits.sees("", page)] == []

@@ -72,7 +72,7 @@ def test_a_chair_in_office_is_waited_for_and_the_members_are_not_blamed(drawn: C
     members_sign(drawn)
     drawn.pass_days(8)
     assert (drawn.session.state, actions.minutes_of(drawn.session).round) == ("minutes_drafted", 2)
-    assert "成员没有在期限内" not in seen(drawn)
+    assert "第一次期限内没有签齐，已重新抽签一次。" in seen(drawn)
 
 
 def test_who_has_another_office_now_is_not_asked_to_sign(drawn: Council) -> None:

@@ -249,7 +249,7 @@ def test_a_variation_is_not_told_as_the_councils(
     plan = building.read("", "/plan")
     assert ("动议已通过，待街道确认" if grant else "动议未通过") in plan
     if grant:
-        assert "议事会已经同意" not in building.read("officer", "/variation")
+        assert "变更的动议已经通过。您确认后公示" in building.read("officer", "/variation")
         building.press("officer", "/variation")
         said = log.entries_of(building.works.project.ref)[-1]
         assert (said.kind, "街道代为决定" in said.sentence) == ("notice.E6", True)

@@ -228,7 +228,7 @@ def test_a_bell_is_rung_after_the_commit_only(council: Council, waiting: Waiting
             for _ in range(2):
                 actions.check_in(council.moderator, council.session, council.member(1).id, "phone", now)
 
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match="already_here"):
         twice()
     with act():
         pass  # nor with the next commit
@@ -339,16 +339,16 @@ def test_two_moderators_press_the_same_button(council: Council, waiting: Waiting
 
     twice(motion_actions.open_item, council.item(1))
     council.call(1)
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match="vote_running"):
         council.call(1)
     council.vote(1, yes=range(1, 10))
     council.declare(1)
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match="not_voting"):
         council.declare(1)
     twice(actions.put_off, council.item(2))
     assert waiting.decided == ["carry"]
     council.close()
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match="not_open"):
         council.close()
 
 

@@ -100,7 +100,7 @@ def test_what_was_measured_stays(beat):
 
 
 def test_only_the_clock_notes_it(story):
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match="not_allowed"):
         story.do(lambda by, now: uptime_actions.beat(by, True, now), "admin")
 
 

@@ -145,7 +145,7 @@ def test_files_made_to_hurt(data: bytes, code: str) -> None:
 
 def test_nothing_is_nested_without_end() -> None:
     deep = b"<a>" * (xml_reading.DEEPEST + 1) + b"</a>" * (xml_reading.DEEPEST + 1)
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match="not_xml"):
         xml_reading.parse(deep)
 
 

@@ -167,7 +167,7 @@ class TestClosing:
         assert "立项" in everything
         assert "周期启动" in everything
         of_project = client.get(f"{base}?project={works.code}&month=2026-03").get_data(as_text=True)
-        assert "1 000 000" not in of_project
+        assert "周期启动" not in of_project
         assert "立项" in of_project
         assert "周期启动" not in of_project
         for odd in ("month=2026-13", "month=x", "project=%00", "month=9999-12", "before=9"):

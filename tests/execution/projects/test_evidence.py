@@ -65,6 +65,7 @@ def test_evidence_is_gathered_and_handed_in_together(works: Works, client: Clien
     people.post(f"{base}/files/{gathered[2].file.token}/withdraw")
     page = people.get(f"{base}/deliver")
     assert "已经添加3个" in page
+    assert "扶手：现场" in page
     assert "多余的" not in page
     assert "扶手：现场" not in people.as_("contractor2").get(f"{base}/deliver", 403)
     assert "扶手：现场" not in people.post(f"{base}/deliver", 403)

@@ -30,7 +30,7 @@ def chosen(works: Works, people: People, base: str) -> None:
         "phone": "0000-1",
         "owner": "周法人",
     }
-    assert "没有 POST" not in people.as_("contractor1").get("/contractor")
+    assert 'name="credit_code"' in people.as_("contractor1").get("/contractor")
     people.post("/contractor", **firm)
     people.as_("officer").get(f"{base}/procure")
     opens = (works.now + timedelta(days=1)).astimezone(ZONE).strftime("%Y-%m-%dT%H:%M")

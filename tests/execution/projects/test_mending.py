@@ -58,7 +58,7 @@ def test_who_lost_the_place_does_not_take_the_next_firms_money(works: Works, pag
     assert "/payments/new" not in pages.opens("contractor2").html
     row = retention_queries.mendings(works.project.id)[0][0]
     asked = ("mending", None, Money.yuan(300), (credit(2), "X2"))
-    with pytest.raises(Refused), act() as now:
+    with pytest.raises(Refused, match="not_payable"), act() as now:
         payment_actions.request_payment(works.as_("contractor2"), works.project, *asked, now, mending=row)
     asks(pages, 3, 300)
     carries(works, "worker1", "verify")

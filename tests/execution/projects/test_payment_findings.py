@@ -48,6 +48,6 @@ def test_it_reaches_finance(works: Works, client: Client) -> None:
 def test_only_about_a_payment_that_is_there(works: Works) -> None:
     works.to_execution().requested("advance", 4_000)
     about = db.session.get_one(SubjectRow, works.project.id)
-    with pytest.raises(Refused), act() as now:
+    with pytest.raises(Refused, match="no_such_part"), act() as now:
         actions.raise_finding(works.as_("auditor"), about, "serious", "没有这笔。", now, payment=7)
     assert not queries.of_payment(works.project.id, 7)

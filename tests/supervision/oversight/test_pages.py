@@ -182,7 +182,7 @@ def test_a_finding_from_raising_to_closing_on_pages(works: Watched, client) -> N
     assert address == f"/findings/{works.code}-F1"
     page = text(client.get(address))
     assert "下一笔付款已暂缓" in page
-    assert "书面答复</button>" not in page
+    assert "答复并公开" not in page
     signed_in(client, "worker1")
     assert "答复并公开" in text(client.get(address))
     assert client.post(f"{address}/answer", data={"text": "已拧紧"}).status_code == 303
