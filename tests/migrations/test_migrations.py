@@ -9,10 +9,11 @@ from sqlalchemy import NullPool, create_engine, inspect
 
 from micro_projects import migrating
 from micro_projects.demo.filling import forget
-from micro_projects.extensions import Base
+from micro_projects.extensions import TRIGGERS, Base
 from micro_projects.schema import is_newest
 
 pytestmark = pytest.mark.each_database
+BODIES = "SELECT tgname, prosrc FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE NOT tgisinternal"
 
 
 def migrate(url):
@@ -36,6 +37,11 @@ def test_a_migrated_database_is_what_the_models_say(engine):
     assert is_newest(engine)
     with engine.connect() as connection:
         assert migrating.differences(connection) == []
+        if engine.dialect.name != "sqlite":  # there `differences` knows guards by their names only
+            stored = dict(connection.exec_driver_sql(BODIES).all())
+            assert stored == {
+                name: trigger.postgresql[0].split("$$")[1] for name, trigger in TRIGGERS.items()
+            }
 
 
 def test_checks_are_those_of_the_models(engine, databases, database_kind):

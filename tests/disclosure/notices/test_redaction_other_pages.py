@@ -138,6 +138,7 @@ def test_of_an_interest_which_the_next_declaration_leaves_out(inside, clock, fou
     assert (holding("和老张合住502"), "二栋有一间铺面" in pages.sees("", at[0])) == ({}, True)
 
 
+@pytest.mark.each_database
 def test_of_a_session_that_was_required_or_called_off(inside, clock, founded, pages: Visits) -> None:
     council = Council(inside, clock, founded)
     session = council.convene("楼道照明")

@@ -67,11 +67,13 @@ class RequirementSignature(Base):
 only_steps("requirement", REQUIREMENT)
 never_deleted("requirement")
 append_only("requirement_signature")
+_CHANGED = "NEW.by <> OLD.by OR NEW.needed <> OLD.needed OR NEW.days <> OLD.days OR NEW.topic <> OLD.topic"
 guard(
     "requirement_fixed",
     "requirement",
     when="UPDATE",
-    sqlite_if="NEW.by <> OLD.by OR NEW.needed <> OLD.needed OR NEW.days <> OLD.days OR NEW.topic <> OLD.topic",
+    sqlite_if=_CHANGED,
+    postgres_if=_CHANGED.replace(".by", '."by"'),  # PL/pgSQL keeps the word for itself
 )
 guard(
     "requirement_reached",
