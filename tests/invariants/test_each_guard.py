@@ -66,6 +66,7 @@ OWN: dict[str, Tried] = {
         {"suspension": f"state = 'imposed' AND begins_at = '{DAYS[0]}'", "quotation": "sealed IS NOT NULL"},
         "UPDATE quotation SET sealed = sealed",
     ),
+    "requirement_fixed": ({"requirement": "by = 'members'"}, "UPDATE requirement SET by = 'residents'"),
     "settlement_draft_fixed": (
         {"settlement_draft": "state = 'agreed'"},
         "UPDATE settlement_draft SET due_at = due_at",
@@ -209,3 +210,29 @@ def test_every_guard_of_money_and_work_is_tried() -> None:
     refusing = [t for t in TRIGGERS.values() if "refused" in t.sqlite[0] and rooms_.get(t.table) in PACKAGES]
     assert len(refusing) > 200
     assert [t.name for t in refusing if not by_rule(t) and not re.search(rf"\b{t.name}\b", named)] == []
+
+
+@pytest.mark.postgres
+def test_postgresql_can_read_every_trigger(bare: sa.Connection) -> None:
+    """It looks up a trigger's names and types only when that first runs: so each runs, on a row of nothing."""
+    unread = {}
+    for table in {trigger.table for trigger in TRIGGERS.values()}:
+        bare.exec_driver_sql(
+            f'CREATE TEMP TABLE trial AS TABLE "{table}" WITH NO DATA; INSERT INTO trial DEFAULT VALUES'
+        )
+        emptied = ", ".join(f'"{column.name}" = NULL' for column in TABLES[table].columns)
+        for name, trigger in TRIGGERS.items():
+            if trigger.table == table:
+                made = re.sub(r" ON \S+", " ON trial", trigger.postgresql[-1], count=1)
+                inside = bare.begin_nested()
+                try:
+                    bare.exec_driver_sql(
+                        f"{made}; ALTER TABLE trial ENABLE ALWAYS TRIGGER {name}; "
+                        f"INSERT INTO trial DEFAULT VALUES; UPDATE trial SET {emptied}; DELETE FROM trial"
+                    )
+                except DBAPIError as error:
+                    if f"{name} refused" not in str(error.orig):
+                        unread[name] = str(error.orig)
+                inside.rollback()
+        bare.exec_driver_sql("DROP TABLE trial")
+    assert unread == {}
