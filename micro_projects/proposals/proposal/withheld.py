@@ -12,7 +12,8 @@ from typing import Any
 
 from sqlalchemy import select
 
-from micro_projects.disclosure.log.models import Notice
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.redactions import queries as redactions
 from micro_projects.disclosure.redactions.rules import IN_FORCE
 from micro_projects.disclosure.redactions.telling import WITHHELD
@@ -87,9 +88,8 @@ def _lacking(notice: Notice) -> list[tuple[int, str]]:
     """Without its facts nothing says whose a withheld part was: the words it showed, as long as one, and not there."""
     sizes, there = redactions.own_words(notice.log_id, notice.log_index)
     texts = _shown(notice)
-    reasons = {
-        id_: one.reason for id_, one in page_queries.screenings([v.proposal_id for _, v in texts]).items()
-    }
+    screened = [version.proposal_id for _, version in texts] if notice.kind == "D1" else []
+    reasons = {id_: one.reason for id_, one in page_queries.screenings(screened).items()}
     shown = [
         (author_id, words)
         for author_id, version in texts
@@ -102,10 +102,14 @@ def _lacking(notice: Notice) -> list[tuple[int, str]]:
 
 def _shown(notice: Notice) -> list[tuple[int, ProposalVersion]]:
     """Each text that a notice printed, with its author. The first D1 also has those that did not pass."""
+    listed = select(SubjectRow).join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
+    subjects = db.session.scalars(listed.where(NoticeSubject.notice_id == notice.id)).all()
+    if any(one.kind == "round" for one in subjects):  # a result prints titles alone
+        return []
     rows = db.session.scalars(select(DisclosedText).where(DisclosedText.notice_id == notice.id))
     noted = {row.proposal_id: row.version for row in rows}
     first = (notice.kind, notice.number) == ("D1", 1)
-    proposals = queries.received(notice.cycle_id) if first else queries.by_ids([*noted])
+    proposals = queries.received(notice.cycle_id) if first else queries.by_ids([one.id for one in subjects])
     authors = {one.id: one.author_id for one in proposals}
     query = select(ProposalVersion).where(
         ProposalVersion.proposal_id.in_(authors), ProposalVersion.made_at <= notice.posted_at
