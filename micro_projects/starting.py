@@ -70,6 +70,7 @@ def derive() -> None:
     from micro_projects.execution.firms import actions as firm_actions
     from micro_projects.execution.funds.statement import closing_actions
     from micro_projects.execution.settlement import actions as settlement_actions
+    from micro_projects.front import indexing
     from micro_projects.kernel.actor import CLOCK_ACTOR
     from micro_projects.proposals.similar import actions as similar_actions
     from micro_projects.supervision.library import actions as library_actions
@@ -77,6 +78,7 @@ def derive() -> None:
 
     with act() as now:
         similar_actions.index_all()
+        indexing.forget_withheld(now)
         live.write_missing(now)
         firm_actions.mark_missing(now)
         settlement_actions.draft_missing(now)

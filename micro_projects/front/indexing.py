@@ -12,7 +12,8 @@ from micro_projects import bulk
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import ContentPart, Notice
-from micro_projects.disclosure.redactions.rules import SHOWN_STATES
+from micro_projects.disclosure.redactions.models import Redaction
+from micro_projects.disclosure.redactions.rules import IN_FORCE, SHOWN_STATES
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -44,13 +45,25 @@ def withheld(log_id: int, index: int) -> None:
     if notice is None:
         return
     notice_posted(notice, (), notice.posted_at)
-    if f"notice.{notice.kind}" in NOTICES:  # and so is each proposal of whoever had words withheld
-        authors = [*withheld_words(notice.place_id, SHOWN_STATES)]
-        query = select(Proposal).where(Proposal.author_id.in_(authors), Proposal.version > 0)
-        theirs = db.session.scalars(query).all()
-        versions = proposals.versions([one.id for one in theirs])
-        for one, text in zip(theirs, told_texts([versions[one.id] for one in theirs]), strict=True):
-            _put_proposal(one, text, notice.posted_at)
+    if f"notice.{notice.kind}" in NOTICES:
+        _put_withheld(notice.place_id, notice.posted_at)
+
+
+def forget_withheld(now: datetime) -> None:
+    """After an upgrade: earlier releases found a proposal by its withheld words too."""
+    places = select(Redaction.place_id).where(Redaction.state.in_(IN_FORCE)).distinct()
+    for place_id in db.session.scalars(places).all():
+        _put_withheld(place_id, now)
+
+
+def _put_withheld(place_id: int, now: datetime) -> None:
+    """Each proposal of whoever had words withheld in a community is found by what can be read of it."""
+    authors = [*withheld_words(place_id, SHOWN_STATES)]
+    query = select(Proposal).where(Proposal.author_id.in_(authors), Proposal.version > 0)
+    theirs = db.session.scalars(query).all()
+    versions = proposals.versions([one.id for one in theirs])
+    for one, text in zip(theirs, told_texts([versions[one.id] for one in theirs]), strict=True):
+        _put_proposal(one, text, now)
 
 
 def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) -> None:

@@ -9,11 +9,13 @@ import pytest
 from makers import conditions
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, TEXT, Story
+from micro_projects import starting
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Log
 from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.extensions import db
+from micro_projects.front import indexing
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
@@ -24,8 +26,8 @@ from support import examined
 pytestmark = pytest.mark.founded
 
 
-def withhold(story: Story, proposal: Proposal, words: str, *more: str) -> None:
-    entry = notices.entry_of(newest(proposal, "D1"))
+def withhold(story: Story, proposal: Proposal, words: str, *more: str, kind: str = "D1") -> None:
+    entry = notices.entry_of(newest(proposal, kind))
     log = db.session.get_one(Log, entry.log_id)
     names = [part.name for part in notices.parts(entry) if part.body == words.encode()][:1]
     names += more
@@ -106,3 +108,26 @@ def test_so_it_does_of_a_proposal_that_was_screened_out(story: Story) -> None:
     story.pass_until(passed, "deliberating")
     withhold(story, passed, OTHER.problem, "facts")
     assert withheld_words(out.place_id) == {out.author_id: {OTHER.problem}}
+
+
+def test_a_notice_that_printed_no_screening_takes_none_along(story: Story) -> None:
+    proposal = story.deliberating()
+    as_long = "长" * len(queries.screening(proposal.id).reason)
+    with act() as now:
+        text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, problem=as_long), now)
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    story.advance(proposal)
+    withhold(story, proposal, as_long, "facts", kind="D2")
+    assert withheld_words(proposal.place_id) == {proposal.author_id: {as_long}}
+
+
+@pytest.mark.each_database
+def test_an_upgrade_takes_it_out_of_the_search(story: Story) -> None:
+    proposal, pages = story.deliberating(), Objecting(story)
+    withhold(story, proposal, TEXT.problem)
+    with act() as now:  # as an earlier release left it
+        indexing.put("proposal", proposal.code, proposal.path, proposal.title, TEXT.problem, now)
+    assert proposal.code in pages.sees("", "/search?q=摔倒")
+    starting.derive()
+    assert proposal.code not in pages.sees("", "/search?q=摔倒")
+    assert proposal.code in pages.sees("", "/search?q=座椅")
