@@ -48,6 +48,11 @@ def told_among(text: Any, kind: str, *entries: Any) -> ColumnElement[str]:
     return _told(text, _parts("said", LogEntry.kind == kind, *entries), redacted)
 
 
+def or_blank(told_: str) -> str:
+    """Words for a form to begin with: where they are withheld, others have to be written."""
+    return "" if told_ == WITHHELD else told_
+
+
 def is_withheld(subject_kind: str, subject_id: Any, kind: str, part: str) -> ColumnElement[bool]:
     """That such a part is withheld, for a page that is put together of what it said."""
     return _about(subject_kind, subject_id, kind, part).where(ContentPart.body.is_(None))

@@ -8,6 +8,7 @@ from datetime import datetime
 from flask_babel import gettext as _
 
 from micro_projects.cycles.pack import KINDS, Pack
+from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.execution.contracts.template import Part, Terms
 from micro_projects.execution.project.models import Contractor, Project
 from micro_projects.kernel.money import ZERO
@@ -50,7 +51,7 @@ def text(
             ]
         ),
         paper.heading(_("居民决议的内容")),
-        paper.prose(wish),
+        paper.blanks("", 4) if wish == WITHHELD else paper.prose(wish),
         paper.table(_("节点和付款计划"), columns, rows),
         paper.heading(_("条款")),
         paper.numbered(_clauses(project.kind, pack)),

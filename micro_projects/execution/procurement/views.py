@@ -10,6 +10,7 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
+from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.procurement import actions as procurement_actions
@@ -104,7 +105,7 @@ def _invitation(project: Project) -> Invite:
     """Begins with what firms were asked before, else with what the residents resolved."""
     before, pack = queries.procurement(project.id), pack_of(project)
     resolved = proposals.versions([project.proposal_id]).get(project.proposal_id)
-    text = before.text_told if before else told_text(resolved).wish if resolved else ""
+    text = or_blank(before.text_told if before else told_text(resolved).wish if resolved else "")
     if before is None and procurement_actions.method(project) == "single":
         why = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(pack.quotations_from))
         text = f"{text}\n{why}"

@@ -191,7 +191,7 @@ def decide(code: str) -> Any:
         label=_("了结，并公开"),
         back=_account(code),
         points=points,
-        insisted=draft.insisted if draft else "",
+        insisted=draft.insisted_told if draft else "",
         abouts=rules.POINTS,
     )
 

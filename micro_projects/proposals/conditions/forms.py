@@ -10,6 +10,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import UploadField
+from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.proposals.conditions.rules import ASPECTS, LIKELIHOODS, PARTIES, SEVERITIES, Aspect
 from micro_projects.web.forms import Form, MoneyField, StopValidation, at_most, chosen, public, required
 
@@ -55,7 +56,8 @@ class AspectForm(Form):
     def fill(self, known: Aspect) -> None:
         """Show what an earlier assessment said."""
         self.likelihood.data, self.severity.data = str(known.likelihood), str(known.severity)
-        self.affected.data, self.harm.data, self.measure.data = known.affected, known.harm, known.measure
+        words = map(or_blank, (known.affected, known.harm, known.measure))
+        self.affected.data, self.harm.data, self.measure.data = words
 
 
 _NAMES = {key: _l(name) for key, name in ASPECTS.items()}

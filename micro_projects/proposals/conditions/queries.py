@@ -12,6 +12,7 @@ from sqlalchemy import Executable, select, union_all
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.conditions import rows as condition_rows
@@ -108,7 +109,7 @@ def promise(proposal_id: int, kind: str) -> WrittenPromise | None:
 def maintainer(proposal_id: int) -> str:
     """Who promised to keep up what is built, in the newest word that was not taken back."""
     rows = (r for r in promises(proposal_id) if r.kind == "maintainer" and r.withdrawn_at is None)
-    return next((row.who for row in rows), "")
+    return next((or_blank(row.who_told) for row in rows), "")
 
 
 def interested(proposal: Proposal, person_id: int) -> bool:

@@ -10,6 +10,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -106,7 +107,7 @@ def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
     permit(by, "library.copy", cycle.place_id, cycle.path)
     source = queries.source(past.project_id)
     text = told_text(source.text) if source.text else None
-    problem, wish = (text.problem, text.wish) if text else ("", "")
+    problem, wish = (or_blank(text.problem), or_blank(text.wish)) if text else ("", "")
     cost = min(past.spent, cycle.pack.cap(past.kind))
     words = Text(past.title, problem, wish, "", "", past.kind, cost)
     made = proposal_actions.draft(by, cycle, words, now)

@@ -5,15 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import timedelta
+from io import BytesIO
 
 import pytest
 from neighbourhood.troubles.test_urgent import WHY, ordered
+from pypdf import PdfReader
 from sqlalchemy import select
 
-from makers import conditions
+from makers import conditions, cycles
 from makers.council import Council
 from makers.oversight import Watched
-from makers.projects import Works
+from makers.projects import SUPERVISOR, Works
 from makers.proposals import OTHER, TEXT, Story
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
@@ -27,8 +29,10 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.funds.pledges import actions as pledges
 from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import actions as promises
+from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import risk_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.supervision.oversight.supervisors import seat_actions
@@ -55,14 +59,22 @@ def holding(words: str) -> dict[int, list[str]]:
     return found
 
 
+def on_paper(answer) -> str:
+    return "".join("".join(page.extract_text() for page in PdfReader(BytesIO(answer.data)).pages).split())
+
+
+def read(pages: Visits, at: str) -> str:
+    return on_paper(pages.browser("").get(at)) if at.endswith(".pdf") else pages.sees("", at)
+
+
 def leaves(pages: Visits, words: str, at: Sequence[str], stays: str = "") -> str:
     """A stranger reads the words on each page, and no more once the log has them nowhere; the last redaction."""
-    assert [one for one in at if words not in pages.sees("", one)] == []
+    assert [one for one in at if words not in read(pages, one)] == []
     why = {"ground": "personal", "reference": "第四十七条"}
     for index, names in holding(words).items():
         case = pages.sends("officer", f"/disclosures/QH/{index}/withhold", parts=names, **why)
         pages.sends("district", f"{case}/confirm")
-    shown = {one: pages.sees("", one) for one in at}
+    shown = {one: read(pages, one) for one in at}
     assert [one for one in at if words in shown[one]] == []
     assert stays in shown[at[0]]
     return case
@@ -120,6 +132,8 @@ def test_of_an_opinion_a_risk_and_a_consent_which_the_next_notice_leaves_out(
     own = f"/proposals/{proposal.code}"
     leaves(pages, "老张家挡着路。", [f"{own}/opinion"])
     leaves(pages, "二栋住户", [f"{own}/risk"], stays="只在白天施工")
+    typed = pages.opens("officer", f"{own}/risk/assess").html
+    assert ("只在白天施工" in typed, "二栋住户" in typed, "（已遮盖）" in typed) == (True, False, False)
     leaves(pages, "同意在公共部位实施。", [f"{own}/conditions"], stays="三号院业主委员会")
     leaves(pages, "三号院业主委员会", [f"{own}/conditions", own])
     story.advance(proposals.by_id(proposal.id))
@@ -163,7 +177,7 @@ def test_of_minutes_and_their_corrections(inside, clock, founded, pages: Visits)
         minutes.decide_suggestion(council.moderator, council.session, 1, False, "老张记错了", now)
     council.draw()
     council.sign()
-    at = [f"/sessions/{council.session.code}/minutes"]
+    at = [f"/sessions/{council.session.code}/minutes{ending}" for ending in ("", ".pdf")]
     leaves(pages, "老张记错了", at, stays="欧阳阿姨")
     leaves(pages, "欧阳阿姨", at, stays="法定人数")
     leaves(pages, "法定人数", at, stays="（已遮盖）")
@@ -234,3 +248,54 @@ def test_of_who_gives_money(inside, clock, founded, pages: Visits) -> None:
     with act() as now:
         pledges.agree(works.as_("worker1"), works.project.subject, terms, now)
     leaves(pages, "欧阳阿姨", [f"/projects/{works.project.code}/sources"], stays="协议 1 号")
+
+
+def test_of_what_is_to_be_done_urgently_where_its_whole_notice_goes(
+    inside, clock, founded, pages: Visits
+) -> None:
+    here = Neighbourhood(inside, clock, founded)
+    here.begin()
+    proposal = proposals.by_id(ordered(here, inside.test_client()).proposal_id or 0)
+    (index,) = db.session.scalars(select(LogEntry.index).where(LogEntry.kind == "notice.E8"))
+    why = {"ground": "personal", "reference": "第四十七条", "parts": ["text", "facts", "said-1"]}
+    pages.sends("district", pages.sends("officer", f"/disclosures/QH/{index}/withhold", **why) + "/confirm")
+    assert WHY["urgent-wish"] not in pages.sees("", f"/proposals/{proposal.code}")
+
+
+def test_of_who_will_keep_it_up_which_the_hand_over_does_not_begin_with(
+    inside, clock, founded, pages: Visits
+) -> None:
+    story = Story(inside, clock, founded).begin()
+    proposal, officer = story.deliberating(), story.as_("officer")
+    with act() as now:
+        promises.record_promise(officer, proposal, conditions.maintainer(officer, proposal, now), now)
+    assert condition_queries.maintainer(proposal.id) == "莲花物业服务中心"
+    leaves(pages, "莲花物业服务中心", [f"/proposals/{proposal.code}/conditions"])
+    db.session.expire_all()
+    assert condition_queries.maintainer(proposal.id) == ""
+
+
+def test_of_a_wish_in_whose_place_no_firm_is_offered_a_mark(inside, clock, founded, pages: Visits) -> None:
+    works = Works(inside, clock, founded).begin()
+    proposal, wish = works.deliberating(), TEXT.wish[:6]
+    with act() as now:
+        calls.emit("proposal_approved", "proposal", proposal, works.as_("officer"), now)
+    works.code, own = proposal.code, f"/projects/{proposal.code}"
+    leaves(pages, wish, [f"/proposals/{proposal.code}/conditions/consent.pdf"], stays="号楼前空地")
+    works.oversee()
+    works.seat(SUPERVISOR)
+    works.registered().procuring()
+    leaves(pages, "座椅四张", [f"{own}/procurement"])
+    assert pages.opens("officer", f"{own}/reinvite").form().values["text"].strip() == ""
+    works.quoted().awarded()
+    typed = pages.opens("officer", f"{own}/contract").form().values
+    contract = on_paper(pages.browser("officer").post(f"{own}/contract/text", data=typed))
+    assert [one for one in (wish, "已遮盖", "居民决议的内容") if one in contract] == ["居民决议的内容"]
+    works.contracted().executing().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1)
+    works.accepted().paid("milestone", 7_000, 2).settled()
+    cycles.opened(works.founded, works.now, year=works.now.year + 1)
+    works.pass_days(14)
+    made = proposals.by_code(
+        Visits(inside, clock).sends("resident05", f"/library/{works.code}/copy").split("/")[-2]
+    )
+    assert (proposals.draft(made.id).problem, proposals.draft(made.id).wish) == (TEXT.problem, "")
