@@ -41,6 +41,7 @@ from micro_projects.verification.evidence import queries as evidence
 from micro_projects.voting import week
 from micro_projects.voting.codes import actions as letters
 from micro_projects.voting.codes import queries as codes
+from micro_projects.voting.results import noticed
 from micro_projects.voting.rounds import casting_queries, households
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.acting import now
@@ -79,6 +80,7 @@ ASKED = {
     "a community's notices": lambda: page_queries.listed("QH/FT/FT-LH/", now(), None, 30),
     "what a worker must hang": lambda: desk.at_board(WORKER, now()),
     "what the bank has not shown": lambda: bank.movements("QH/FT/FT-LH/"),
+    "what is withheld of a result": lambda: noticed.of(SimpleNamespace(id=1, state="adopted")),
     "a round's codes": lambda: codes.account(1),
     "who of a few waits for a slip": lambda: slips.waiting(SimpleNamespace(id=1), [1, 2]),
     "who of a few waits for a code": lambda: activation.residents(3, now(), None, among=[1, 2]),

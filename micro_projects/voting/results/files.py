@@ -182,10 +182,10 @@ def attachments(round_: Round) -> Attachments:
 
 
 def attached_to(notice: Notice) -> Attachments | None:
-    """What went with an earlier D3 of a round, and is as true now; None when any of it is withheld."""
+    """What went with an earlier D3 of a round, and is as true now, but for what is withheld; None if nothing did."""
     parts = [one for one in notices.parts(notices.entry_of(notice)) if one.name in ATTACHED]
     kept = {one.name: (one.media, one.body) for one in parts if one.body is not None}
-    return kept if kept and len(kept) == len(parts) else None
+    return kept if parts else None
 
 
 def export(round_: Round, format_: str) -> str:

@@ -18,7 +18,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.results import files as round_files
-from micro_projects.voting.results import receipt_queries
+from micro_projects.voting.results import noticed, receipt_queries
 from micro_projects.voting.rounds import pages, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples.rules import AFTER
@@ -91,6 +91,7 @@ def _page(
         crumbs=pages.breadcrumbs(round_),
         counted=round_.state in rules.COUNTED,
         public=round_.receipts and not round_.imported and round_files.records_public(round_),
+        withheld="records.csv" in noticed.of(round_).withheld,
         lines=queries.projects(round_.id),
     )
     return _unkept(page, status)

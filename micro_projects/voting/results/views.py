@@ -12,6 +12,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.results import files as round_files
+from micro_projects.voting.results import noticed
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import pages, queries, rules
 from micro_projects.voting.rounds.models import Round
@@ -28,6 +29,7 @@ def result(code: str) -> Any:
     round_ = queries.round_or_404(code)
     by_channel = queries.turnout(round_.id)
     counted = round_.state in rules.COUNTED
+    notice, withheld = noticed.of(round_)
     return render_template(
         "voting/results/result.html",
         round=round_,
@@ -41,7 +43,8 @@ def result(code: str) -> Any:
         shown=result_pages.shown(round_) if counted else None,
         by_channel=by_channel,
         voted=sum(by_channel.values()),
-        notice=queries.notice_of(round_.id) if round_.state == "adopted" else None,
+        notice=notice,
+        withheld=withheld,
         records=round_files.records_public(round_),
     )
 
@@ -52,6 +55,7 @@ def why(code: str, number: int) -> Any:
     """Why one project is funded or not, in full."""
     round_ = queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
+    noticed.require_public(round_, "explanations")
     told = result_pages.one(round_, number)
     here = [*pages.breadcrumbs(round_), (_("投票结果"), url_for("voting.result", code=code))]
     return render_template(
@@ -63,33 +67,41 @@ def why(code: str, number: int) -> Any:
 @allow("round.read")
 def records_csv(code: str) -> Any:
     """Cast-vote records of a counted round."""
-    return _file(round_files.records_csv(queries.round_or_404(code)), "text/csv", f"{code}.csv")
+    return _file(round_files.records_csv(_with(code, "records.csv")), "text/csv", f"{code}.csv")
 
 
 @bp.get("/rounds/<code>/records.pb")
 @allow("round.read")
 def records_pb(code: str) -> Any:
     """The counted round in Pabulib's format."""
-    return _counted_anew(code, round_files.records_pb, "text/plain", f"{code}.pb")
+    return _counted_anew(_with(code, "records.pb"), round_files.records_pb, "text/plain", f"{code}.pb")
 
 
 @bp.get("/rounds/<code>/round.json")
 @allow("round.read")
 def round_json(code: str) -> Any:
     """What was frozen, every record and the result, to count again with ``micro-projects tally``."""
-    return _counted_anew(code, round_files.round_json, "application/json", f"{code}.round.json")
+    return _counted_anew(
+        _with(code, "round.json"), round_files.round_json, "application/json", f"{code}.round.json"
+    )
 
 
 @bp.get("/rounds/<code>/result.json")
 @allow("round.read")
 def result_json(code: str) -> Any:
     """The result for machines."""
-    return _file(round_files.result_json(queries.round_or_404(code)), "application/json", f"{code}.json")
+    return _file(round_files.result_json(_with(code, "result.json")), "application/json", f"{code}.json")
 
 
-def _counted_anew(code: str, made: Callable[[Round], str], media: str, name: str) -> Response:
-    """A file for which the round is counted again: for few at once."""
+def _with(code: str, part: str) -> Round:
+    """The round of a code, unless that file of its notice is withheld."""
     round_ = queries.round_or_404(code)
+    noticed.require_public(round_, part)
+    return round_
+
+
+def _counted_anew(round_: Round, made: Callable[[Round], str], media: str, name: str) -> Response:
+    """A file for which the round is counted again: for few at once."""
     round_files.require_records(round_)
     with seats.seat():
         return _file(made(round_), media, name)

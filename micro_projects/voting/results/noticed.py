@@ -1,0 +1,44 @@
+"""A round's result as its notices have it: what is withheld of their files is given out nowhere else."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from sqlalchemy import Select, and_, select
+
+from micro_projects.community.files.rules import WITHHELD
+from micro_projects.disclosure.log.models import ContentPart, Notice, NoticeSubject
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import require
+from micro_projects.statements import built_once
+from micro_projects.voting.rounds.models import Round
+
+
+class Noticed(NamedTuple):
+    """The newest D3 of a round, and the names of the parts that are withheld of it or of one before it."""
+
+    notice: Notice | None
+    withheld: set[str]
+
+
+def of(round_: Round) -> Noticed:
+    """One statement; none unless the result is adopted."""
+    rows = db.session.execute(*_of(round_.id)).all() if round_.state == "adopted" else []
+    return Noticed(rows[0][0] if rows else None, {name for _notice, name in rows if name})
+
+
+@built_once
+def _of(round_id: int) -> Select[Notice, str]:
+    of_entry = and_(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
+    return (
+        select(Notice, ContentPart.name)
+        .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
+        .outerjoin(ContentPart, and_(of_entry, ContentPart.body.is_(None)))
+        .where(NoticeSubject.subject_id == round_id, Notice.kind == "D3")
+        .order_by(Notice.id.desc())
+    )
+
+
+def require_public(round_: Round, part: str) -> None:
+    """Refused (410) while that part of its notice is withheld."""
+    require(part not in of(round_).withheld, WITHHELD)

@@ -1,0 +1,74 @@
+"""What is withheld of the files of a result's notice is given out nowhere else, and by no later notice."""
+
+from __future__ import annotations
+
+import pytest
+from voting.test_upheld_for_all import parts, uphold
+
+from makers.visits import Visits
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.log.models import Log, Notice
+from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.redactions.models import Redaction
+from micro_projects.extensions import db
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal.withheld import withheld_words
+from micro_projects.voting.rounds import queries
+from micro_projects.web.acting import act
+from support import examined
+from support.voting import Story
+
+RECORDS = ("records.csv", "records.pb", "round.json")
+
+
+@pytest.fixture
+def notice(voting: Story) -> Notice:
+    voting.cast_many([[voting.codes[0]]] * 20)
+    voting.close()
+    return queries.notice_of(voting.adopt().id)
+
+
+def withhold(story: Story, notice: Notice, *names: str) -> Redaction:
+    entry = notices.entry_of(notice)
+    log = db.session.get_one(Log, entry.log_id)
+    with act() as now:
+        row = redactions.request(story.actor("officer"), entry, log, names, "court", "一号判决", now)
+        redactions.confirm(story.actor("district"), row, log, now)
+    return row
+
+
+@pytest.mark.each_database
+def test_its_files_and_explanations_are_gone_until_an_appeal_is_upheld(voting: Story, notice, inside) -> None:
+    pages, own = Visits(inside, voting.clock), f"/rounds/{voting.round.code}"
+    before = pages.sees("", f"{own}/result")
+    row = withhold(voting, notice, "explanations", *RECORDS)
+    for gone in (*RECORDS, "result/1"):
+        assert "已经依法遮盖" in pages.sees("", f"{own}/{gone}", 410)
+    page, links = pages.sees("", f"{own}/result"), pages.opens("", f"{own}/result").html
+    assert [one for one in (*RECORDS, "result.json") if f"{own}/{one}" in links] == ["result.json"]
+    assert ("（已遮盖）" in page, "怎么算出来的" in page, "为保护投票秘密" in page) == (True, False, False)
+    assert "已经依法遮盖" in pages.sees("", f"{own}/find")
+    pages.sees("", f"{own}/result.json")
+    with act() as now:
+        redactions.appeal(voting.actor("resident01"), row, "应当公开。", now)
+        redactions.decide_appeal(voting.actor("officer2"), row, True, now)
+    assert pages.sees("", f"{own}/result") == before
+    pages.sees("", f"{own}/records.pb")
+
+
+def test_a_corrected_result_leaves_them_out(voting: Story, notice, client) -> None:
+    before = examined.findings()
+    withhold(voting, notice, *RECORDS)
+    uphold(voting, notice, voting.round.ref, "fact")
+    corrected = queries.notice_of(voting.round.id)
+    assert {*parts(corrected)} == {"text", "facts", "said-1", "explanations", "result.json"}
+    assert client.get(f"/rounds/{voting.round.code}/records.csv").status_code == 410
+    assert examined.findings() == before
+
+
+def test_a_withheld_correction_takes_no_words_of_a_proposal_that_are_as_long(voting: Story, notice) -> None:
+    proposal = proposals.by_code(voting.codes[0])
+    wish = proposals.version(proposal.id, proposal.version).wish
+    uphold(voting, notice, voting.round.ref, "fact", "x" * len(wish.encode()))
+    withhold(voting, queries.notice_of(voting.round.id), "facts", "said-1")
+    assert withheld_words(proposal.place_id) == {}
