@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
 from datetime import datetime
+
+from flask import current_app
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.queries import newest_act
@@ -24,6 +27,9 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.kernel.subject import Subject
 
+HANDLERS_IN_A_TICK = 3
+"""Each takes a long statement."""
+
 
 def gates(now: datetime) -> Iterator[Due]:
     """Every gate that may open now."""
@@ -41,11 +47,35 @@ def open_gate(due: Due, now: datetime) -> None:
     )
 
 
+@dataclass(slots=True)
+class _Asking:
+    """After an act, and in each hour, every handler is asked about: a few in a tick, but all in a process's first."""
+
+    since: object = None
+    left: list[int] = field(default_factory=list)
+    asked: int = 0
+
+    def set_aside(self, now: datetime) -> list[Objection]:
+        """Of those whose turn it is; they are asked about again until nothing is left with them."""
+        first, since = self.since is None, (now.date(), now.hour, newest_act(now))
+        if since != self.since:
+            self.since, self.left = since, [*dict.fromkeys([*self.left, *bearing.handlers()])]
+        found = {one: bearing.set_aside(one) for one in self.left[: None if first else HANDLERS_IN_A_TICK]}
+        self.left = [*self.left[len(found) :], *(handler for handler, those in found.items() if those)]
+        self.asked += len(found)
+        return [one for those in found.values() for one in those]
+
+
+def _asking() -> _Asking:
+    asking: _Asking = current_app.extensions.setdefault("handlers_asked", _Asking())
+    return asking
+
+
 def overdue(now: datetime) -> Iterator[Due]:
     """Objections neither taken up nor decided in time, and those whose handler may no longer."""
     late = objection_queries.overdue(now)
     yield from _each(late)
-    for one in bearing.set_aside():
+    for one in _asking().set_aside(now):
         if one not in late:
             yield Due(f"{one.id}:{one.level}:{one.handler_id}:{one.due_at}:aside", now)
 
@@ -117,7 +147,7 @@ JOBS = (
         overdue,
         escalate,
         among=Objection.state.in_(("received", "acknowledged")),
-        turns_on=newest_act,
+        turns_on=lambda now: (newest_act(now), _asking().asked),
     ),
     Job("notice.gate", gates, open_gate, among=any_of(queries.select_releasable(NOW))),
     drawing.JOB,

@@ -61,11 +61,15 @@ def has_part(person_id: int) -> ColumnElement[bool]:
     return or_(interest.correlate(Objection), and_(Objection.office != "panel", did))
 
 
-def set_aside() -> list[Objection]:
-    """Objections whose handler has come to have a part: one statement, and one for each who handles any."""
-    handlers = select(Objection.handler_id).where(_UNDECIDED, Objection.handler_id.is_not(None)).distinct()
-    those = db.session.scalars(handlers).all()
-    return [one for handler in those for one in db.session.scalars(*_set_aside(handler))]
+def handlers() -> list[int]:
+    """Everybody who has an objection to decide."""
+    query = select(Objection.handler_id).where(_UNDECIDED).distinct()
+    return [one for one in db.session.scalars(query) if one is not None]
+
+
+def set_aside(person_id: int) -> Sequence[Objection]:
+    """The objections that somebody handles and has come to have a part in."""
+    return db.session.scalars(*_set_aside(person_id)).all()
 
 
 @built_once

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from inspect import unwrap
+
 import pytest
 from sqlalchemy import select
 
 from makers.objecting import Objecting, newest
 from makers.projects import Works, tied
+from micro_projects import clockwork
 from micro_projects.community.people.models import Account
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import LogEntry
@@ -14,6 +17,8 @@ from micro_projects.disclosure.objections import queries as objections
 from micro_projects.execution.acceptance import impression_actions
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
+from support.plain_sql import sql
+from support.statements import counted
 from support.terms import leaves, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
@@ -58,6 +63,22 @@ def test_another_has_it_at_once_and_nobody_is_called_late(works: Works, since, o
     kinds = db.session.scalars(select(LogEntry.kind)).all()
     assert (kinds.count("objection.undecided"), kinds.count("objection.overdue")) == (1, 0)
     visits.sends(other, f"{at}/decide", outcome="rejected", answer="经查不属实。")
+
+
+def test_a_tick_asks_about_a_few_handlers_until_it_has_asked_about_all(works: Works) -> None:
+    visits = Objecting(works.to_execution().verified(1, 2).accepted())
+    (job,) = [one for one in clockwork.jobs() if one.name == "objection.escalate"]
+    for n in range(11, 18):
+        visits.objects(f"resident{n}", newest(works.project, "E3"), works.code)
+    works.pass_days(0)
+    sql("UPDATE objection SET handler_id = person_id")  # as many handlers as objections
+    acts_on_it(works, "officer2")
+    asked = []
+    for _ in range(5):
+        with counted() as statements:
+            assert unwrap(clockwork.due_of)(job, works.now) == []
+        asked.append(sum("RECURSIVE" in one for one in statements))
+    assert (asked, len(statements)) == ([3, 3, 1, 0, 0], 1)
 
 
 def test_who_lives_with_the_author_is_not_given_it(works: Works) -> None:
