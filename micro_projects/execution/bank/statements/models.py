@@ -171,22 +171,35 @@ guard(
         "AND s.account_id = NEW.account_id AND NOT s.whole)"
     ),
 )
+_SHARES = (
+    "(SELECT COALESCE(SUM(x.amount), 0) FROM posting x WHERE {p}.act = 'reclaim' AND {p}.voucher_id IS NULL "
+    "AND x.subject_id = {p}.subject_id AND x.id > {p}.id AND x.act = 'reclaim' AND x.at = {p}.at "
+    "AND NOT EXISTS (SELECT 1 FROM posting y WHERE y.subject_id = {p}.subject_id AND y.id > {p}.id "
+    "AND y.id <= x.id AND y.voucher_id IS NULL))"
+)
 _INSIDE = (
     "NEW.posting_id IS NOT NULL AND NOT EXISTS (SELECT 1 FROM posting p "
     "JOIN ledger_account d ON d.id = p.debit_id JOIN ledger_account c ON c.id = p.credit_id "
     "JOIN subject s ON s.id = p.cycle_id JOIN bank_line l ON l.id = NEW.line_id "
     "JOIN paying_account a ON a.id = l.account_id WHERE p.id = NEW.posting_id "
-    "AND (d.kind IN ({outside})) <> (c.kind IN ({outside})) AND (d.kind IN ({outside})) = (l.amount < 0) "
-    "AND substr(s.path, 1, length(a.path)) = a.path AND p.amount + (SELECT COALESCE(SUM(q.amount), 0) "
+    "AND ((d.kind IN ({outside})) <> (c.kind IN ({outside})) OR p.act = 'reclaim') "
+    "AND (d.kind IN ({outside})) = (l.amount < 0) AND substr(s.path, 1, length(a.path)) = a.path "
+    "AND (p.act <> 'reclaim' OR l.amount < 0 OR p.amount + {of_p} = l.amount) "
+    "AND p.amount + {of_p} + (SELECT COALESCE(SUM(q.amount + {of_q}), 0) "
     "FROM bank_match m JOIN posting q ON q.id = m.posting_id "
     "WHERE m.line_id = NEW.line_id AND m.undone_at IS NULL) <= ABS(l.amount))"
 )
 # A line is never more than its own sum, in its own direction, of money that left or entered the bank in its own places.
+# A repayment comes in whole with its first posting; each contributor's share of it goes out with its own.
 guard(
     "bank_match_equal",
     "bank_match",
     when="INSERT",
-    sqlite_if=_INSIDE.format(outside=", ".join(f"'{kind}'" for kind in sorted(OUTSIDE))),
+    sqlite_if=_INSIDE.format(
+        outside=", ".join(f"'{kind}'" for kind in sorted(OUTSIDE)),
+        of_p=_SHARES.format(p="p"),
+        of_q=_SHARES.format(p="q"),
+    ),
 )
 guard(
     "bank_match_alone",
