@@ -16,6 +16,7 @@ from micro_projects.execution.bank.models import (
     PaymentOrder,
 )
 from micro_projects.execution.bank.rules import OUTSIDE
+from micro_projects.execution.bank.statements.ledger_queries import at_bank
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.finding import Finding
@@ -47,7 +48,7 @@ def _fen(value: Any) -> int:
 def matches() -> Iterator[Finding]:
     """What a line was matched to adds up to the line, in its direction."""
     debit = aliased(LedgerAccount)
-    signed = case((debit.kind.in_(OUTSIDE), -Posting.amount), else_=Posting.amount)
+    signed = case((debit.kind.in_(OUTSIDE), -Posting.amount), else_=at_bank())
     query = (
         select(BankLine.id, BankLine.amount, func.sum(signed))
         .join(BankMatch, BankMatch.line_id == BankLine.id)

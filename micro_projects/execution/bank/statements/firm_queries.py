@@ -59,6 +59,7 @@ def paid_back(firms: Collection[int], posting_ids: Collection[int | None]) -> bo
         select(Posting.id)
         .join(Contract, Contract.project_id == Posting.subject_id)
         .where(Posting.id.in_(posting_ids), Posting.act == "reclaim", Contract.contractor_id.in_(firms))
+        .where(Posting.voucher_id.is_(None))  # a contributor's share goes out to the contributor
         .where(replaced | (Contract.ended_at.is_(None) & terminated))
     )
     return db.session.scalar(query.limit(1)) is not None

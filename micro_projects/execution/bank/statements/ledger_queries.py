@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, Select, and_, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, case, cast, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -17,6 +17,8 @@ from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.queries import working
 from micro_projects.execution.bank.models import (
+    BankLine,
+    BankMatch,
     OrderedPayment,
     PayeeAccount,
     PaymentOrder,
@@ -55,18 +57,54 @@ class Outer(NamedTuple):
 
 
 @cache
+def at_bank() -> ColumnElement[Money]:
+    """Of a `Posting`: how much it moves at the bank. A repayment comes in whole, with the shares posted after it.
+
+    Where an older version matched a line to the public part alone, that stands until it is undone.
+    """
+    share, next_ = aliased(Posting), aliased(Posting)
+    match, line = aliased(BankMatch), aliased(BankLine)
+    of_another = exists().where(
+        next_.subject_id == Posting.subject_id,
+        next_.id > Posting.id,
+        next_.id <= share.id,
+        next_.voucher_id.is_(None),
+    )
+    shares = select(func.coalesce(func.sum(share.amount), 0)).where(
+        share.subject_id == Posting.subject_id,
+        share.id > Posting.id,
+        share.act == "reclaim",
+        share.at == Posting.at,
+        ~of_another.correlate(Posting, share),
+    )
+    alone = exists().where(
+        match.posting_id == Posting.id,
+        match.undone_at.is_(None),
+        line.id == match.line_id,
+        line.amount == Posting.amount,
+    )
+    whole = and_(Posting.act == "reclaim", Posting.voucher_id.is_(None), ~alone.correlate(Posting))
+    with_shares = Posting.amount + shares.correlate(Posting).scalar_subquery()
+    return cast(case((whole, with_shares), else_=Posting.amount), Posting.amount.type)
+
+
+@cache
 def _outer() -> Select[*tuple[Any, ...]]:
-    """Postings with one side outside the bank account, oldest first. What was struck never went through it."""
+    """Postings that the bank shows, oldest first. What was struck never went through it.
+
+    They have one side outside the account; a contributor's share of a repayment has both, and goes out as a refund.
+    """
     debit, credit, cycle = aliased(LedgerAccount), aliased(LedgerAccount), aliased(SubjectRow)
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
     refund = and_(PledgeMove.id == Posting.voucher_id, debit.kind == "contributed")
+    crosses = debit.kind.in_(rules.OUTSIDE) != credit.kind.in_(rules.OUTSIDE)
     return (
         select(
             Posting.id,
             cycle.code,
             Posting.number,
             Posting.act,
-            Posting.amount,
+            at_bank(),
             Posting.at,
             Posting.subject_id,
             SubjectRow.code,
@@ -85,7 +123,7 @@ def _outer() -> Select[*tuple[Any, ...]]:
         .outerjoin(Project, Project.id == Posting.subject_id)
         .outerjoin(PaymentRequest, voucher)
         .outerjoin(PledgeMove, refund)
-        .where(debit.kind.in_(rules.OUTSIDE) != credit.kind.in_(rules.OUTSIDE), stands())
+        .where(crosses | (Posting.act == "reclaim"), stands())
         .order_by(Posting.id)
     )
 
@@ -139,10 +177,10 @@ Names = Mapping[int, frozenset[bytes]]
 
 
 def grouped(rows: Sequence[Outer], firms: Names, others: Names) -> list[Movement]:
-    """Postings of one act at one moment are one movement: the bank sees their sum. Each refund goes by itself."""
+    """Postings of one act at one moment are one sum to the bank. Each refund and each repayment goes by itself."""
     together: dict[tuple[Any, ...], list[Outer]] = {}
     for row in rows:
-        voucher = row.payment_id or row.refund_id
+        voucher = row.id if row.act == "reclaim" else row.payment_id or row.refund_id
         key = (row.cycle, row.act, row.subject_id, voucher, row.at, row.amount > Money(0))
         together.setdefault(key, []).append(row)
     return [_movement(group, firms, others) for group in together.values()]

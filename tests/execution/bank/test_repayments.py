@@ -1,0 +1,154 @@
+"""An advance that comes back is one line of the bank, whole; a contributor's share of it goes out as another."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import pytest
+from execution.bank import test_refunds
+from execution.funds.test_pledges import agreed, arrived
+from execution.funds.test_strikes import press, struck
+from execution.projects.test_advance_back import findings, verifies
+
+from makers.bank import Bank, Entry, csv_of, name
+from makers.project_pages import ProjectPages
+from makers.projects import tied
+from makers.visits import Visits
+from micro_projects import migrating
+from micro_projects.execution.bank import checks, queries
+from micro_projects.execution.bank.differences.queries import comparison
+from micro_projects.execution.bank.orders import actions as order_actions
+from micro_projects.execution.bank.orders.payment_queries import refund_ways
+from micro_projects.execution.bank.rules import OUTSIDE
+from micro_projects.execution.bank.statements import match_actions
+from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.funds.rules import FLOWS
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
+from support.ballot import stamp
+from support.plain_sql import refused, sql
+from support.terms import takes_office
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+pytestmark = pytest.mark.founded
+LINES = "/c/FT-LH/bank/statements"
+MATCH = (
+    "INSERT INTO bank_match (line_id, posting_id, ground, by_id, by_hand, reason, at, undone_reason) "
+    "SELECT l.id, p.id, '', s.by_id, FALSE, '', s.at, '' FROM posting p, bank_line l JOIN bank_statement s "
+    "ON s.id = l.statement_id WHERE p.act = :act AND p.amount = :posted * 100 AND l.amount = :line * 100"
+)
+
+
+def paid_back(bank: Bank, how: str = "replaced", given: tuple[int, ...] = (2_000,)) -> Bank:
+    """The firm paid ¥2,800 back, of which a tenth is the contributors'."""
+    pages = ProjectPages(bank)
+    bank.born().registered()
+    for yuan in given:
+        arrived(bank, agreed(bank, yuan, "莲花药店" if yuan == given[0] else "莲花超市"), yuan)
+    bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
+    bank.paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1).with_account()
+    if how == "replaced":
+        bank.replaced()
+    else:
+        bank.terminating()
+        pages.press("officer", "/terminate")
+    pages.press("finance", "/reclaim")
+    return bank
+
+
+def bring(bank: Bank, *lines: tuple[int, str]) -> None:
+    """Each with whom, or what, it names."""
+    entries = [Entry(bank.today(), Money.yuan(n), who, text=who, serial=f"{n}{who}") for n, who in lines]
+    bank.imported(csv_of(entries, Money.yuan(90_000)))
+
+
+def expected(bank: Bank) -> list[int]:
+    db.session.rollback()
+    return [one.amount.fen // 100 for one in comparison(bank.cycle).not_in_bank]
+
+
+def test_no_other_money_passes_through_the_account_in_one_posting() -> None:
+    through = {flow for flow in FLOWS if OUTSIDE.issuperset(flow[1:]) and flow[0] != "strike"}
+    assert through == {("reclaim", "paid", "contributed")}
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("how", "given"), [("replaced", (2_000,)), ("terminated", (1_500, 500))])
+def test_it_comes_in_whole_and_each_share_goes_out(bank: Bank, how: str, given, tmp_path: Path) -> None:
+    shares = [-yuan * 14 // 100 for yuan in given]
+    assert expected(paid_back(bank, how, given))[-len(given) - 1 :] == [2_800, *shares]
+    bring(bank, (2_800, name(1)))
+    assert "收回预付款" in Visits(bank.app, bank.clock).opens("finance", f"{LINES}/1/1").text
+    assert "银行流水里有这笔钱" in press(bank, "finance", "new", 409)
+    to_order = queries.to_order(bank.place.path)[-len(given) :]
+    assert [-one.amount.fen // 100 for one in to_order] == shares
+    bring(bank, *((yuan, one.code) for yuan, one in zip(shares, to_order, strict=True)))
+    compared = comparison(bank.cycle)
+    assert (compared.bank.received, compared.bank.paid) == (Money.yuan(2_800), Money.yuan(280))
+    assert (compared.not_in_ledger, {2_800, *shares} & set(expected(bank))) == ([], set())
+    assert refund_ways(bank.project.id)[-1].booked_on == bank.today()
+    assert (findings(), list(checks.matches())) == ([], [])
+    verifies(bank, tmp_path)
+
+
+def test_an_order_with_a_share_in_it_is_found_as_one_sum(bank: Bank) -> None:
+    test_refunds.enter(paid_back(bank))
+    test_refunds.confirm(bank)
+    codes = [one.code for one in queries.to_order(bank.place.path) if one.is_refund]
+    with act() as now:
+        order = order_actions.make_order(bank.as_("finance"), bank.place, codes, now)
+        order_actions.send_order(bank.as_("finance"), bank.place, order, now)
+    bring(bank, (-680, "FT-LH-F1"))
+    assert [one.booked_on for one in refund_ways(bank.project.id)] == [bank.today()] * 2
+    assert list(checks.matches()) == []
+
+
+def test_a_share_that_the_bank_returns_is_to_be_ordered_again(bank: Bank) -> None:
+    """Also by who is tied to the firm: it is not the firm's money."""
+    code = queries.to_order(paid_back(bank).place.path)[-1].code
+    takes_office(bank.founded, "worker2", "finance", "FT-LH")
+    tied(bank, "worker2")
+    bring(bank, (-280, "某店"))
+    bring(bank, (280, code))
+    visits, key = Visits(bank.app, bank.clock), match_actions.open_movements(bank.account)[-1].key
+    visits.sends("worker2", f"{LINES}/1/1", what=key, reason="是这一笔")
+    visits.sends("worker2", f"{LINES}/2/1", what=f"{match_actions.CAME_BACK}{code}", reason="账号有误")
+    assert (expected(bank)[-2:], queries.to_order(bank.place.path)[-1].code) == ([2_800, -280], code)
+
+
+def test_what_was_struck_is_no_part_of_what_is_recorded_anew(bank: Bank) -> None:
+    before = expected(paid_back(bank))
+    struck(bank)
+    assert expected(bank) == before[:-2]
+    ProjectPages(bank).press("finance", "/reclaim")
+    assert expected(bank) == before
+
+
+@pytest.mark.each_database
+def test_the_database_takes_neither_a_part_of_it_nor_a_share_coming_in(bank: Bank) -> None:
+    bring(paid_back(bank), *((yuan, "某人") for yuan in (2_520, 2_800, 2_801, 280, -279, -280, -2_800)))
+    wrong = ((2_520, 2_520), (2_520, 2_801), (2_520, -2_800), (280, 280), (280, 2_800), (280, -279))
+    for posted, line in wrong:
+        refused("bank_match_equal", MATCH, act="reclaim", posted=posted, line=line)
+    sql(MATCH, act="reclaim", posted=280, line=-280)
+    sql(MATCH, act="reclaim", posted=2_520, line=2_800)
+    assert list(checks.matches()) == []
+
+
+@pytest.mark.each_database
+def test_a_match_of_the_public_part_alone_stands_until_it_is_undone(bank: Bank, database_url: str) -> None:
+    bring(paid_back(bank), (2_520, "某人"))
+    db.session.close()
+    stamp(database_url)
+    migrating.downgrade(db.engine, "0044")
+    sql(MATCH, act="reclaim", posted=2_520, line=2_520)
+    db.session.close()
+    migrating.upgrade(db.engine)
+    assert (comparison(bank.cycle).bank.received, list(checks.matches())) == (Money.yuan(2_520), [])
+    with act() as now:
+        line = statement_queries.line(bank.place.id, 1, 1).line
+        match_actions.undo_match(bank.as_("finance"), bank.place, line, "少了一份", now)
+    assert expected(bank)[-2:] == [2_800, -280]
