@@ -86,7 +86,7 @@ ACTS: dict[str, dict[str, str]] = {
     },
     "motion": {
         "second": "motion.second",
-        "put": "item.open",
+        "put": "item.open motion.divide",
         "withdraw": "motion.withdraw",
         "fall": "motion.let_fall",
         "split": "motion.divide",
@@ -97,7 +97,7 @@ ACTS: dict[str, dict[str, str]] = {
         "to_office": "motion.call",
         "carry": "motion.declare",
         "lose": "motion.declare",
-        "lapse": "motion.declare session.close session.adjourn_forgotten",
+        "lapse": "motion.declare motion.withdraw session.close session.adjourn_forgotten",
         "grant": "motion.decide_in_office",
         "deny": "motion.decide_in_office",
         "void": BY_OBJECTION,

@@ -14,6 +14,7 @@ from micro_projects.deliberation.council.motions import actions as motion_action
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from support import examined
 
 pytestmark = pytest.mark.founded
 TEXT = "楼道每周清理一次，由物业负责；门口装两盏灯。"
@@ -135,6 +136,26 @@ def test_an_amendment_is_not_amended_and_a_withdrawn_motion_takes_its_amendments
     with act() as now:
         motion_actions.withdraw(free.moderator, free.session, motion, now, mover_id=free.member(6).id)
     assert free.motion(3).state == "withdrawn"
+
+
+def test_doctor_finds_nothing_in_the_parts_of_a_motion_that_its_mover_divided(free: Council) -> None:
+    parts = ["楼道每周清理一次，由物业负责；", "门口装两盏灯。"]
+    with act() as now:
+        motion_actions.divide(free.member(1), free.session, free.motion(1), parts, now)
+    assert examined.findings() == []
+
+
+@pytest.mark.parametrize("amendment", ["moved", "seconded", "voting"])
+def test_nor_in_an_amendment_that_went_with_the_motion_its_mover_withdrew(
+    free: Council, amendment: str
+) -> None:
+    free.move("amendment", "改成每两周。", by=3)
+    if amendment != "moved":
+        free.second(2, by=4)
+    if amendment == "voting":
+        free.call(2)
+    free.withdraw(1)
+    assert (free.motion(2).state, examined.findings()) == ("lapsed", [])
 
 
 def test_a_challenged_member_does_not_vote_on_it_and_stands_aside_when_it_is_carried(

@@ -38,12 +38,14 @@ ITEM = Machine(
     ),
     finals=("decided", "put_off"),
 )
+_LAPSING = f"council_member moderator {CLOCK}"
+"""A member: who withdraws a motion takes its amendments along."""
 MOTION = Machine(
     "motion",
     (
         step("moved", "second", "seconded", "council_member moderator", "sessions"),
-        # the program's own motion, and a text an amendment has changed, need no seconder
-        step("moved", "put", "seconded", "moderator", "P8"),
+        # the program's own motion, an amended text and the parts of a divided one need no seconder
+        step("moved", "put", "seconded", "council_member moderator", "P8"),
         step("moved", "withdraw", "withdrawn", "council_member moderator", "sessions"),
         step("moved", "fall", "fallen", "moderator", "sessions"),
         step("seconded", "withdraw", "withdrawn", "council_member moderator", "sessions"),
@@ -54,11 +56,11 @@ MOTION = Machine(
         step("seconded", "to_office", "to_office", "moderator", "sessions"),
         step("voting", "carry", "carried", "moderator", "P8"),
         step("voting", "lose", "lost", "moderator", "P8"),
-        step("moved", "lapse", "lapsed", f"moderator {CLOCK}", "sessions"),
-        step("seconded", "lapse", "lapsed", f"moderator {CLOCK}", "sessions"),
+        step("moved", "lapse", "lapsed", _LAPSING, "sessions"),
+        step("seconded", "lapse", "lapsed", _LAPSING, "sessions"),
         # a secret vote that too few have cast, or whose key is gone, is called anew, perhaps in another form
         step("voting", "call_off", "seconded", "moderator", "sessions"),
-        step("voting", "lapse", "lapsed", f"moderator {CLOCK}", "sessions"),
+        step("voting", "lapse", "lapsed", _LAPSING, "sessions"),
         step("to_office", "grant", "granted", "officer district", "sessions"),
         step("to_office", "deny", "denied", "officer district", "sessions"),
         step("carried", "void", "voided", "officer district panel", "D2"),
