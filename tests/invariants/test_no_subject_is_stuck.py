@@ -213,7 +213,7 @@ ACTS: dict[str, dict[str, str]] = {
     "payee_account": {
         "confirm": "bank.check_account",
         "refuse": "bank.check_account",
-        "replace": "bank.enter_account bank.check_account",
+        "replace": "bank.enter_account bank.enter_refund_account bank.check_account",
     },
     "payment_order": {
         "send": "bank.send_order",

@@ -17,7 +17,8 @@ PAYEE_ACCOUNT = Machine(
     (
         step("entered", "confirm", "confirmed", "finance", "X7"),
         step("entered", "refuse", "refused", "finance", "X7"),
-        step("entered", "replace", "replaced", "contractor", "X7"),
+        # officer and worker: the account that a contribution goes back to
+        step("entered", "replace", "replaced", "contractor officer worker", "X7"),
         step("confirmed", "replace", "replaced", "finance", "X7"),
     ),
     finals=("confirmed", "refused", "replaced"),

@@ -26,6 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.acting import act
+from support import examined
 from support.desks import desk_lines
 from support.people import People
 from support.terms import takes_office
@@ -51,9 +52,9 @@ def owing(bank: Bank) -> Bank:
     return bank
 
 
-def enter(bank: Bank, holder: str = PHARMACY) -> None:
+def enter(bank: Bank, holder: str = PHARMACY, number: str = NUMBER) -> None:
     pledge = pledge_queries.one(bank.project.id, 1).pledge
-    details = Details(NUMBER, "建设银行莲花支行", holder=holder)
+    details = Details(number, "建设银行莲花支行", holder=holder)
     with act() as now:
         account_actions.enter_refund_account(bank.as_("worker1"), bank.project.subject, pledge, details, now)
 
@@ -91,6 +92,13 @@ def test_it_is_ordered_to_the_account_that_was_confirmed_and_found_in_the_statem
     (way,) = order_payments.refund_ways(owing.project.id)
     assert way.booked_on == owing.today()
     assert "refund" not in {one.act for one in difference_queries.comparison(cycle).not_in_bank}
+
+
+def test_doctor_finds_nothing_in_a_mistyped_account_that_the_worker_entered_anew(owing: Bank) -> None:
+    enter(owing, number="6222000000001234568")
+    enter(owing)
+    confirm(owing)
+    assert examined.findings() == []
 
 
 def test_what_the_bank_returned_is_ordered_once_more(owing: Bank) -> None:
