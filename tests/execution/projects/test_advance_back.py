@@ -23,6 +23,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
+from support.client import Client
 
 pytestmark = pytest.mark.founded
 
@@ -154,6 +155,23 @@ def test_the_library_takes_off_what_was_still_owed_at_the_settlement(
     back(pages, 2)
     pages.press("finance", "/reclaim")
     assert spent(works) == Money.yuan(13_200)
+
+
+@pytest.mark.parametrize("back_before", [False, True])
+def test_the_open_datas_final_value_is_what_the_library_says(
+    works: Works, pages: ProjectPages, client: Client, back_before: bool, tmp_path: Path
+) -> None:
+    ended(works, pages, "replaced", 1_000, 3_000)
+    pages.next_firm("contractor1", 9_000)
+    back(pages, 1)
+    if back_before:
+        pages.press("finance", "/reclaim")
+    finished(works)
+    if not back_before:
+        pages.press("finance", "/reclaim")
+    (project,) = client.get("/open-data/FT-LH/2026/oc4ids.json").json["projects"]
+    assert Money.yuan(project["completion"]["finalValue"]["amount"]) == spent(works) == Money.yuan(13_200)
+    verifies(works, tmp_path)
 
 
 @pytest.mark.each_database

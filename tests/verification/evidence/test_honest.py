@@ -149,6 +149,22 @@ def test_tables_as_an_earlier_version_misread_them_are_named_and_no_forgery(
         assert ("readable", code) in found(report) | found(report, "cannot")
 
 
+def test_nor_is_a_final_value_with_an_advance_that_was_owed_back(
+    works: Works, verify: Verify, tmp_path: Path
+) -> None:
+    ProjectPages(works.to_execution().paid("advance", 4_000).replaced()).next_firm("contractor1", 9_000)
+    works.verified(1).pass_days(31)
+    works.accepted().paid("milestone", 9_000, 1).settled().pass_days(1)
+    assert verify(works.code)["findings"] == []
+    with ZipFile(tmp_path / "bundle.zip") as opened:
+        files = {name: opened.read(name) for name in opened.namelist()}
+    for yuan, status, code in ((b"13000", 0, "table_earlier"), (b"13001", 1, "table_other")):
+        said = re.sub(rb'("finalValue": \{"amount": )9000', rb"\g<1>" + yuan, files["data/oc4ids.json"])
+        ended, report = asked(zipped(with_manifest(files | {"data/oc4ids.json": said}), tmp_path / "b.zip"))
+        assert ("readable", code) in found(report) | found(report, "cannot")
+        assert ended == status
+
+
 def test_nor_is_a_table_that_misread_only_a_new_firms_progress(
     works: Works, verify: Verify, tmp_path: Path
 ) -> None:

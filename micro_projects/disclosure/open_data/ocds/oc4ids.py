@@ -78,7 +78,7 @@ def _project(data: Dataset, life: Life) -> Json:
             "benefits": [{"description": text["beneficiaries"]}] if text.get("beneficiaries") else None,
             "implementationPeriod": _period(life),
             "parties": _parties(data, life),
-            "completion": _completion(life),
+            "completion": _completion(data, life),
             "documents": [
                 parts.document(where, told, kind, told.facts.get("notice", ""))
                 for told, kind in (
@@ -122,23 +122,25 @@ def _parties(data: Dataset, life: Life) -> list[Json]:
     ]
 
 
-def _completion(life: Life) -> Json | None:
+def _completion(data: Dataset, life: Life) -> Json | None:
     if life.acceptance is None:
         return None
     completion: Json = {"endDate": instant(life.acceptance.at), "finalScope": life.acceptance.text}
     if life.settlement is not None:
         completion |= {
             "finalValueDetails": life.settlement.text,
-            "finalValue": _final_value(life, life.settlement.facts),
+            "finalValue": _final_value(data, life, life.settlement.facts),
         }
     return _full(completion)
 
 
-def _final_value(life: Life, settled: Mapping[str, Any]) -> Json | None:
-    """All that the work costs, paid or not; not known where that is withheld."""
+def _final_value(data: Dataset, life: Life, settled: Mapping[str, Any]) -> Json | None:
+    """All that the work costs, paid or not, but no advance that is owed back; not known where that is withheld."""
     if life.exact and not settled:
         return None
     owed = settled.get("owed", 0) if life.exact else 0
+    if life.exact and not (data.only_counted or data.with_advances):
+        owed -= life.owed_back_fen
     return amount(settled.get("paid", 0) + settled.get("retention", 0) + owed)
 
 
@@ -179,7 +181,7 @@ def _summary(data: Dataset, life: Life) -> Json:
             "milestones": [_milestone(m) for m in contract.milestones],
         }
     if life.settlement is not None:
-        summary["finalValue"] = _final_value(life, life.settlement.facts)
+        summary["finalValue"] = _final_value(data, life, life.settlement.facts)
     return _full(summary)
 
 

@@ -29,6 +29,8 @@ class Dataset:
     """As the versions after those: blind to moved days, supplements, which invitation won, and withheld facts."""
     only_counted: bool = field(default=False, kw_only=True)
     """As the versions after those: a round that the council resolved had no result."""
+    with_advances: bool = field(default=False, kw_only=True)
+    """As the versions after those: a final value held what replaced firms owed back."""
 
     @property
     def exact(self) -> bool:

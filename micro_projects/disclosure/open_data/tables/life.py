@@ -53,6 +53,8 @@ class Life:
     seen: list[Disclosure] = field(default_factory=list)
     signed: int = field(default=0, kw_only=True)
     """How many contracts there were, also those whose facts are withheld."""
+    owed_back_fen: int = field(default=0, kw_only=True)
+    """What replaced firms owed of their advances at the settlement."""
     earlier: bool = field(default=False, kw_only=True)
     """As `Dataset.earlier`."""
     firms_mixed: bool = field(default=False, kw_only=True)
@@ -294,7 +296,7 @@ def _sent_on(life: Life, told: Disclosure) -> None:
 
 
 def _settled(life: Life, told: Disclosure) -> None:
-    life.settlement = told
+    life.settlement, life.owed_back_fen = told, old_advances.owed_back(life)
     _ended(life, told)
 
 

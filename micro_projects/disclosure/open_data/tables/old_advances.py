@@ -1,4 +1,4 @@
-"""Whose advance came back, where an entry is too old to have the fact ``contract``."""
+"""Advances of contracts that ended: what is owed back, and whose came back where an old entry does not say it."""
 
 from __future__ import annotations
 
@@ -20,6 +20,14 @@ def owing(life: Life, told: Disclosure, back: int) -> Contract | None:
     if not life.firms_mixed:  # of two that owe as much, the one that ended as the sentence says
         ended.sort(key=lambda one: _was_replaced(one) != (REPLACED in told.text))
     return min(named or ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
+
+
+def owed_back(life: Life) -> int:
+    """What firms whose contracts have ended still owe; nothing where facts that tell it are withheld."""
+    telling = ("project.milestone", "money.reclaim", "money.reverse")
+    if not all(one.facts for one in life.seen if one.kind in telling):
+        return 0
+    return sum(max(_unearned(life, one), 0) for one in life.contracts if one.ended is not None)
 
 
 def _was_replaced(contract: Contract) -> bool:
