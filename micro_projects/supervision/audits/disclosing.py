@@ -79,7 +79,8 @@ def reported(audit: Audit, said: Sequence[queries.Said], now: datetime) -> None:
     """The report in full, with what it rests on."""
     found = queries.findings(audit.id)
     outcomes = queries.outcomes(queries.papers(audit.id))
-    known = {(i.sample, i.rank): i.url for i in queries.items(audit.id)}  # what was drawn twice is one thing
+    # what was drawn twice is one thing; a project and its contracts share a page, a project and its proposal a code
+    known = {(i.sample, i.rank): (i.url, i.code) for i in queries.items(audit.id)}
     seen = {known[key] for key in outcomes}
     exceptions = {known[key] for key, outcome in outcomes.items() if outcome == "exception"}
     unmasked = queries.unmaskings(audit.id)

@@ -11,7 +11,7 @@ from makers.oversight import Watched
 from makers.visits import Visits
 from micro_projects.community.people.actions import hold
 from micro_projects.execution.procurement import actions as procurement
-from micro_projects.supervision.audits import queries
+from micro_projects.supervision.audits import queries, sample_actions
 from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.web.acting import act
 
@@ -57,17 +57,25 @@ def test_a_hearing_is_on_a_desk_for_as_long_as_one_can_answer(works: Watched) ->
     assert "/respond" not in page.html
 
 
-def test_two_contracts_of_one_number_are_both_among_what_is_drawn_from(works: Watched) -> None:
+def test_two_contracts_of_one_number_are_two_in_the_sample_and_in_the_report(works: Watched) -> None:
     works.drawn().registered().procuring().quoted().awarded().contracted().executing().replaced()
     with act() as now:
         procurement.reinvite(works.as_("officer"), works.project, "再邀请", now + timedelta(days=7), now)
     works.quoted(contractor2=16_000).awarded("contractor2").contracted()
     audit = opened(works)
-    Visits(works.app, works.clock).sends(
-        "auditor", f"/audits/{audit.code}/samples", what="contracts", size="2"
-    )
+    visits, at = Visits(works.app, works.clock), f"/audits/{audit.code}"
+    visits.sends("auditor", f"{at}/samples", what="contracts", size="2")
     first, second = sorted(item.code for item in queries.items(audit.id))
     assert second == f"{first}#2"
+    visits.sends("auditor", f"{at}/samples", what="contracts", size="1")  # one of them again
+    for item in [(one.sample, one.rank) for one in queries.items(audit.id)]:
+        with act() as now:
+            seen = (works.as_("auditor"), audit, "合同", "没有签字", now)
+            sample_actions.write_paper(*seen, item=item, outcome="exception")
+    visits.presses("auditor", at, "/hear", draft="初稿")
+    visits.presses("officer", at, "/respond", text="同意")
+    visits.presses("auditor", at, "/report", report="合同没有签字")
+    assert "抽查2件，2件有例外" in part("audit.reported", "text")
 
 
 def test_an_audit_is_made_longer_and_given_up_in_public(works: Watched) -> None:
