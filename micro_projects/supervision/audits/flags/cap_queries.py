@@ -19,6 +19,8 @@ from micro_projects.supervision.audits.flags.scope import within
 
 LOOKED_AT = 5_000
 """Newest pairs looked at."""
+GONE = ("withdrawn", "merged")
+"""What their authors took back or put into another is no second work."""
 
 
 @unpacks_until("percent")
@@ -70,6 +72,7 @@ def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...]) -> Execut
         .join(its, same)
         .join(other, and_(other.id == its.id, other.kind == Proposal.kind, other.number.is_not(None)))
         .where(within(SubjectRow.path, below), Proposal.number.is_not(None), Proposal.id.in_(dear))
+        .where(Proposal.state.not_in(GONE), other.state.not_in(GONE))
         .order_by(Proposal.id.desc(), other.id)
         .limit(LOOKED_AT)
     )

@@ -1,0 +1,26 @@
+"""One work as several: only proposals that stand beside each other."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from makers.oversight import Watched
+from makers.proposals import TEXT
+from micro_projects.kernel.money import Money
+from micro_projects.proposals.proposal import actions
+from micro_projects.supervision.audits.flags import queries as flag_queries
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def test_a_proposal_that_was_withdrawn_and_made_anew_is_one_work(works: Watched) -> None:
+    words, here = replace(TEXT, estimate=Money.yuan(197_000)), [works.cycle.path]
+    first = works.submitted(words)
+    works.submitted(words)
+    assert len(flag_queries.near_cap(here, flag_queries.packs(here))) == 2
+    with act() as now:
+        actions.withdraw(works.as_("resident01"), first, now)
+    assert flag_queries.near_cap(here, flag_queries.packs(here)) == []
