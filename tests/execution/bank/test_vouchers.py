@@ -166,3 +166,8 @@ def test_an_invoices_day_and_tax_are_corrected_after_it_was_paid(bank: Bank) -> 
         f"INSERT INTO invoice_correction (tax, {columns}) SELECT 400000, {columns} FROM invoice_correction"
     )
     refused("invoice_correction_typed", again)
+
+
+def test_what_came_back_is_not_counted_as_a_payment(bank: Bank, client: Client) -> None:
+    bank.paid_advance().taken_back()
+    assert "1笔付款，1笔冲回、收回或更正，净付出¥0.00" in People(client).as_("finance").get(PAGE)

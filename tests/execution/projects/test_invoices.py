@@ -172,3 +172,17 @@ def test_an_invoice_that_is_handed_in_again_stands_once_in_the_register(works: W
     page = finance.get(REGISTER)
     assert "1张发票，共¥1,000.00" in page
     assert f"{works.code}-P2" in page
+
+
+@pytest.mark.founded
+def test_an_invoice_whose_number_was_mistyped_is_in_the_registers_sum_once(
+    works: Works, client: Client
+) -> None:
+    works.to_execution().requested("advance", 1_000, invoice="117")
+    finance = People(client).as_("finance")
+    finance.post(f"/projects/{works.code}/payments/1/return", reason="发票号码填错了")
+    assert "0张发票，共¥0.00。另有1张的请款已退回或冲回，不算在内。" in finance.get(REGISTER)
+    works.requested("advance", 1_000, invoice="111")
+    page = finance.get(REGISTER)
+    assert "1张发票，共¥1,000.00。另有1张" in page
+    assert f"{works.code}-P1" in page

@@ -130,6 +130,7 @@ def _paid(row: Any, codes: Any) -> Paid:
         request.kind in KEPT,
         own.get(cycle_id),
         cycle_id,
+        act in PAID_OUT,
     )
 
 

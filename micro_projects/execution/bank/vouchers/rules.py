@@ -44,6 +44,8 @@ class Paid:
     codes: Codes | None
     cycle_id: int
     """Whose money it was."""
+    is_payment: bool = True
+    """Else a reversal, an advance paid back, or the counter-entry of that."""
 
 
 @dataclass(frozen=True, slots=True)

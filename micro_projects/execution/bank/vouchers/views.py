@@ -15,6 +15,7 @@ from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.budget.rules import NOT_CODED
 from micro_projects.execution.invoices import queries as invoices
 from micro_projects.execution.project.machine import PAYMENT_STATES
+from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
@@ -35,6 +36,7 @@ def vouchers(place: str) -> Any:
         payments=payments,
         shown=sorted(payments, key=lambda one: one.codes is not None)[:MOST],
         sum=Money.sum(one.paid for one in payments),
+        back=sum(not one.is_payment for one in payments),
         without=[one for one in payments if one.codes is None],
         grants=budget.grants(here.path, {one.cycle_id for one in payments}),
         may_classify=may(me(), "project.classify", here.id, here.path),
@@ -59,6 +61,7 @@ def invoice_register(place: str) -> Any:
     """Every invoice that was handed in."""
     here, (since, until) = mine(place, "bank.voucher"), span()
     found = invoices.register(here.path, *instants(since, until))
+    standing = [one.request.amount for one in found if one.request.state not in VOID_PAYMENTS]
     return render_template(
         "execution/bank/vouchers/invoices.html",
         place=here,
@@ -66,7 +69,8 @@ def invoice_register(place: str) -> Any:
         until=until,
         invoices=found,
         shown=sorted(found, key=lambda one: one.invoice is not None)[:MOST],
-        sum=Money.sum(one.request.amount for one in found),
+        standing=len(standing),
+        sum=Money.sum(standing),
         states=PAYMENT_STATES,
     )
 
