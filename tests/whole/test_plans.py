@@ -25,12 +25,14 @@ from micro_projects.disclosure.notices import correcting, page_queries
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.open_data import queries as open_data
 from micro_projects.execution.bank.differences import queries as differences
+from micro_projects.execution.bank.statements import back_queries
 from micro_projects.execution.bank.statements import explain_queries as explained
 from micro_projects.execution.bank.statements import queries as bank
 from micro_projects.execution.payments import queries as payments
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood import forgetting
 from micro_projects.neighbourhood.indicators import queries as indicators
@@ -80,6 +82,8 @@ ASKED = {
     "a community's notices": lambda: page_queries.listed("QH/FT/FT-LH/", now(), None, 30),
     "what a worker must hang": lambda: desk.at_board(WORKER, now()),
     "what the bank has not shown": lambda: bank.movements("QH/FT/FT-LH/"),
+    "which refund may have come back": lambda: back_queries.refunds_out("QH/FT/FT-LH/", Money(1)),
+    "what the bank may book as one sum": lambda: bank.whole_orders(1, []),
     "what is withheld of a result": lambda: noticed.of(SimpleNamespace(id=1, state="adopted")),
     "a round's codes": lambda: codes.account(1),
     "who of a few waits for a slip": lambda: slips.waiting(SimpleNamespace(id=1), [1, 2]),

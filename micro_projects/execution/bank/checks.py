@@ -16,6 +16,7 @@ from micro_projects.execution.bank.models import (
     PaymentOrder,
 )
 from micro_projects.execution.bank.rules import OUTSIDE
+from micro_projects.execution.bank.statements.back_queries import PART_BACK
 from micro_projects.execution.bank.statements.ledger_queries import at_bank
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.extensions import db
@@ -46,15 +47,16 @@ def _fen(value: Any) -> int:
 
 
 def matches() -> Iterator[Finding]:
-    """What a line was matched to adds up to the line, in its direction."""
-    debit = aliased(LedgerAccount)
+    """What a line was matched to adds up to the line, in its direction, with what came back of it."""
+    debit, back = aliased(LedgerAccount), aliased(BankMatch)
+    returns = select(back.at).where(back.sent_back, back.undone_at.is_(None))
     signed = case((debit.kind.in_(OUTSIDE), -Posting.amount), else_=at_bank())
     query = (
         select(BankLine.id, BankLine.amount, func.sum(signed))
         .join(BankMatch, BankMatch.line_id == BankLine.id)
         .join(Posting, Posting.id == BankMatch.posting_id)
         .join(debit, debit.id == Posting.debit_id)
-        .where(BankMatch.undone_at.is_(None))
+        .where(BankMatch.undone_at.is_(None) | (PART_BACK & BankMatch.undone_at.in_(returns)))
         .group_by(BankLine.id, BankLine.amount)
     )
     for line, amount, summed in db.session.execute(query):

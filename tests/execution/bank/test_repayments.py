@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import TYPE_CHECKING
 
 import pytest
@@ -17,14 +18,15 @@ from makers.visits import Visits
 from micro_projects import migrating
 from micro_projects.execution.bank import checks, queries
 from micro_projects.execution.bank.differences.queries import comparison
+from micro_projects.execution.bank.differences.rules import Side, sums
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders.payment_queries import refund_ways
-from micro_projects.execution.bank.rules import OUTSIDE
+from micro_projects.execution.bank.rules import OUTSIDE, SENT_BACK
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.rules import FLOWS
 from micro_projects.extensions import db
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.acting import act
 from support.ballot import stamp
 from support.plain_sql import refused, sql
@@ -94,16 +96,77 @@ def test_it_comes_in_whole_and_each_share_goes_out(bank: Bank, how: str, given, 
     verifies(bank, tmp_path)
 
 
-def test_an_order_with_a_share_in_it_is_found_as_one_sum(bank: Bank) -> None:
-    test_refunds.enter(paid_back(bank))
-    test_refunds.confirm(bank)
-    codes = [one.code for one in queries.to_order(bank.place.path) if one.is_refund]
+def ordered(bank: Bank, codes: list[str]) -> None:
     with act() as now:
         order = order_actions.make_order(bank.as_("finance"), bank.place, codes, now)
         order_actions.send_order(bank.as_("finance"), bank.place, order, now)
+
+
+def refunds_to_order(bank: Bank) -> list[str]:
+    db.session.rollback()
+    return [one.code for one in queries.to_order(bank.place.path) if one.is_refund]
+
+
+def as_one_sum(bank: Bank) -> list[str]:
+    """Two refunds, of ¥400 and ¥280, went out with the line of the first statement; their codes."""
+    test_refunds.enter(paid_back(bank))
+    test_refunds.confirm(bank)
+    codes = refunds_to_order(bank)
+    ordered(bank, codes)
     bring(bank, (-680, "FT-LH-F1"))
+    return codes
+
+
+def says(bank: Bank, where: str, **said: str) -> None:
+    bank.clock.forward(timedelta(seconds=1))
+    Visits(bank.app, bank.clock).sends("finance", f"{LINES}/{where}", reason="见回单", **said)
+
+
+def seen(bank: Bank) -> tuple[int, int, int]:
+    """What the bank paid, what went out and came back, and how many lines wait. The doctor finds nothing."""
+    db.session.rollback()
+    compared = comparison(bank.cycle)
+    back = sums(compared.explained).get((SENT_BACK, False), Side(ZERO, ZERO))
+    assert (back.paid, [*checks.matches(), *checks.orders()]) == (back.received, [])
+    return compared.bank.paid.fen // 100, back.paid.fen // 100, len(compared.not_in_ledger)
+
+
+def test_an_order_with_a_share_in_it_is_found_as_one_sum(bank: Bank) -> None:
+    as_one_sum(bank)
     assert [one.booked_on for one in refund_ways(bank.project.id)] == [bank.today()] * 2
     assert list(checks.matches()) == []
+
+
+@pytest.mark.each_database
+def test_a_refund_that_comes_back_out_of_one_sum_is_paid_once_more(bank: Bank) -> None:
+    _, code = as_one_sum(bank)
+    bring(bank, (280, code))
+    says(bank, "2/1", what=f"{match_actions.CAME_BACK}{code}")
+    assert (seen(bank), refunds_to_order(bank)) == ((400, 280, 0), [code])
+    assert [one.booked_on for one in refund_ways(bank.project.id)] == [bank.today(), None]
+    ordered(bank, [code])
+    bring(bank, (-280, code))
+    assert (seen(bank), refunds_to_order(bank)) == ((680, 280, 0), [])
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("back", "undone"), [(1, "1/1"), (1, "2/1"), (2, "1/1"), (2, "2/1")])
+def test_that_is_undone_with_the_whole_sum_and_can_be_said_again(bank: Bank, back: int, undone: str) -> None:
+    codes = as_one_sum(bank)[:back]
+    bring(bank, *zip((400, 280), codes, strict=False))
+
+    def come_back() -> tuple[int, int, int]:
+        for number, code in enumerate(codes, 1):
+            says(bank, f"2/{number}", what=f"{match_actions.CAME_BACK}{code}")
+        return seen(bank)
+
+    before = come_back()
+    assert before == ((280, 400, 0), (0, 680, 0))[back - 1]
+    ordered(bank, codes)
+    says(bank, f"{undone}/undo")
+    assert seen(bank) == (680, 0, 1 + back)
+    says(bank, "1/1", what="FT-LH-F1")
+    assert (come_back(), refunds_to_order(bank)) == (before, [])  # they are in the second order still
 
 
 def test_a_share_that_the_bank_returns_is_to_be_ordered_again(bank: Bank) -> None:

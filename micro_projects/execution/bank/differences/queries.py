@@ -23,6 +23,7 @@ from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.funds.strikes.queries import is_near
 from micro_projects.execution.funds.strikes.standing_queries import select_struck
 from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO
 from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
@@ -38,7 +39,8 @@ def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
 def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Foreign]:
     """Lines of the account that pays for the cycle's place and are no posting, since the cycle has money.
 
-    One that may be money which was struck stays a difference, whatever finance said of it.
+    One that may be money which was struck stays a difference, whatever finance said of it. A refund that came back
+    went out with as much, whether by a line of its own or within an order's.
     """
     struck = select_struck().where(Strike.cycle_id == cycle.id).subquery()
     match = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
@@ -63,7 +65,9 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
             found[line] = Foreign(on, amount, STRUCK)
         elif line not in found:
             found[line] = Foreign(on, amount, ground or "", returned_id is not None)
-    return list(found.values())
+    others = [one for one in found.values() if one.ground != SENT_BACK]
+    back = [one for one in found.values() if one.ground == SENT_BACK and one.amount > ZERO]
+    return [*others, *(Foreign(one.on, -one.amount, SENT_BACK) for one in back), *back]
 
 
 class Coverage(NamedTuple):

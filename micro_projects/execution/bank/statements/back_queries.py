@@ -26,6 +26,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.statements import another, built_once, starts_with
 
+PART_BACK = and_(BankMatch.sent_back, BankMatch.posting_id.is_not(None))
+"""Of a `BankMatch`: its refund went out in an order booked as one sum, and came back by itself."""
+
 
 class SentOut(NamedTuple):
     """A payment that the ledger sent out: what may come back."""
@@ -96,23 +99,26 @@ class RefundOut(NamedTuple):
 
 
 def refunds_out(path: str, amount: Money) -> Sequence[RefundOut]:
-    """Refunds of one sum that the bank has shown alone, in a place and below it, the newest first."""
-    return [RefundOut(*row) for row in db.session.execute(*_refunds_out(path, -amount))]
+    """Refunds of one sum that the bank has shown, alone or in an order, in a place and below it, the newest first."""
+    return [RefundOut(*row) for row in db.session.execute(*_refunds_out(path, amount))]
 
 
 @built_once
-def _refunds_out(path: str, went: Money) -> Executable:
+def _refunds_out(path: str, amount: Money) -> Executable:
     debit, other = aliased(LedgerAccount), aliased(BankMatch)
-    alone = ~exists().where(
-        other.line_id == BankMatch.line_id, other.id != BankMatch.id, other.undone_at.is_(None)
+    said_before = exists().where(  # then it has left that line's order, and any it is in now is a later one
+        other.line_id == BankMatch.line_id, other.posting_id == BankMatch.posting_id, other.sent_back
     )
-    ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
+    ordered = and_(
+        OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None), ~said_before
+    )
+    went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute", PledgeMove.amount == amount)
     return (
         select(BankMatch, BankLine, OrderedPayment, Pledge, SubjectRow.code, Project.title, Posting.number)
         .join(BankLine, BankLine.id == BankMatch.line_id)
         .join(Posting, Posting.id == BankMatch.posting_id)
         .join(debit, and_(debit.id == Posting.debit_id, debit.kind == "contributed"))
-        .join(PledgeMove, PledgeMove.id == Posting.voucher_id)
+        .join(PledgeMove, and_(PledgeMove.id == Posting.voucher_id, PledgeMove.act == Posting.act))
         .join(Pledge, Pledge.id == PledgeMove.pledge_id)
         .join(Project, Project.id == Pledge.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
@@ -120,8 +126,7 @@ def _refunds_out(path: str, went: Money) -> Executable:
         .where(
             starts_with(SubjectRow.path, path),
             BankMatch.undone_at.is_(None),
-            BankLine.amount == went,
-            alone,
+            PledgeMove.id.in_(went_back.correlate(None)),  # begun with these, not with all matches
         )
         .order_by(BankLine.booked_on.desc(), BankMatch.id.desc())
         .limit(10)
@@ -134,6 +139,21 @@ def said_together(match: BankMatch) -> Sequence[BankMatch]:
         BankMatch.sent_back, BankMatch.at == match.at, BankMatch.undone_at.is_(None)
     )
     return db.session.scalars(query).all()
+
+
+def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
+    """What falls with what was said of a line. An order's one sum and all that came back of it stand as one."""
+    first, live = said[0], BankMatch.undone_at.is_(None)
+    line: int | None = first.line_id
+    if first.sent_back:
+        line = db.session.scalar(select(BankMatch.line_id).where(PART_BACK, BankMatch.undone_at == first.at))
+        if line is None:
+            return said_together(first)
+    back = db.session.scalars(select(BankMatch.undone_at).where(BankMatch.line_id == line, PART_BACK)).all()
+    if not back:
+        return said
+    came = and_(BankMatch.sent_back, BankMatch.at.in_(back))
+    return db.session.scalars(select(BankMatch).where(live, or_(BankMatch.line_id == line, came))).all()
 
 
 def paid_by(matches: Sequence[BankMatch]) -> Sequence[int]:

@@ -21,10 +21,12 @@ from micro_projects.execution.bank.models import (
     BankMatch,
     OrderedPayment,
     PayeeAccount,
+    PayingAccount,
     PaymentOrder,
 )
 from micro_projects.execution.bank.queries import PAID_OUT, SHOWN
 from micro_projects.execution.bank.rules import Movement
+from micro_projects.execution.bank.statements.back_queries import PART_BACK
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.strikes.standing_queries import stands
@@ -246,7 +248,7 @@ def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
 
 
 def whole_orders(account_id: int, open_: Sequence[Movement]) -> list[Movement]:
-    """Orders none of whose payments the bank has shown: it may book them as one sum."""
+    """Orders none of whose payments the bank has shown: it may book them as one sum, with what came back of that."""
     paid = {
         (m.payment_id, m.refund_id): m for m in open_ if (m.payment_id or m.refund_id) and m.amount < Money(0)
     }
@@ -269,6 +271,11 @@ def whole_orders(account_id: int, open_: Sequence[Movement]) -> list[Movement]:
 @built_once
 def _whole_orders(account_id: int) -> Select[str, int, Money, int | None, int | None]:
     ordered = (OrderedPayment.payment_id, OrderedPayment.refund_id)
+    this = aliased(PayingAccount)
+    accounts = select(PayingAccount.id).join(this, this.place_id == PayingAccount.place_id)
+    lines = select(BankLine.id).where(BankLine.account_id.in_(accounts.where(this.id == account_id)))
+    back = select(BankMatch.undone_at).where(BankMatch.line_id.in_(lines), PART_BACK)
+    came_back = OrderedPayment.refund_id.is_not(None) & OrderedPayment.dropped_at.in_(back)
     return (
         select(Place.code, PaymentOrder.number, OrderedPayment.amount, *ordered)
         .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
@@ -276,6 +283,6 @@ def _whole_orders(account_id: int) -> Select[str, int, Money, int | None, int | 
         .where(
             PaymentOrder.account_id == account_id,
             PaymentOrder.state == "sent",
-            OrderedPayment.dropped_at.is_(None),
+            OrderedPayment.dropped_at.is_(None) | came_back,
         )
     )

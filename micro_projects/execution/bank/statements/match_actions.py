@@ -115,12 +115,16 @@ def settle(
 
 
 def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, now: datetime) -> None:
-    """What went back to a contributor came back from the bank: both lines are this, and it can be ordered anew."""
+    """What went back to a contributor came back from the bank: both lines are this, and it can be ordered anew.
+
+    The line of an order booked as one sum stays what else it paid.
+    """
     back = {one.code: one for one in back_queries.refunds_out(place.path, line.amount)}
     one = found(back.get(code), refusals.NOT_EQUAL)
     one.match.undone_at, one.match.undone_by, one.match.undone_reason = now, by.id, reason
+    one.match.sent_back = one.line.amount != -line.amount
     db.session.flush()
-    for which in (one.line, line):
+    for which in (line,) if statement_queries.matches([one.line.id]) else (one.line, line):
         explain_actions.explain(by, which, "bank_error", reason, now, sent_back=True)
     if one.ordered is not None:
         order = db.session.get_one(PaymentOrder, one.ordered.order_id)
@@ -137,11 +141,11 @@ def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: dateti
     permit(by, "bank.undo_match", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     matched = found(statement_queries.matches([line.id]).get(line.id), refusals.NO_SUCH)
-    said = [one.match for one in matched]
+    said = back_queries.undone_together([one.match for one in matched])
     require_untied_from_payees(by.id, back_queries.paid_by(said), now)
     own = tied_firms(by.id, now)
     require(not (own and firm_queries.paid_back(own, [one.posting_id for one in said])), TIED_TO_FIRM)
-    for match in back_queries.said_together(said[0]) if said[0].sent_back else said:
+    for match in said:
         match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
     db.session.flush()
     journal.write(by, "bank.undo_match", None, now, place=place.id, line=line.id)
