@@ -52,6 +52,12 @@ def upgrade() -> None:
 
 def downgrade() -> None:
     """Back from it."""
+    uneven = (
+        "SELECT l.id FROM bank_line l JOIN bank_match m ON m.line_id = l.id JOIN posting p ON p.id = m.posting_id "
+        "WHERE m.undone_at IS NULL GROUP BY l.id, l.amount HAVING SUM(p.amount) <> ABS(l.amount)"
+    )
+    if op.get_bind().execute(sa.text(uneven)).first():
+        raise ValueError("a line of the bank is more than its postings, which the older version would add up wrongly")
     drop(GUARDED + REPLACED)
     if op.get_context().dialect.name != "sqlite":
         for name, table, *_ in LATER:

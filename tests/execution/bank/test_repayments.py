@@ -215,3 +215,15 @@ def test_a_match_of_the_public_part_alone_stands_until_it_is_undone(bank: Bank, 
         line = statement_queries.line(bank.place.id, 1, 1).line
         match_actions.undo_match(bank.as_("finance"), bank.place, line, "少了一份", now)
     assert expected(bank)[-2:] == [2_800, -280]
+
+
+@pytest.mark.each_database
+def test_going_back_is_refused_while_one_is_matched_whole(bank: Bank, database_url: str) -> None:
+    bring(paid_back(bank), (2_800, name(1)))
+    db.session.close()
+    stamp(database_url)
+    with pytest.raises(ValueError, match="line of the bank"):
+        migrating.downgrade(db.engine, "0045")
+    says(bank, "1/1/undo")
+    db.session.close()
+    migrating.downgrade(db.engine, "0045")
