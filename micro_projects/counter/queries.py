@@ -136,8 +136,9 @@ def notice_at(log: str, index: int) -> str | None:
 
 
 def thing(code: str) -> Thing | None:
-    """A proposal, project, round … or a notice, by the code that stands on paper."""
-    row = db.session.execute(select(SubjectRow.id, SubjectRow.kind).where(SubjectRow.code == code)).first()
+    """A proposal, project, round … or a notice, by the code that stands on paper; a project before its proposal."""
+    query = select(SubjectRow.id, SubjectRow.kind).where(SubjectRow.code == code)
+    row = db.session.execute(query.order_by(SubjectRow.kind)).first()
     if row is not None and calls.knows("describe", row.kind):
         described = calls("describe", row.kind, [row.id]).get(row.id)
         return Thing(row.kind, described.url) if described else None

@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import select
 
 from makers.counter import give
+from makers.projects import Works
 from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.clockwork import tick
@@ -127,6 +128,15 @@ def test_a_proposals_code_or_square_leads_to_its_sheet(client, story):
     away = client.post(COUNTER, data={"q": "https://elsewhere.example//evil.example/x"})
     assert away.headers["Location"] == COUNTER
     assert sheet in client.get(f"{COUNTER}/seconds").get_data(as_text=True)
+
+
+@pytest.mark.each_database
+def test_the_code_of_a_proposal_that_became_a_project_leads_to_the_project(client, inside, clock, founded):
+    works = Works(inside, clock, founded)
+    works.begin()
+    works.born()
+    sign_in(client)
+    assert client.post(COUNTER, data={"q": works.code}).headers["Location"] == f"/projects/{works.code}"
 
 
 def test_the_square_code_on_a_notices_sheet_leads_to_the_notice(story):
