@@ -8,6 +8,8 @@ from micro_projects.kernel.text import CJK, bigrams
 
 MOST_INDEXED = 2_000
 """Characters of a text that are indexed."""
+LONGEST_TERM = 600
+"""Characters of a word that is indexed: PostgreSQL refuses a key of more than 2,704 bytes."""
 MOST_ASKED = 8
 """Terms of a question; more would find nothing that these do not."""
 _SIGN = "[0-9A-Za-z０-９Ａ-Ｚａ-ｚ]"
@@ -19,7 +21,7 @@ def indexed(title: str, body: str) -> list[str]:
     """Every term of an entry, once: pairs and words, and alone each character of its title or beside a number."""
     body = body[:MOST_INDEXED]
     singles = [term for character in (*title, *_BESIDE_SIGN.findall(body)) for term in bigrams(character)]
-    return sorted({*bigrams(title), *singles, *bigrams(body)})
+    return sorted(term for term in {*bigrams(title), *singles, *bigrams(body)} if len(term) <= LONGEST_TERM)
 
 
 SAME = tuple(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import html
+import random
 import re
 from datetime import timedelta
 
@@ -60,6 +61,13 @@ def filled(app, founded, clock):
 )
 def test_found(filled, typed, codes):
     assert found(filled, typed) == codes
+
+
+@pytest.mark.each_database
+def test_a_text_with_a_word_longer_than_an_index_holds_is_found_by_its_other_words(app, founded, clock):
+    unspaced = "".join(map(chr, random.Random(1).sample(range(ord("가"), ord("힣")), 1500)))
+    put(app, clock, ("proposal", "A-1", "小区路灯不亮", f"{unspaced} 老人容易摔倒。"))
+    assert found(app, "摔倒") == ["A-1"]
 
 
 def test_other_words_for_the_same_thing_and_the_thing_before_its_notice(filled, client, clock):
