@@ -36,6 +36,8 @@ TOO_MANY_LINES = Refusal(
 )
 _OF_SUBJECT = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}?-2[01]\d\d((?:-[A-Z0-9.]+)*)", re.IGNORECASE)
 """The code of a proposal, project, round or notice, as it stands on paper: ``FT-LH-2026-001``."""
+_WITHOUT_YEAR = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}-[A-Z]\d+(?:-\d+)?", re.IGNORECASE)
+"""That of a matter, a need or whatever else a place counts through the years: ``FT-LH-M7``."""
 
 
 class Scanned(NamedTuple):
@@ -65,7 +67,7 @@ def scanned(typed: str) -> Scanned:
             return Scanned("letter", said)
         if base32.is_whole(code, SLIP_CODE):
             return Scanned("slip", code)
-    if subject:
+    if subject := subject or _WITHOUT_YEAR.fullmatch(narrowed(said)):
         return Scanned("subject", subject[0].upper())
     return Scanned("words", said)
 

@@ -81,6 +81,17 @@ def test_so_is_that_of_a_second_notice_on_any_keyboard(typed):
     assert rules.scanned(typed) == Scanned("subject", "FT-LH-2026-D2.2")
 
 
+@pytest.mark.parametrize("code", ["FT-LH-M7", "FT-LH-I1", "FT2-LH2-V12", "FT-LH-A2026-1"])
+def test_so_is_one_without_a_year(code):
+    assert rules.scanned(code.lower()) == Scanned("subject", code)
+
+
+def test_a_slip_that_ends_like_a_number_is_a_slip():
+    typed = [f"ABCD-EFG{m}-M{n}" for m in range(10) for n in range(100, 1000)]
+    slips = [one for one in typed if base32.is_whole(base32.plain(one), 12)]
+    assert {rules.scanned(one).kind for one in slips} == {"slip"}
+
+
 def test_a_slip_that_ends_like_a_year_is_a_slip():
     assert rules.scanned("ABCD-EFG5-2029") == Scanned("slip", "ABCDEFG52029")
 
