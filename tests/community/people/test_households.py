@@ -218,3 +218,11 @@ def test_and_so_it_does_before_a_move_is_confirmed(visits):
     visits.sends("resident01", "/account/household", household="93-502")
     links = visits.opens("worker1", "/c/FT-LH/requests").links
     assert "还有人登记在第2网格" in visits.sees("worker1", next(one for one in links if "/requests/" in one))
+
+
+@pytest.mark.parametrize("written", ["第二网格", "网格2", "第 02 网格"])
+def test_a_grid_is_known_however_it_is_counted(visits, founded, written):
+    brought(visits, "户号,网格", f"101,{written}")
+    counter.fresh()
+    entry = queries.entry_of(queries.person_with("national_id", "NEW0000000"))
+    assert entry.grid_id == places.grids(founded.community)[1].id

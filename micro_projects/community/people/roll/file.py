@@ -15,6 +15,7 @@ from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.people.roll.table import DOORS, HOME, ROLL, WITH_HOME
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.community.places.naming import usual
 from micro_projects.kernel.csv_file import Fault, Row
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables.columns import plain
@@ -49,7 +50,8 @@ class Checked:
 def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | None = None) -> Checked:
     """What a file says of a community's people, whoever is on the roll; a `Refused` when it cannot be read at all."""
     table = _table(tables.read_workbook(data), told)
-    grids = {_folded(key): grid.id for grid in places.grids(place.id) for key in (grid.code, grid.name)}
+    exact = {_folded(key): grid.id for grid in places.grids(place.id) for key in (grid.code, grid.name)}
+    grids = {usual("grid", key): grid_id for key, grid_id in exact.items()} | exact
     rows = [Row(row.line, {**row.cells, "grid": _grid(row.cells, grids)}) for row in table.rows]
     lines, faults = roll_rules.read(rows, grids, now.astimezone(ZONE).date())
     if plain(table.written["household"]) in DOORS:
@@ -99,9 +101,11 @@ def check(place: Place, data: bytes, now: datetime) -> Checked:
 
 
 def _grid(cells: Mapping[str, Any], grids: Mapping[str, int]) -> str:
-    """A grid as written; small letters, width and spaces make no other grid."""
+    """A grid as written; small letters, width, spaces and the way of counting make no other grid."""
     written: str = cells.get("grid", "")
-    return _folded(written) if _folded(written) in grids else written
+    name = _folded(written)
+    meant = name if name in grids else usual("grid", name)
+    return meant if meant in grids else written
 
 
 def _folded(name: str) -> str:
