@@ -14,6 +14,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation.queries import an_address, open_channels
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret, RollEntry
+from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.statements import another, built_once, in_or_below
@@ -63,10 +64,9 @@ def _at_their_doors(chosen: Select[RollEntry]) -> list[OnPaper]:
     grid = another(Place, "grid")
     query = chosen.with_only_columns(RollEntry.person_id, func.coalesce(grid.name, ""), RollEntry.household)
     query = query.outerjoin(grid, grid.id == RollEntry.grid_id)
-    return [
-        OnPaper(*row)
-        for row in db.session.execute(query.order_by(grid.id, RollEntry.household, RollEntry.id))
-    ]
+    rows = db.session.execute(query.add_columns(RollEntry.grid_id, RollEntry.id))
+    walked = sorted(rows, key=lambda row: (row.grid_id or 0, door_order(row.household), row.id))
+    return [OnPaper(*row[:3]) for row in walked]
 
 
 def announcement(place_id: int, key: str, now: datetime) -> Announcement | None:

@@ -23,6 +23,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, Person, RollEntry
+from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.people.roll.households import ways_of
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -114,15 +115,18 @@ class Recipient(NamedTuple):
 def to_print(round_id: int, grid_id: int | None, limit: int) -> list[Recipient]:
     """The next who get a letter in a grid (None: those in no grid), by household."""
     query = _recipients(round_id).where(TO_PRINT, RollEntry.grid_id == grid_id, of_its_place(round_id))
-    query = query.order_by(RollEntry.household, RollEntry.id).limit(limit)
-    return _at_home(round_id, [Recipient(*row) for row in db.session.execute(query)])
+    return _at_home(round_id, _by_door(query)[:limit])
 
 
 def of_run(run: CodeRun) -> list[Recipient]:
     """Those whose code of this run is still in force: who needs another when its file was not received."""
     live = exists().where(_LIVE, VotingCode.run_id == run.id, VotingCode.cancelled_at.is_(None))
-    query = _recipients(run.round_id).where(live, ~ON_PAPER).order_by(RollEntry.household, RollEntry.id)
-    return _at_home(run.round_id, [Recipient(*row) for row in db.session.execute(query)])
+    return _at_home(run.round_id, _by_door(_recipients(run.round_id).where(live, ~ON_PAPER)))
+
+
+def _by_door(query: Select[*tuple[Any, ...]]) -> list[Recipient]:
+    to = (Recipient(*row) for row in db.session.execute(query))
+    return sorted(to, key=lambda one: (door_order(one.household), one.entry_id))
 
 
 def _at_home(round_id: int, to: list[Recipient]) -> list[Recipient]:

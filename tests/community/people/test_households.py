@@ -10,6 +10,8 @@ from click.testing import CliRunner
 from makers import counter
 from makers.visits import Visits
 from micro_projects.community.people import commands, queries
+from micro_projects.community.people.activation import queries as activation
+from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.places import queries as places
 from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
@@ -226,3 +228,15 @@ def test_a_grid_is_known_however_it_is_counted(visits, founded, written):
     counter.fresh()
     entry = queries.entry_of(queries.person_with("national_id", "NEW0000000"))
     assert entry.grid_id == places.grids(founded.community)[1].id
+
+
+def test_activation_slips_go_from_door_to_door(visits, founded, clock):
+    doors = ["1-101", "1-902", "1-1001", "2-101", "10-101"]
+    brought(visits, "户号", *sorted(doors))
+    counter.fresh()
+    waiting = activation.residents(founded.community, clock.now(), None)
+    assert [one.person_id for one in waiting[:2]] == [
+        queries.person_with("national_id", f"NEW000000{sorted(doors).index(door)}") for door in doors[:2]
+    ]
+    assert activation.residents(founded.community, clock.now(), 1) == waiting[:1]
+    assert sorted(set(doors), key=door_order) == doors

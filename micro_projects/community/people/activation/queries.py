@@ -15,6 +15,7 @@ from micro_projects.community.people.activation import rules
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.rules import ADDRESSES, LIFE
 from micro_projects.community.people.models import Account, Person, PersonSecret, RoleHolding, RollEntry
+from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.people.rules import Ties, may_help
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -90,14 +91,15 @@ def residents(
     `by_message`: only those whom a message can reach. `among`: of these people only.
     """
     query = (
-        _residents(now, Person.id, Person.public_name, RollEntry.household, Place.name)
+        _residents(now, Person.id, Person.public_name, RollEntry.household, Place.name, RollEntry.grid_id)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
         .where(RollEntry.place_id == place_id, Activation.id.is_(None))
         .where(*([_can_reach(now)] if by_message else []))
         .where(*([] if among is None else [RollEntry.person_id.in_(among)]))
-        .order_by(RollEntry.grid_id, RollEntry.household, RollEntry.id)
+        .order_by(RollEntry.id)
     )
-    return [Waiting(r[0], r[1], r[2], r[3] or "", None) for r in db.session.execute(query.limit(limit))]
+    rows = sorted(db.session.execute(query), key=lambda row: (row.grid_id or 0, door_order(row.household)))
+    return [Waiting(r[0], r[1], r[2], r[3] or "", None) for r in rows[:limit]]
 
 
 class Count(NamedTuple):

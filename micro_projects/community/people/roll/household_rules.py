@@ -35,6 +35,7 @@ _BETWEEN = re.compile("(?:号楼|#楼|[栋幢座#-])+")  # zh only
 _STAIRCASE = re.compile("(-[0-9A-Z]+)单元-?")  # zh only
 _IDLE = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房]$|-$")  # zh only
 _BARE = re.compile("[0-9]+[室房号]?")  # zh only
+_FIGURES = re.compile("([0-9]+)")
 
 _Marks = set[tuple[int, object]]
 """Where somebody lives beside the number, as far as it is said: the grid, then each part of `RollLine.home`."""
@@ -45,6 +46,12 @@ def folded(household: str) -> str:
     if household.isdigit():  # 0101 may count households where 101 is a door
         return household
     return _IDLE.sub("", _STAIRCASE.sub(r"\1-", _BETWEEN.sub("-", compact(household).upper())))
+
+
+def door_order(household: str) -> tuple[list[str | int], str]:
+    """What households are sorted by for whoever walks to them: ``1-902`` before ``1-1001`` before ``2-101``."""
+    parts = _FIGURES.split(household)
+    return [int(part) if place % 2 else part for place, part in enumerate(parts)], household
 
 
 def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:
