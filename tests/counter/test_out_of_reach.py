@@ -2,26 +2,32 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
 from sqlalchemy import select, update
 
 from makers import counter
-from makers.objecting import newest
+from makers.cycles import opened
+from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, TEXT, Story
 from makers.visits import Visits
 from micro_projects.clockwork import tick
+from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account
+from micro_projects.cycles.rules import MACHINE as CYCLE
 from micro_projects.deliberation.discussion.texts import actions as texts
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.deliberation.forums import draw_actions, part_actions
 from micro_projects.deliberation.forums import queries as forum_queries
 from micro_projects.disclosure.log import lots
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import actions as screening
 from micro_projects.proposals.versions import queries as versions
@@ -93,6 +99,20 @@ def test_a_merge_is_passed_on_and_its_text_is_the_authors_whoever_entered_it(sto
     with act() as now:
         texts.answer_merge(story.as_("worker1"), offer, second, True, now)
     assert [line.version.made_by for line in versions.of(first.id)] == [first.author_id] * 2
+
+
+def test_the_workers_hear_of_an_objector_who_may_appeal_but_not_who_it_is(story):
+    proposal = story.screened()
+    story.pass_days(8)
+    visits, notice = Objecting(story), newest(proposal, "D1")
+    story.pass_days(1)
+    entered, own = visits.letter(notice, proposal.code), visits.objects("resident03", notice, proposal.code)
+    assert re.search(r"答复后\d+个工作日内", visits.sees("worker2", f"{entered}/slip"))
+    for at in (entered, own):
+        visits.decides(visits.takes_up(at), "rejected")
+    (letter,) = asked()
+    assert (letter.url, "赵" in letter.facts) == (entered, False)
+    assert "为提出人代办" in visits.sees("worker1", letter.url)
 
 
 def test_the_workers_hear_whom_of_those_drawn_for_a_forum_they_must_ask(inside, clock, founded):

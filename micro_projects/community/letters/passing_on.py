@@ -16,11 +16,16 @@ from micro_projects.extensions import db
 from micro_projects.web.sentence import Sentence
 
 
-def unreached(person_ids: Sequence[int], place_id: int) -> dict[int, str]:
-    """Who of these is on that roll with neither an account nor an address that is served: their entry's code."""
+def without_address(person_ids: Sequence[int]) -> list[int]:
+    """Who of these has neither an account nor an address that is served."""
     unread = codes.without_password(person_ids)
     reached = codes.reached_by(unread, ADDRESSES)
-    left = [one for one in unread if one not in reached]
+    return [one for one in unread if one not in reached]
+
+
+def unreached(person_ids: Sequence[int], place_id: int) -> dict[int, str]:
+    """Those of them who are on that roll: their entry's code."""
+    left = without_address(person_ids)
     query = select(RollEntry.person_id, RollEntry.code).where(
         RollEntry.person_id.in_(left), RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )

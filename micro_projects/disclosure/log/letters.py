@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import interested as parts
+from micro_projects.community.letters import passing_on
 from micro_projects.community.letters.actions import send, together
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
@@ -22,6 +24,9 @@ POSTED = N_("“%(subject)s”有新的公示：%(what)s。请您核对；有不
 RECEIVED = N_("您的异议%(code)s已登记，最迟%(due)s受理；办结之前相关事项不会进入下一步。")
 ACKNOWLEDGED = N_("您的异议%(code)s已受理，最迟%(due)s答复。")
 REJECTED = N_("您的异议%(code)s已答复：不成立。不同意的话，%(due)s前可以申请复核；不申请则按答复办结。")
+TELL_OF_APPEAL = N_(
+    "异议%(code)s已答复：不成立。提出人收不到来信，请登记这件异议的同事告诉本人：%(due)s前可以申请复核，窗口可以代办。"
+)
 LONGER = N_("系统曾经打不开，您对异议%(code)s申请复核的期限顺延到%(due)s。")
 FINAL = N_("您的异议%(code)s已由区里作出最后答复：不成立。")
 FINAL_BY_PANEL = N_("您的异议%(code)s已由抽签小组作出最后答复：不成立。")
@@ -50,6 +55,18 @@ ESCALATED = N_("您的异议%(code)s逾期没有办理，已转给下一个部�
 def about(people: Iterable[int | None], msgid: str, code: str, now: datetime, **facts: Any) -> None:
     """One message about an objection."""
     send(people, say(msgid, code=code, **facts), f"/objections/{code}", now)
+
+
+def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None:
+    """The workers hear of a rejection that they can appeal for somebody whom no letter reaches; not who that is."""
+    entered = [one for one in decided if one.state == "rejected" and one.channel != "web"]
+    if unreached := set(passing_on.without_address([one.person_id for one in entered])):
+        told = [
+            (say(TELL_OF_APPEAL, code=one.code, due=one.due_at), f"/objections/{one.code}")
+            for one in entered
+            if one.person_id in unreached
+        ]
+        passing_on.ask_workers(notice.path, told, now)
 
 
 def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -> None:

@@ -243,6 +243,7 @@ def _close(
     with _told_together(chosen, about):
         for one in chosen:
             _tell(one, notice, about[one.subject_id], now)
+    letters.pass_on(chosen, notice, now)
     if outcome != rules.REJECTED:
         _carry_out(by, chosen, notice, outcome, now)
 
