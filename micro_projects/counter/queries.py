@@ -55,7 +55,7 @@ class Open(NamedTuple):
 
 
 def proposals(entry: RollEntry) -> list[Open]:
-    """This resident's drafts and this year's own; then those that can be seconded, the nearest to enough first."""
+    """This resident's drafts, this year's own and what lapsed; then those to second, the nearest to enough first."""
     own = Proposal.author_id == entry.person_id
     this_year = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     query = (
@@ -66,7 +66,7 @@ def proposals(entry: RollEntry) -> list[Open]:
             or_(
                 Proposal.state == "submitted",
                 and_(own, Proposal.state == "draft"),
-                and_(own, Proposal.number.is_not(None), this_year),
+                and_(own, Proposal.number.is_not(None), or_(this_year, Proposal.state == "lapsed")),
             )
         )
         .order_by(case((own, 0), else_=1), Proposal.seconds.desc(), Proposal.id)

@@ -115,6 +115,23 @@ def test_the_workers_hear_of_an_objector_who_may_appeal_but_not_who_it_is(story)
     assert "为提出人代办" in visits.sees("worker1", letter.url)
 
 
+def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(story, inside, clock):
+    proposal = story.deliberating()
+    never_signs_in(proposal)
+    with act() as now:
+        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        proposal_actions.lapse(CLOCK_ACTOR, proposal, now)
+        journal.move(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
+    opened(story.founded, story.now, year=2027)
+    story.pass_days(1)
+    story.pass_days(13)
+    (letter,) = asked()
+    visits = Visits(inside, clock)
+    assert "带到2027年周期" in visits.sees("worker1", "/letters")
+    assert proposal.code in visits.sees("worker1", letter.url)
+    assert "带到下一个周期" in visits.sees("worker1", f"/proposals/{proposal.code}")
+
+
 def test_the_workers_hear_whom_of_those_drawn_for_a_forum_they_must_ask(inside, clock, founded):
     with act() as now:
         worker, soon = founded.actor("worker1", now), now + timedelta(hours=1)

@@ -53,7 +53,10 @@ def _left_off(proposal: Proposal, voted: list[datetime], then: datetime) -> Sent
 def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
     """Ideas are asked for: authors hear that what was deferred in the cycle before can be carried into this one."""
     before = cycles.before(cycle.place_id, cycle.year)
+    told = []
     for proposal in queries.of_cycle(before.id, ("deferred", "lapsed")) if before else ():
         waits = proposal.number is not None and queries.waits_to_be_carried(proposal)
         if waits and queries.entry_of(proposal.author_id, cycle.place_id) is not None:
             letters.send([proposal.author_id], letters.TO_CARRY, proposal, now, year=cycle.year, until=until)
+            told.append(proposal)
+    letters.pass_on(told, letters.TELL_TO_CARRY, now, year=cycle.year, until=until)

@@ -70,6 +70,9 @@ TELL_OF_APPEAL = N_(
 TELL_TO_AMEND = N_(
     "对提案《%(title)s》的异议成立，提案人收不到来信。请告诉本人：要按期修改文本，窗口可以代办。"
 )
+TELL_TO_CARRY = N_(
+    "顺延的提案《%(title)s》可以连同附议带到%(year)d年周期，提案人收不到来信。请在%(until)s前问本人带不带，窗口可以代办。"
+)
 _AT_ONCE = frozenset({SCREENED_OUT, AMEND, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE})
 """A limit runs, or has run out, for whoever reads these, though they name none to come."""
 
@@ -82,13 +85,13 @@ def send(
     inbox.send(people, told, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
 
 
-def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
+def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: object) -> None:
     """Of one community's proposals, those whose author no letter reaches: a worker is led to them at the counter."""
     authors = [one.author_id for one in proposals]
     if authors and (entries := passing_on.unreached(authors, proposals[0].place_id)):
         place = db.session.get_one(Place, proposals[0].place_id)
         told = [
-            (say(msgid, title=one.title), f"/c/{place.code}/counter/{entries[one.author_id]}")
+            (say(msgid, title=one.title, **facts), f"/c/{place.code}/counter/{entries[one.author_id]}")
             for one in proposals
             if one.author_id in entries
         ]
