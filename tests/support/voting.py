@@ -99,7 +99,7 @@ class Story:
     def ask_for_ideas(self) -> None:
         """Go to the morning after the pack's notice: residents are told that they may propose."""
         opens = notice_queries.newest(self.cycle.id, "C1")[0].gate_unconfirmed_at
-        self.to(opens.astimezone(ZONE).replace(hour=9) + timedelta(days=1))
+        self.to(opens.astimezone(ZONE).replace(hour=9, minute=1) + timedelta(days=1))
 
     @kept
     def propose(self, title: str, yuan: int, who: str = "resident01") -> Proposal:
