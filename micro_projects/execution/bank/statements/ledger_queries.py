@@ -248,28 +248,30 @@ def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
 
 
 def whole_orders(account_id: int, open_: Sequence[Movement]) -> list[Movement]:
-    """Orders none of whose payments the bank has shown: it may book them as one sum, with what came back of that."""
+    """Orders none of whose payments the bank has shown: it may book them as one sum, with what came back of that.
+
+    What finance called not paid may be missing from that sum, or have gone out with it and come back.
+    """
     paid = {
         (m.payment_id, m.refund_id): m for m in open_ if (m.payment_id or m.refund_id) and m.amount < Money(0)
     }
-    parts: dict[str, list[Movement | None]] = {}
-    totals: dict[str, Money] = {}
-    for place, number, amount, *which in db.session.execute(*_whole_orders(account_id)):
-        code = rules.order_code(place, number)
-        totals[code] = totals.get(code, Money(0)) + amount
-        parts.setdefault(code, []).append(paid.get((which[0], which[1])))
+    orders: dict[str, list[tuple[Movement | None, bool]]] = {}
+    for place, number, payment, refund, went in db.session.execute(*_whole_orders(account_id)):
+        orders.setdefault(rules.order_code(place, number), []).append((paid.get((payment, refund)), went))
     made = []
-    for code, those in parts.items():
-        known = [m for m in those if m is not None]
-        if len(known) == len(those) > 1:
-            postings = tuple(posting for m in known for posting in m.postings)
-            on = max(m.on for m in known)
-            made.append(Movement(code, postings, "order", -totals[code], on, code=code, parts=tuple(known)))
+    for code, rows in orders.items():
+        rest, every = [m for m, went in rows if went], [m for m, _ in rows]
+        for those in (rest, every) if len(rest) < len(every) else (every,):
+            known = [m for m in those if m is not None]
+            if len(known) == len(those) > 1:
+                postings = tuple(posting for m in known for posting in m.postings)
+                total, on = Money.sum(m.amount for m in known), max(m.on for m in known)
+                made.append(Movement(code, postings, "order", total, on, code=code, parts=tuple(known)))
     return made
 
 
 @built_once
-def _whole_orders(account_id: int) -> Select[str, int, Money, int | None, int | None]:
+def _whole_orders(account_id: int) -> Select[str, int, int | None, int | None, bool]:
     ordered = (OrderedPayment.payment_id, OrderedPayment.refund_id)
     this = aliased(PayingAccount)
     accounts = select(PayingAccount.id).join(this, this.place_id == PayingAccount.place_id)
@@ -277,12 +279,11 @@ def _whole_orders(account_id: int) -> Select[str, int, Money, int | None, int | 
     back = select(BankMatch.undone_at).where(BankMatch.line_id.in_(lines), PART_BACK)
     came_back = OrderedPayment.refund_id.is_not(None) & OrderedPayment.dropped_at.in_(back)
     return (
-        select(Place.code, PaymentOrder.number, OrderedPayment.amount, *ordered)
+        select(Place.code, PaymentOrder.number, *ordered, OrderedPayment.dropped_at.is_(None) | came_back)
         .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
         .join(Place, Place.id == PaymentOrder.place_id)
         .where(
             PaymentOrder.account_id == account_id,
-            PaymentOrder.state == "sent",
-            OrderedPayment.dropped_at.is_(None) | came_back,
+            PaymentOrder.state.in_(("sent", "turned_down")),
         )
     )

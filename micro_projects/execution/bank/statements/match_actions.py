@@ -104,10 +104,8 @@ def settle(
     elif choice.startswith(CAME_BACK):
         _take_back(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
     else:
-        movement = found(
-            next((m for m in open_movements(account) if m.key == choice), None), refusals.NOT_EQUAL
-        )
-        require(movement.amount == line.amount, refusals.NOT_EQUAL)
+        equal = (m for m in open_movements(account) if m.key == choice and m.amount == line.amount)
+        movement = found(next(equal, None), refusals.NOT_EQUAL)
         require_untied_from_payees(by.id, [one.payment_id for one in movement.parts or (movement,)], now)
         require(not (own and firm_queries.paid_back(own, movement.postings)), TIED_TO_FIRM)
         _match(by, [(line.id, movement)], reason, now)
