@@ -83,6 +83,7 @@ ASKED = {
     "what a worker must hang": lambda: desk.at_board(WORKER, now()),
     "what the bank has not shown": lambda: bank.movements("QH/FT/FT-LH/"),
     "which refund may have come back": lambda: back_queries.refunds_out("QH/FT/FT-LH/", Money(1)),
+    "whose return was undone": lambda: back_queries.in_doubt([1]),
     "what the bank may book as one sum": lambda: bank.whole_orders(1, []),
     "what is withheld of a result": lambda: noticed.of(SimpleNamespace(id=1, state="adopted")),
     "a round's codes": lambda: codes.account(1),

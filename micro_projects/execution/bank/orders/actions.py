@@ -19,6 +19,7 @@ from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import OrderedPayment, PayingAccount, PaymentOrder
 from micro_projects.execution.bank.orders.files import Order, Party, Transfer
 from micro_projects.execution.bank.rules import ORDER
+from micro_projects.execution.bank.statements import back_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.procurement.tie_queries import require_untied_from_payees
 from micro_projects.extensions import db
@@ -81,6 +82,10 @@ def _require_unpaid(place: Place, lines: Collection[queries.ToOrder]) -> None:
     for row in statement_queries.undecided_of(accounts, of=set(sums.values())):
         for code in row.line.codes.split():
             require(sums.get(code) != row.line.amount, refusals.PAID_BY_BANK, code=code)
+    refunds = [line for line in lines if line.is_refund]
+    doubted = back_queries.in_doubt(accounts) if refunds else set()
+    for line in refunds:
+        require(line.id not in doubted, refusals.PAID_BY_BANK, code=line.code)
 
 
 def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: datetime) -> Order:

@@ -3,14 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from datetime import date, datetime, time
 from typing import NamedTuple
 
 from sqlalchemy import BigInteger, Executable, and_, exists, or_, select, type_coerce
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.execution.bank import rules
-from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPayment
+from micro_projects.execution.bank.models import (
+    BankLine,
+    BankMatch,
+    BankStatement,
+    OrderedPayment,
+    PaymentOrder,
+)
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
@@ -25,6 +32,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.statements import another, built_once, starts_with
+from micro_projects.web.show import ZONE
 
 PART_BACK = and_(BankMatch.sent_back, BankMatch.posting_id.is_not(None))
 """Of a `BankMatch`: its refund went out in an order booked as one sum, and came back by itself."""
@@ -105,13 +113,8 @@ def refunds_out(path: str, amount: Money) -> Sequence[RefundOut]:
 
 @built_once
 def _refunds_out(path: str, amount: Money) -> Executable:
-    debit, other = aliased(LedgerAccount), aliased(BankMatch)
-    said_before = exists().where(  # then it has left that line's order, and any it is in now is a later one
-        other.line_id == BankMatch.line_id, other.posting_id == BankMatch.posting_id, other.sent_back
-    )
-    ordered = and_(
-        OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None), ~said_before
-    )
+    debit = aliased(LedgerAccount)
+    ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute", PledgeMove.amount == amount)
     return (
         select(BankMatch, BankLine, OrderedPayment, Pledge, SubjectRow.code, Project.title, Posting.number)
@@ -131,6 +134,63 @@ def _refunds_out(path: str, amount: Money) -> Executable:
         .order_by(BankLine.booked_on.desc(), BankMatch.id.desc())
         .limit(10)
     )
+
+
+def _begins(day: date) -> datetime:
+    return datetime.combine(day, time(), ZONE)
+
+
+def went_by(order: PaymentOrder, one: RefundOut) -> bool:
+    """Whether a refund's line is of the order it stands in now, and cannot be of an earlier attempt.
+
+    An order made after the line was known did not send it. What finance called not paid since may have.
+    """
+    assert one.ordered is not None
+    known_at = db.session.get_one(BankStatement, one.line.statement_id).at
+    if known_at < order.made_at or one.line.booked_on < order.made_at.astimezone(ZONE).date():
+        return False
+    earlier = select(OrderedPayment.id).where(
+        OrderedPayment.order_id.in_(select(PaymentOrder.id).where(PaymentOrder.place_id == order.place_id)),
+        OrderedPayment.refund_id == one.ordered.refund_id,
+        OrderedPayment.dropped_at >= _begins(one.line.booked_on),
+        exists().where(
+            JournalEntry.subject_id == OrderedPayment.order_id,
+            JournalEntry.act == "bank.not_paid",
+            JournalEntry.at == OrderedPayment.dropped_at,
+        ),
+    )
+    return db.session.scalar(earlier.limit(1)) is None
+
+
+def is_ordered_since_return(payment_id: int) -> bool:
+    """Whether a payment stands in a new order while a line waits by which its earlier attempt came back."""
+    rows = db.session.scalars(select(OrderedPayment).where(OrderedPayment.payment_id == payment_id)).all()
+    unpaid = [row.dropped_at for row in rows if row.unpaid and row.dropped_at]
+    if not unpaid or all(row.dropped_at for row in rows):
+        return False
+    waiting = select(BankLine.id).where(
+        BankLine.returned_id == payment_id,
+        BankLine.booked_on <= max(unpaid).astimezone(ZONE).date(),
+        ~exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None)),
+    )
+    return db.session.scalar(waiting.limit(1)) is not None
+
+
+def in_doubt(accounts: Collection[int]) -> set[int | None]:
+    """Refunds whose return was undone, while nobody has said anew what the line is that they went out with."""
+    back, live = aliased(BankMatch), aliased(BankMatch)
+    lines = select(BankLine.id).where(
+        BankLine.account_id.in_(accounts),
+        ~exists().where(live.line_id == BankLine.id, live.undone_at.is_(None)),
+    )
+    query = (
+        select(Posting.voucher_id)
+        .select_from(BankMatch)
+        .join(Posting, Posting.id == BankMatch.posting_id)
+        .join(back, and_(back.line_id == BankMatch.line_id, back.sent_back))
+        .where(BankMatch.line_id.in_(lines), or_(back.id == BankMatch.id, back.at == BankMatch.undone_at))
+    )
+    return set(db.session.scalars(query))
 
 
 def said_together(match: BankMatch) -> Sequence[BankMatch]:

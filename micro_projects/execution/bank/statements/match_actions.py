@@ -126,6 +126,8 @@ def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, 
         explain_actions.explain(by, which, "bank_error", reason, now, sent_back=True)
     if one.ordered is not None:
         order = db.session.get_one(PaymentOrder, one.ordered.order_id)
+        if not back_queries.went_by(order, one):
+            return  # it was ordered anew already, and may be on its way
         if order.state == "made":  # nobody said so, but the bank had it
             journal.move(order, rules.ORDER, "send", by=by, at=now)
         one.ordered.dropped_at, one.ordered.unpaid = now, reason

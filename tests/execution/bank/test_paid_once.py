@@ -1,0 +1,124 @@
+"""Whatever finance says of a return, and takes back: what may be on its way is not ordered again."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from execution.bank import test_refunds, test_repayments
+from execution.bank.test_repayments import ordered, paid_back, refunds_to_order, says, seen
+
+from makers.bank import Bank, name, refused
+from micro_projects.execution.bank import queries
+from micro_projects.execution.bank.orders import actions as order_actions
+from micro_projects.execution.bank.statements import match_actions
+from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.web.acting import act
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+
+
+def bring(bank: Bank, *lines: tuple[int, str]) -> None:
+    """Each in a statement of its own."""
+    for line in lines:
+        test_repayments.bring(bank, line)
+
+
+def refunds(bank: Bank) -> list[str]:
+    """Of ¥400 and of ¥280."""
+    test_refunds.enter(paid_back(bank))
+    test_refunds.confirm(bank)
+    return refunds_to_order(bank)
+
+
+def not_paid(bank: Bank, number: int, *codes: str) -> None:
+    bank.clock.forward(timedelta(seconds=1))
+    with act() as now:
+        order = queries.order(bank.place.id, number)
+        order_actions.not_paid(bank.as_("finance"), bank.place, order, codes, "网银里看到退回", now)
+
+
+def came_back(bank: Bank, where: str, code: str) -> bool:
+    """Whether it is to be ordered after that."""
+    says(bank, where, what=f"{match_actions.CAME_BACK}{code}")
+    return code in refunds_to_order(bank)
+
+
+def key(bank: Bank, code: str) -> str:
+    return next(one.key for one in match_actions.open_movements(bank.account) if one.code == code)
+
+
+def test_a_return_said_twice_leaves_the_later_order_alone_and_a_second_return_does_not(bank: Bank) -> None:
+    _, code = refunds(bank)
+    ordered(bank, [code])
+    bring(bank, (-280, code), (280, code))
+    assert came_back(bank, "2/1", code)
+    ordered(bank, [code])
+    says(bank, "2/1/undo")
+    says(bank, "1/1", what=key(bank, code))
+    assert not came_back(bank, "2/1", code)
+    bring(bank, (-280, f"再付 {code}"), (280, f"再退 {code}"))
+    assert came_back(bank, "4/1", code)
+
+
+@pytest.mark.parametrize("whole", [False, True])
+def test_a_return_that_was_known_before_its_statement_leaves_it_alone_too(bank: Bank, whole: bool) -> None:
+    other, code = refunds(bank)
+    ordered(bank, [other, code] if whole else [code])
+    not_paid(bank, 1, code)
+    ordered(bank, [code])
+    bring(bank, (-680, "FT-LH-F1") if whole else (-280, code), (280, code))
+    assert not came_back(bank, "2/1", code)
+    bring(bank, (-280, f"再付 {code}"))
+    assert seen(bank) == (680 if whole else 280, 280, 0)
+
+
+def test_what_was_refused_and_returns_from_a_later_day_s_order_is_ordered_again(bank: Bank) -> None:
+    _, code = refunds(bank)
+    ordered(bank, [code])
+    not_paid(bank, 1, code)
+    ordered(bank, [code])
+    bank.pass_days(1)
+    bring(bank, (-280, code), (280, code))
+    assert came_back(bank, "2/1", code)
+
+
+@pytest.mark.parametrize("whole", [False, True])
+def test_a_refund_whose_return_was_undone_waits_for_the_line_it_went_out_with(
+    bank: Bank, whole: bool
+) -> None:
+    other, code = refunds(bank)
+    ordered(bank, [other, code] if whole else [code])
+    bring(bank, (-680 if whole else -280, "某店"), (280, "某人"))
+    says(bank, "1/1", what="FT-LH-F1" if whole else key(bank, code))
+    came_back(bank, "2/1", code)
+    says(bank, "2/1/undo")
+    with refused("paid_by_bank"):
+        ordered(bank, [code])
+    says(bank, "1/1", what="bank_error")
+    ordered(bank, [code])
+
+
+@pytest.mark.parametrize(("unpaid", "line"), [((3,), -3_000), ((3,), -3_500), ((1, 2, 3), -3_500)])
+def test_an_order_is_one_sum_with_or_without_what_was_not_paid(bank: Bank, unpaid, line: int) -> None:
+    bank.to_execution()
+    bank.advanced(1_000, 2_000, 500).with_account().confirmed()
+    ordered(bank, [f"{bank.code}-P{n}" for n in (1, 2, 3)])
+    not_paid(bank, 1, *(f"{bank.code}-P{n}" for n in unpaid))
+    bring(bank, (line, "FT-LH-F1"))
+    says(bank, "1/1/undo")
+    says(bank, "1/1", what="FT-LH-F1")
+    assert statement_queries.undecided(bank.account.id) == []
+    assert [one.number for one in queries.to_order(bank.place.path)] == ([3] if line == -3_000 else [])
+
+
+def test_a_firm_s_payment_that_was_ordered_anew_is_not_reversed_for_its_first_return(bank: Bank) -> None:
+    code = f"{bank.paid_advance().code}-P1"
+    ordered(bank, [code])
+    not_paid(bank, 1, code)
+    ordered(bank, [code])
+    bring(bank, (-4_000, code), (4_000, f"{name(1)} 退汇 {code}"))
+    with refused("ordered_anew"):
+        bank.taken_back()
+    says(bank, "2/1", what="bank_error")
+    bank.taken_back()  # the second came back as well
