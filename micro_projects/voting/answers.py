@@ -32,6 +32,7 @@ from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as round_files
+from micro_projects.voting.results import noticed
 from micro_projects.voting.rounds import enrolment, pages, queries, rules
 from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.samples import actions as sample_actions
@@ -149,7 +150,9 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
         winners = [one.id for one in queries.proposals_of(round_.id) if one.state == "selected"]
         objection_upheld_each(winners, notice, outcome, by, now)
     elif outcome == "fact":
-        files = round_files.attached_to(notice)
+        files, withheld = round_files.attached_to(notice), noticed.of(round_).withheld
+        files = round_files.attachments(round_) if files is None else files
+        files = {name: file for name, file in files.items() if name not in withheld}
         result_actions.post_result(by, round_, now, files, supersedes=notice, reason_code="fact")
 
 

@@ -66,6 +66,13 @@ def test_a_corrected_result_leaves_them_out(voting: Story, notice, client) -> No
     assert examined.findings() == before
 
 
+def test_so_does_a_second_correction_where_all_were_withheld(voting: Story, notice) -> None:
+    withhold(voting, notice, "explanations", "result.json", *RECORDS)
+    for _ in range(2):
+        uphold(voting, queries.notice_of(voting.round.id), voting.round.ref, "fact")
+        assert {*parts(queries.notice_of(voting.round.id))} == {"text", "facts", "said-1"}
+
+
 def test_a_withheld_correction_takes_no_words_of_a_proposal_that_are_as_long(voting: Story, notice) -> None:
     proposal = proposals.by_code(voting.codes[0])
     wish = proposals.version(proposal.id, proposal.version).wish
