@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from datetime import date, datetime, time
+from datetime import datetime, time
 from typing import NamedTuple
 
 from sqlalchemy import BigInteger, Executable, and_, exists, or_, select, type_coerce
@@ -136,10 +136,6 @@ def _refunds_out(path: str, amount: Money) -> Executable:
     )
 
 
-def _begins(day: date) -> datetime:
-    return datetime.combine(day, time(), ZONE)
-
-
 def went_by(order: PaymentOrder, one: RefundOut) -> bool:
     """Whether a refund's line is of the order it stands in now, and cannot be of an earlier attempt.
 
@@ -152,7 +148,7 @@ def went_by(order: PaymentOrder, one: RefundOut) -> bool:
     earlier = select(OrderedPayment.id).where(
         OrderedPayment.order_id.in_(select(PaymentOrder.id).where(PaymentOrder.place_id == order.place_id)),
         OrderedPayment.refund_id == one.ordered.refund_id,
-        OrderedPayment.dropped_at >= _begins(one.line.booked_on),
+        OrderedPayment.dropped_at >= datetime.combine(one.line.booked_on, time(), ZONE),
         exists().where(
             JournalEntry.subject_id == OrderedPayment.order_id,
             JournalEntry.act == "bank.not_paid",
