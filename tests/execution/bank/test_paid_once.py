@@ -106,10 +106,24 @@ def test_an_order_is_one_sum_with_or_without_what_was_not_paid(bank: Bank, unpai
     ordered(bank, [f"{bank.code}-P{n}" for n in (1, 2, 3)])
     not_paid(bank, 1, *(f"{bank.code}-P{n}" for n in unpaid))
     bring(bank, (line, "FT-LH-F1"))
-    says(bank, "1/1/undo")
+    if len(unpaid) < 3:
+        says(bank, "1/1/undo")
     says(bank, "1/1", what="FT-LH-F1")
     assert statement_queries.undecided(bank.account.id) == []
     assert [one.number for one in queries.to_order(bank.place.path)] == ([3] if line == -3_000 else [])
+
+
+def test_an_order_that_came_back_whole_is_not_taken_for_paid_by_itself(bank: Bank) -> None:
+    bank.to_execution()
+    bank.advanced(1_000, 2_000).with_account().confirmed()
+    codes = [f"{bank.code}-P{n}" for n in (1, 2)]
+    ordered(bank, codes)
+    not_paid(bank, 1, *codes)
+    bring(bank, (-3_000, "FT-LH-F1"), (3_000, "退汇 FT-LH-F1"))
+    assert [one.code for one in queries.to_order(bank.place.path)] == codes
+    ordered(bank, codes)
+    bring(bank, (-3_000, "FT-LH-F2"))
+    assert [row.statement for row in statement_queries.undecided(bank.account.id)] == [1, 2]
 
 
 def test_a_firm_s_payment_that_was_ordered_anew_is_not_reversed_for_its_first_return(bank: Bank) -> None:

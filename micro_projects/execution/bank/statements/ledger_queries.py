@@ -247,10 +247,11 @@ def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
     return {whose: frozenset(those) for whose, those in known.items()}
 
 
-def whole_orders(account_id: int, open_: Sequence[Movement]) -> list[Movement]:
+def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = False) -> list[Movement]:
     """Orders none of whose payments the bank has shown: it may book them as one sum, with what came back of that.
 
     What finance called not paid may be missing from that sum, or have gone out with it and come back.
+    `sure`: without orders of which nothing was paid. Their sum may come back whole, as no payment's return.
     """
     paid = {
         (m.payment_id, m.refund_id): m for m in open_ if (m.payment_id or m.refund_id) and m.amount < Money(0)
@@ -261,6 +262,8 @@ def whole_orders(account_id: int, open_: Sequence[Movement]) -> list[Movement]:
     made = []
     for code, rows in orders.items():
         rest, every = [m for m, went in rows if went], [m for m, _ in rows]
+        if sure and not rest:
+            continue
         for those in (rest, every) if len(rest) < len(every) else (every,):
             known = [m for m in those if m is not None]
             if len(known) == len(those) > 1:

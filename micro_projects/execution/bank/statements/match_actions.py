@@ -41,7 +41,7 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
     permit(by, "bank.match", place.id, place.path)
     accounts = [one.id for one in queries.accounts(place.id)]
     single = ledger_queries.movements(account.path)
-    whole = [order for one in accounts for order in ledger_queries.whole_orders(one, single)]
+    whole = [order for one in accounts for order in ledger_queries.whole_orders(one, single, sure=True)]
     of = {movement.amount for movement in single + whole}
     rows = {row.line.id: row.line for row in statement_queries.undecided_of(accounts, of=of)}
     lines = [statement_queries.compared(line) for line in rows.values()]
