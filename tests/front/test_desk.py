@@ -26,7 +26,7 @@ def some_items(app, clock, monkeypatch):
     items = [
         DeskItem("没有期限的事", "front.help_page", {}),
         DeskItem("下周的事", "front.help_page", {}, now + timedelta(days=6)),
-        DeskItem("今天的事", "front.help_page", {}, now + timedelta(hours=15)),
+        DeskItem("今天的事", "front.help_page", {}, now.replace(microsecond=0) + timedelta(hours=15)),
         DeskItem(
             "拨付%(amount)s",
             "front.help_page",

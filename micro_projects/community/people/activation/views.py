@@ -43,7 +43,7 @@ def activate() -> Any:
             form.code.errors, status = [line(refused)], refused.refusal.status
         else:
             session.clear()
-            session[TICKET] = [slip.id, now().isoformat()]
+            session[TICKET] = [slip.id, max(now(), slip.issued_at).isoformat()]  # clocks of machines differ
             return redirect(url_for("people.choose_password"), 303)
     return render_template("community/people/activation/code.html", form=form), status
 
