@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from datetime import datetime, time
 from typing import NamedTuple
 
 from sqlalchemy import BigInteger, Executable, and_, exists, or_, select, type_coerce
@@ -30,6 +29,7 @@ from micro_projects.execution.project.models import (
     Termination,
 )
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.statements import another, built_once, starts_with
 from micro_projects.web.show import ZONE
@@ -148,7 +148,7 @@ def went_by(order: PaymentOrder, one: RefundOut) -> bool:
     earlier = select(OrderedPayment.id).where(
         OrderedPayment.order_id.in_(select(PaymentOrder.id).where(PaymentOrder.place_id == order.place_id)),
         OrderedPayment.refund_id == one.ordered.refund_id,
-        OrderedPayment.dropped_at >= datetime.combine(one.line.booked_on, time(), ZONE),
+        OrderedPayment.dropped_at >= midnight(one.line.booked_on, ZONE),
         exists().where(
             JournalEntry.subject_id == OrderedPayment.order_id,
             JournalEntry.act == "bank.not_paid",
