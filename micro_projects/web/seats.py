@@ -9,6 +9,7 @@ from __future__ import annotations
 import threading
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
+from contextvars import Context
 
 from micro_projects import precedence
 from micro_projects.kernel.refusal import N_, Refusal, require
@@ -49,10 +50,14 @@ def _take() -> None:
 
 
 class Seated:
-    """Pieces that are made while they are sent; the seat is given back at the end, or when the reader has gone."""
+    """Pieces that are made while they are sent; the seat is given back at the end, or when the reader has gone.
+
+    Their answer needs ``implicit_sequence_conversion = False``: else all are made at once, to learn their length.
+    """
 
     def __init__(self, pieces: Generator[bytes, None, None]) -> None:
         self._pieces, self._seated = pieces, False
+        self._own = Context()  # what they enter is theirs alone, whoever asks for the next or closes them
 
     def sit(self) -> None:
         """Take the seat; before that nothing is made."""
@@ -65,14 +70,14 @@ class Seated:
     def __next__(self) -> bytes:
         precedence.give_way()
         try:
-            return next(self._pieces)
+            return self._own.run(next, self._pieces)
         except BaseException:
             self.close()
             raise
 
     def close(self) -> None:
         """Once, however it ended."""
-        self._pieces.close()
+        self._own.run(self._pieces.close)
         if self._seated:
             self._seated = False
             _seats.release()

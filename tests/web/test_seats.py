@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
+import io
 import threading
+import zipfile
 from collections.abc import Generator, Iterator
 
 import pytest
 from flask import Flask
 
+from makers.proposals import Story
+from micro_projects.disclosure.open_data import producing
+from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import seats
 from micro_projects.web.seats import SEATS, Seated, seat
+from support.work import called
 
 
 @pytest.fixture(autouse=True)
@@ -84,8 +90,6 @@ def test_within_a_seat_there_is_no_second_one(all_taken: list[Seated]) -> None:
 
 @pytest.mark.founded
 def test_who_finds_none_is_told_when_to_come_back(inside: Flask, all_taken: list[Seated]) -> None:
-    from micro_projects.disclosure.signing.signer import sign_due
-
     sign_due(inside)
     client = inside.test_client()
     busy = client.get("/disclosures/QH/0.pdf")
@@ -94,4 +98,26 @@ def test_who_finds_none_is_told_when_to_come_back(inside: Flask, all_taken: list
     assert client.get("/disclosures/QH/0").status_code == 200  # pages need none
     all_taken.pop().close()
     assert client.get("/disclosures/QH/0.pdf").status_code == 200
+    assert _free()
+
+
+@pytest.mark.founded
+@pytest.mark.each_database
+@pytest.mark.parametrize("address", ["/evidence/FT-LH/2026.zip", "/open-data/district.zip"])
+def test_an_archive_is_made_only_on_a_seat_and_while_it_is_sent(
+    inside: Flask, clock, founded, client, all_taken: list[Seated], address: str
+) -> None:
+    Story(inside, clock, founded).begin()
+    sign_due(inside)
+    with called() as ran:
+        known = {"If-None-Match": client.head(address).headers["ETag"]}
+        assert client.get(address, headers=known).status_code == 304
+        assert client.get(address).status_code == 503
+    assert not ran[producing.dataset.__code__]
+    all_taken.pop().close()
+    begun = client.get(address)
+    assert (begun.status_code, begun.content_length, _free()) == (200, None, False)
+    assert zipfile.ZipFile(io.BytesIO(begun.data)).testzip() is None
+    assert _free()
+    client.get(address).close()  # the reader has gone
     assert _free()

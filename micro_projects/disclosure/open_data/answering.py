@@ -35,6 +35,8 @@ _SAVED = ("csv", "pb", "zip")
 class DataFile(Response):
     """An answer that is the same for everybody: whoever asks, no cookie goes out and none makes a difference."""
 
+    implicit_sequence_conversion = False
+
     def get_wsgi_headers(self, environ: WSGIEnvironment) -> Headers:
         """What is sent, without what signing in would have added."""
         headers = super().get_wsgi_headers(environ)

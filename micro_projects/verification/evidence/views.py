@@ -37,6 +37,7 @@ def _sent(code: str, name: str) -> Response:
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
     pieces = Seated(_made(app, about, heads))
     answer = Response(pieces, mimetype="application/zip")
+    answer.implicit_sequence_conversion = False
     answer.headers["Cache-Control"] = "public, no-cache"
     save_as(answer, f"{name}-evidence.zip")
     answer.set_etag(bundle.tag(about, heads))
