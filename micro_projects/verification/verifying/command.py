@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import io
 import json
 import os
 import sys
@@ -26,6 +27,8 @@ def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = Non
     out, err = out or sys.stdout, err or sys.stderr
     asked = _parser().parse_args(argv)
     language = words.chosen(asked.lang)
+    if isinstance(out, io.TextIOWrapper):  # a file on Windows takes only the signs of its code page
+        out.reconfigure(encoding="utf-8" if asked.json else None, errors="backslashreplace")
     try:
         report = verify(asked.what, asked.at_least, asked.witness, err)
     except Unreadable as no:

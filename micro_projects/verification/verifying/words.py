@@ -182,7 +182,10 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "calendar version %(version)s is not here: not recomputable",
     ),
     "no_notice": ("公示%(notice)s不在这里", "notice %(notice)s is not here"),
-    "no_zone": ("这台机器没有时区“%(zone)s”的资料", "this machine does not know the time zone %(zone)s"),
+    "no_zone": (
+        "这台机器没有时区“%(zone)s”的资料；请安装 tzdata 后再核对",
+        "this machine does not know the time zone %(zone)s; install tzdata and check again",
+    ),
     "provisional": ("“日历未定”的说明不对", "says wrongly whether the calendar is provisional"),
     "shortened": ("延长后反而提前结束", "an extension that ends sooner"),
     "time_not_disclosed": ("没有公开“%(what)s”，不能核对", "“%(what)s” is not disclosed: not recomputable"),

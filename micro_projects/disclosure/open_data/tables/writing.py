@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
-from zoneinfo import ZoneInfo
+from datetime import date, datetime, timedelta, timezone
 
 from micro_projects.kernel.money import Money
 
-ZONE = ZoneInfo("Asia/Shanghai")
+ZONE = timezone(timedelta(hours=8))
+"""China's, by its offset: the verifier makes these files also where python knows no zone by name (Windows)."""
 CURRENCY = "CNY"
 
 

@@ -11,6 +11,8 @@ from micro_projects.verification.verifying.limits import MOST_DEPTH, MOST_FILE, 
 from micro_projects.verification.verifying.reading.files import Census
 from micro_projects.verification.verifying.report import Broken, Unreadable
 
+_OPEN = os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)  # Windows has neither
+
 
 class FolderFiles:
     """The files below `folder`. Unreadable when there is a link, a pipe or a device among them."""
@@ -36,7 +38,7 @@ class FolderFiles:
         if path not in self._census.sizes:
             raise Broken(path, "missing")
         try:
-            handle = os.open(self._folder / path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+            handle = os.open(self._folder / path, _OPEN)
             with os.fdopen(handle, "rb") as file:
                 data = file.read(most + 1)
         except OSError:

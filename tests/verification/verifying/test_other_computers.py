@@ -1,0 +1,46 @@
+"""An auditor's own computer, Windows or a Mac: what it lacks or adds is no fault of the district, and never a pass."""
+
+from __future__ import annotations
+
+import io
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from verification.verifying.bench import unpacked, zipped
+from verification.verifying.story import story
+
+from micro_projects.verification.verifying.command import run
+
+AS_ON_WINDOWS = """
+import os, runpy, sys, zoneinfo
+del os.O_NOFOLLOW, os.O_NONBLOCK
+zoneinfo.reset_tzpath([])
+sys.modules["tzdata"] = None
+runpy.run_module("micro_projects.verification.verifying", run_name="__main__")
+"""
+
+
+def test_a_python_without_time_zones_and_flags_of_unix_checks_a_folder(tmp_path: Path) -> None:
+    folder = unpacked(story().files(), tmp_path / "b")
+    command = [sys.executable, "-c", AS_ON_WINDOWS, str(folder), "--json"]
+    ran = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False)
+    assert (ran.returncode, ran.stderr) == (0, ""), ran.stdout
+    (zone,) = (line for line in json.loads(ran.stdout)["cannot"] if line["code"] == "no_zone")
+    assert "tzdata" in zone["what"]
+
+
+@pytest.mark.parametrize("encoding", ["cp1252", "gbk"])
+def test_a_report_is_saved_whatever_signs_the_computer_knows(tmp_path: Path, encoding: str) -> None:
+    path = zipped(story().files() | {"¥🌳": b""}, tmp_path / "b.zip")
+
+    def saved(*options: str) -> bytes:
+        file = io.BytesIO()
+        out = io.TextIOWrapper(file, encoding)
+        assert run([str(path), "--lang", "zh", *options], out, io.StringIO()) == 1
+        return file.getvalue()
+
+    assert b"\\U0001f333" in saved()
+    assert "¥🌳" in [line["where"] for line in json.loads(saved("--json").decode())["findings"]]
