@@ -16,6 +16,11 @@ WORDS: Mapping[str, tuple[str, str]] = {
     "bomb": ("解压后大得不合常理，不予读取", "unpacks to far more than it says or may"),
     "cannot_open": ("打不开", "cannot be opened"),
     "encrypted": ("加了密，读不了", "is encrypted"),
+    "file_added": (
+        "电脑打开或压缩文件夹时会自己加上这样的文件，证据包里本来没有；请删掉它，或者直接核对下载的ZIP文件",
+        "a computer adds such a file to a folder that it shows or packs, and no bundle has one; delete it, or check "
+        "the ZIP as it was downloaded",
+    ),
     "file_too_large": (
         "文件%(size)s字节，超过上限%(most)s",
         "a file of %(size)s bytes; at most %(most)s are read",
@@ -28,11 +33,18 @@ WORDS: Mapping[str, tuple[str, str]] = {
     "malformed": ("“%(key)s”缺失或格式不对", "“%(key)s” is missing or not of its form"),
     "method": ("压缩方式%(method)s不能读", "packed by method %(method)s, which is not read"),
     "no_logs": ("没有日志，或多于%(most)s本", "no logs in it, or more than %(most)s"),
-    "no_manifest": ("没有 manifest.json，不是证据包", "no manifest.json: not an evidence bundle"),
-    "not_a_zip": ("不是完整的ZIP文件", "not a whole ZIP file"),
+    "no_manifest": (
+        "最上一层没有 manifest.json，不是证据包；请核对下载的ZIP文件本身，或者 manifest.json 所在的文件夹",
+        "no manifest.json at its top: not an evidence bundle; check the ZIP as it was downloaded, or the folder "
+        "that holds manifest.json",
+    ),
+    "not_a_zip": ("不是完整的ZIP文件；请重新下载", "not a whole ZIP file; download it again"),
     "path_long": ("路径过长或层次过深", "a path that is too long or too deep"),
     "path_outside": ("路径指向证据包之外", "a path that leads outside"),
-    "path_signs": ("路径里有不允许的字符", "a path with characters that are not allowed"),
+    "path_signs": (
+        "路径里有不允许的字符；如果重新压缩过，请核对下载的ZIP文件本身",
+        "a path with characters that are not allowed; if it was packed again, check the ZIP as it was downloaded",
+    ),
     "path_twice": ("同一路径出现两次（或只差大小写）", "the same path twice (or differing in case only)"),
     "too_large": ("总量超过%(most)s字节", "more than %(most)s bytes in all"),
     "too_many_files": ("文件超过%(most)s个", "more than %(most)s files"),

@@ -6,10 +6,12 @@ import io
 import json
 import subprocess
 import sys
+import zipfile
 from pathlib import Path
 
 import pytest
 from verification.verifying.bench import unpacked, zipped
+from verification.verifying.conftest import asked, found
 from verification.verifying.story import story
 
 from micro_projects.verification.verifying.command import run
@@ -44,3 +46,27 @@ def test_a_report_is_saved_whatever_signs_the_computer_knows(tmp_path: Path, enc
 
     assert b"\\U0001f333" in saved()
     assert "¥🌳" in [line["where"] for line in json.loads(saved("--json").decode())["findings"]]
+
+
+@pytest.mark.parametrize(
+    "added",
+    [".DS_Store", "logs/.DS_Store", "logs/QH/disclosures/._1.json", "__MACOSX/._logs", "data/Thumbs.db"],
+)
+def test_what_a_file_manager_added_is_named_as_that(tmp_path: Path, added: str) -> None:
+    files = story().files() | {added: b"\0"}
+    for what in (unpacked(files, tmp_path / "b"), zipped(files, tmp_path / "b.zip", zipfile.ZIP_DEFLATED)):
+        status, report = asked(what)
+        told = report["unreadable"]
+        assert (status, told["where"], told["code"]) == (2, added, "file_added")
+
+
+def test_any_other_file_more_is_a_fault(tmp_path: Path) -> None:
+    status, report = asked(unpacked(story().files() | {"data/.more": b""}, tmp_path / "b"))
+    assert (status, found(report)) == (1, {("files", "file_more")})
+
+
+@pytest.mark.parametrize("between", ["/", "\\"])
+def test_who_packed_its_folder_again_is_told_what_to_give(tmp_path: Path, between: str) -> None:
+    files = {f"b/{path}".replace("/", between): body for path, body in story().files().items()}
+    status, report = asked(zipped(files, tmp_path / "b.zip", zipfile.ZIP_DEFLATED))
+    assert (status, "as it was downloaded" in report["unreadable"]["what"]) == (2, True)

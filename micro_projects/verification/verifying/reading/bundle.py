@@ -19,6 +19,8 @@ from micro_projects.verification.verifying.reading.zip_file import ZipFiles
 from micro_projects.verification.verifying.report import Broken, Unreadable
 
 _INDEX = re.compile(r"(0|[1-9][0-9]{0,15})\.json", re.ASCII)
+_ADDED = re.compile(r"(?:^|/)(?:\.DS_Store|\._[^/]*|Thumbs\.db|desktop\.ini)$")
+"""What macOS and Windows put into a folder that is looked at, copied or packed."""
 
 
 class Bundle:
@@ -29,6 +31,8 @@ class Bundle:
         self.name = files.name
         if "manifest.json" not in files.sizes:
             raise Unreadable(files.name, "no_manifest")
+        if added := min(filter(_ADDED.search, files.sizes), default=""):
+            raise Unreadable(added, "file_added")
         self._logs = below(files.sizes, "logs/")
         if not self._logs or len(self._logs) > MOST_LOGS:
             raise Unreadable(files.name, "no_logs", most=MOST_LOGS)
