@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import fcntl
+import os
 from dataclasses import replace
 from pathlib import Path
 
@@ -15,7 +16,11 @@ from sqlalchemy.exc import DBAPIError
 from config import Settings
 from makers.proposals import Story
 from micro_projects import doctor, migrating, starting
+from micro_projects.clockwork import tick
 from micro_projects.commands import cli
+from micro_projects.community.files import storage
+from micro_projects.deliberation.council.secret_votes import keys as secret_keys
+from micro_projects.execution.procurement import keys as quotation_keys
 from micro_projects.extensions import db
 from micro_projects.proposals.similar.models import SimilarTerm
 from support import ballot
@@ -130,3 +135,13 @@ def test_acts_wait_in_their_queue_while_a_sqlite_database_is_migrated(inside, se
 
     migrating.upgrade(db.engine)
     assert had_to_wait == {True}
+
+
+def test_a_start_on_an_empty_database_destroys_no_file_and_no_key_of_the_district(inside: Flask) -> None:
+    """As before a restore, after a move that was broken off, or on a machine with another's DATABASE_URL."""
+    token = storage.new_token()
+    storage.write(token, {"document": b"%PDF"})
+    os.utime(storage.folder(token), (0, 0))
+    keys = [pairs.path(pairs.make()) for pairs in (quotation_keys.pairs(), secret_keys.pairs())]
+    tick(inside)
+    assert [path.exists() for path in (storage.folder(token), *keys)] == [True, True, True]

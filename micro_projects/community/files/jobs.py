@@ -14,6 +14,7 @@ from datetime import datetime
 from flask import current_app
 
 from micro_projects.community.files import queries, storage
+from micro_projects.community.places import queries as places
 from micro_projects.extensions import once_written
 from micro_projects.kernel.due import Due, Job
 from micro_projects.web.show import ZONE
@@ -25,12 +26,15 @@ LOOKED = "files_looked_on"
 
 
 def unnamed(now: datetime) -> Iterator[Due]:
-    """The disk is looked through once a day by each process; due only when something is left over."""
+    """The disk is looked through once a day by each process; due only when something is left over.
+
+    A database without a district names nothing: what is stored is then another's, or waits for a restore.
+    """
     today = now.astimezone(ZONE).date()
     if current_app.extensions.get(LOOKED) == today:
         return
     current_app.extensions[LOOKED] = today
-    if queries.left_over(_before()):
+    if queries.left_over(_before()) and places.district() is not None:
         yield Due(today.isoformat(), now)
 
 
