@@ -112,6 +112,12 @@ def moved_mark(database: str | None) -> Path:
     return Path(f"{database}.moved")
 
 
+def has_moved(database: str | None) -> bool:
+    """Whether a move came to its end."""
+    mark = moved_mark(database)
+    return mark.is_file() and mark.stat().st_size > 0
+
+
 def is_closed(database: str | None) -> bool:
     """Whether acts belong elsewhere, or soon will. A move that was broken off closes nothing."""
     try:

@@ -46,6 +46,11 @@ NOT_THERE = Refusal(
     422,
 )
 NOT_EMPTY = Refusal("moved_over", N_("新的数据库里已有数据，没有搬。"), N_("请换一个空的数据库再搬。"))
+MOVED_BEFORE = Refusal(
+    "moved_before",
+    N_("这个数据库已经搬到 PostgreSQL，没有再搬。"),
+    N_("请把 MICRO_PROJECTS_DATABASE_URL 改成当时搬去的地址，再重新启动。"),
+)
 NOT_MOVED = Refusal(
     "not_moved",
     N_("没有搬成，新数据库里的已经全部撤回：%(what)s"),
@@ -69,6 +74,8 @@ def move(source: Engine, url: str) -> list[Proved]:
     """Move the database of `source` into the empty one at `url`; what was proved equal, table by table."""
     database = source.url.database
     require(source.dialect.name == "sqlite" and database, NOT_FROM_HERE)
+    require(not sqlite.has_moved(database), MOVED_BEFORE)
+    require(not sqlite.is_closed(database), sqlite.MOVING)
     require(schema.is_newest(source), NOT_NEWEST)
     require(not schema.is_later(source), NEWER_RELEASE)
     with source.connect() as rows:

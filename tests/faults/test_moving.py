@@ -137,6 +137,8 @@ def test_the_command_says_what_it_proved_and_what_is_next(environment: dict[str,
     assert "MICRO_PROJECTS_DATABASE_URL" in moved.output
     again = run(["move", new])
     assert (again.exit_code, len(again.output.splitlines())) == (1, 1)
+    assert "已经搬到" in again.output, "who missed the first answer is not sent for another database"
+    assert "MICRO_PROJECTS_DATABASE_URL" in again.output
     serving = run(["serve"])
     assert (serving.exit_code, len(serving.output.splitlines())) == (2, 1)
     assert "moved from here" in serving.output
