@@ -25,7 +25,7 @@ from micro_projects import doctor, keeping, migrating, sqlite
 from micro_projects.app import create_app
 from micro_projects.commands import cli, in_house
 from micro_projects.community.files import actions as files
-from micro_projects.community.files import storage
+from micro_projects.community.files import copying, storage, stores
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.sealed_queries import vault
@@ -121,6 +121,14 @@ def test_an_upload_that_is_discarded_meanwhile_stops_no_back_up(copy, inside, tm
     (going / "document").symlink_to("listed, and gone when it is read")
     keeping.back_up(inside, tmp_path / "tonight")
     assert [path.read_bytes() for path in (tmp_path / "tonight").rglob("document")] == [b"%PDF"]
+
+
+def test_nor_a_copy_from_one_storage_to_another(copy, inside, tmp_path):
+    going = storage.folder(storage.new_token())
+    going.mkdir(parents=True)
+    (going / "document").symlink_to("listed, and gone when it is read")
+    assert copying.copy(storage.store(), stores.Folder(tmp_path / "other")).files == 1
+    assert [path.read_bytes() for path in (tmp_path / "other").rglob("document")] == [b"%PDF"]
 
 
 def test_an_empty_database_does_not_take_the_place_of_a_back_up(copy, environment, tmp_path):

@@ -24,7 +24,10 @@ def copy(source: Store, target: Store) -> Copied:
     """Copy every file that is not there yet; refused at the first that does not arrive as it was."""
     files = parts = size = 0
     for token in sorted(source.tokens()):
-        bodies = {name: source.read(token, name) for name in source.parts(token)}
+        try:
+            bodies = {name: source.read(token, name) for name in source.parts(token)}
+        except FileNotFoundError:
+            continue  # an upload whose act was refused meanwhile
         if bodies.keys() - target.parts(token):
             target.discard(token)  # half of it, from a copy that was broken off
             target.write(token, bodies)
