@@ -36,6 +36,18 @@ def test_systemd_takes_the_units(tmp_path: Path) -> None:
     assert not said.stderr
 
 
+def test_a_back_up_by_hand_does_not_take_the_place_of_the_nights() -> None:
+    unit = (DEPLOY / "etc" / "systemd" / "system" / "micro-projects-backup.service").read_text()
+    line = next(one for one in unit.splitlines() if PROGRAM in one).removeprefix("ExecStart=")
+    line = line.replace("$$", "$").replace("%%", "%").replace(PROGRAM, "echo")
+    night, day = (
+        subprocess.check_output(["sh", "-c", line.replace("date ", f"date -d 2026-03-02T{at} ")], text=True)
+        for at in ("03:30", "10:00")
+    )
+    assert night.startswith("backup /var/lib/micro-projects-backups/2026-03-02")
+    assert night != day
+
+
 def test_the_settings_are_right_once_name_and_secret_are_given() -> None:
     lines = (DEPLOY / "etc" / "micro-projects" / "environment").read_text().splitlines()
     given = dict(line.split("=", 1) for line in lines if line and not line.startswith("#"))
