@@ -14,6 +14,7 @@ from micro_projects.community.people.roll import chain, renewal_actions
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.people.roll.sealing import Newcomer
 from micro_projects.community.places import queries as places
+from micro_projects.deliberation.council.seats import member_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.execution.ending import termination_actions
 from micro_projects.extensions import db
@@ -129,6 +130,18 @@ def test_who_died_while_standing_by_is_not_seated(works: Watched) -> None:
     leaves_roll(works, "去世", following)
     resigns(works, works.seated()[0])
     assert queries.serving(works.project.id) == {stays, next_}
+    assert examined.findings() == []
+
+
+@pytest.mark.each_database
+def test_who_stands_by_for_the_council_is_not_seated_after_their_term(works: Watched) -> None:
+    works.drawn(("resident11",))
+    *former, member = [login for login in works.standing_by() if login.startswith("council")]
+    with act() as now:
+        for login in former:
+            member_actions.resign(works.as_(login), works.founded.place(), works.today(), now)
+    resigns(works, "resident11")
+    assert member in works.seated()
     assert examined.findings() == []
 
 

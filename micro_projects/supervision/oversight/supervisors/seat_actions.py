@@ -154,7 +154,7 @@ def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) 
     seats = queries.seats(project.id)
     ready = {seat.person_id for seat in seats if seat.state == "reserve"} - _kept_out(project, now)
     if ready:
-        ready -= seat_queries.left_roll(project.id)
+        ready -= seat_queries.gone(project.id, now)
         ready -= tied_to_winner(project.id, ready, now)
         ready -= seat_queries.full(ready, queries.supervision(project.id).load)
     silent = [seat.person_id for seat in seats if seat.state == "serving" and seat.state_since <= since]
@@ -191,7 +191,7 @@ def _fill(by: Actor, project: Project, now: datetime) -> int:
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
     reserve = [who for who, seat in seats.items() if _waits(seat)]
     kept_out = _kept_out(project, now) | tied_to_winner(project.id, reserve, now)
-    gone = seat_queries.left_roll(project.id)
+    gone = seat_queries.gone(project.id, now)
     for who in reserve:
         if who in kept_out or who in gone:
             _end(by, seats[who], "conflict" if who in kept_out else "office", now)
@@ -266,7 +266,7 @@ def _left(seat: Supervisor) -> bool:
 
 
 def _cannot(seat: Supervisor | None, full: bool) -> bool:
-    """Drawn, never seated, and not to be seated now: an interest, off the roll, or as many projects as one may have."""
+    """Drawn, never seated, and not to be seated now: an interest, gone, or as many projects as one may have."""
     if seat is None:
         return True
     return (seat.state == "ended" and seat.holding_id is None) or (seat.state == "reserve" and full)

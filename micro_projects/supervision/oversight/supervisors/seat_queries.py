@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.queries import vault
+from micro_projects.community.people.models import RoleHolding, RollEntry
+from micro_projects.community.people.queries import in_force, vault
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.execution.project.machine import MACHINE as PROJECT
@@ -19,6 +20,7 @@ from micro_projects.statements import another, built_once
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.queries import PURPOSE
 from micro_projects.supervision.oversight.supervisors.seat_rules import Standing
+from micro_projects.web.show import ZONE
 
 
 class Home(NamedTuple):
@@ -83,21 +85,30 @@ def _drawn(project_id: int) -> Select[str, Candidate]:
     )
 
 
-def left_roll(project_id: int) -> set[int]:
-    """Who stands by for a project and has died or moved away since their lot was prepared."""
+def gone(project_id: int, now: datetime) -> set[int]:
+    """Who stands by and has died or moved away since their lot was prepared, or left the council they were drawn of."""
     again = another(RollEntry, "again")
     is_back = select(again.id).where(
         again.person_id == RollEntry.person_id,
         again.place_id == RollEntry.place_id,
         again.removed_at.is_(None),
     )
+    left_roll = select(RollEntry.id).where(
+        RollEntry.person_id == Supervisor.person_id,
+        RollEntry.added_at <= Lot.prepared_at,  # an import writes ahead what may never be in force
+        RollEntry.removed_at >= Lot.prepared_at,
+        ~is_back.exists(),
+    )
+    member = select(RoleHolding.id).where(
+        RoleHolding.person_id == Supervisor.person_id,
+        RoleHolding.role == "council_member",
+        in_force(now.astimezone(ZONE).date()),
+    )
     query = (
         select(Supervisor.person_id)
         .join(Lot, Lot.id == Supervisor.lot_id)
-        .join(RollEntry, RollEntry.person_id == Supervisor.person_id)
         .where(Supervisor.project_id == project_id, Supervisor.state == "reserve")
-        .where(RollEntry.added_at <= Lot.prepared_at)  # an import writes ahead what may never be in force
-        .where(RollEntry.removed_at >= Lot.prepared_at, ~is_back.exists())
+        .where(left_roll.exists() | ((Supervisor.tier != "resident") & ~member.exists()))
     )
     return set(db.session.scalars(query))
 
