@@ -21,6 +21,7 @@ from micro_projects.execution.desk import desk
 from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
+from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import newcomer_actions
 from micro_projects.execution.procurement import queries as procurement_queries
@@ -276,6 +277,7 @@ LISTENS = (
     ("cycle_unfinished", "cycle", cycle_unfinished),
     ("cycle_waits", "cycle", asked_queries.cycle_waits),
     ("proposal_life", "proposal", proposal_life),
+    ("restored", "place", procurement_actions.restored),
     ("role_given", "person", newcomer_actions.compare),
     ("role_ended", "person", newcomer_actions.after_leaving),
 )

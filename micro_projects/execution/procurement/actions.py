@@ -15,12 +15,12 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import keys, sealing
 from micro_projects.execution.procurement.models import ProcurementFile
-from micro_projects.execution.procurement.queries import papers_of, papers_that_hold, rescoped_since
+from micro_projects.execution.procurement.queries import open_at, papers_of, papers_that_hold, rescoped_since
 from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.execution.project import asked_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import INVITED, url
+from micro_projects.execution.project.letters import INVITED, QUOTATIONS_LOST, QUOTE_AGAIN, url
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Contractor, Procurement, Project, Quotation
 from micro_projects.execution.project.parties import firm_of
@@ -145,14 +145,29 @@ def _invite(
     db.session.flush()
     journal.write(by, "project.invite", project.ref, now, number=invitation.number, method=how)
     waiting.begin(project, "open", "officer", now, due=opens_at + timedelta(days=1))
-    told = {h.person_id for h in people.holders(project.path, now, ("contractor",))}
-    told -= {*asked_queries.proposers(project), *db.session.scalars(firm_queries.select_suspended(now))}
-    inbox.send(sorted(told), say(INVITED, title=project.title, at=opens_at), url(project), now)
+    inbox.send(_invited(project, now), say(INVITED, title=project.title, at=opens_at), url(project), now)
     words = say(INVITATION, code=project.code, title=project.title, need=invitation.need, opens=opens_at)
     facts = {"attempt": attempt, "method": how, "opens_at": opens_at.isoformat(), "text": text}
     hashes = {"documents": [one.file.sha256.hex() for one in papers_of(invitation)]} if papers else {}
     disclose(project, "invite", words, now, facts | hashes)
     return invitation
+
+
+def _invited(project: Project, now: datetime) -> list[int]:
+    told = {h.person_id for h in people.holders(project.path, now, ("contractor",))}
+    told -= {*asked_queries.proposers(project), *db.session.scalars(firm_queries.select_suspended(now))}
+    return sorted(told)
+
+
+def restored(since: datetime, now: datetime) -> None:
+    """The database is as it was at `since`. Who has quoted since is not known: all who were invited hear of it."""
+    for project, invitation in open_at(since):
+        facts = {"title": project.title, "since": {"moment": since.isoformat()}}
+        if now < invitation.opens_at and keys.pairs().private(invitation.public_key) is not None:
+            words = say(QUOTE_AGAIN, **facts, at=invitation.opens_at)
+        else:
+            words = say(QUOTATIONS_LOST, **facts)
+        inbox.send(_invited(project, now), words, url(project), now, at_once=True)
 
 
 def require_can_quote(

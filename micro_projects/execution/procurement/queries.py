@@ -80,6 +80,16 @@ def rescoped_since(invitation: Procurement) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
+def open_at(moment: datetime) -> Sequence[tuple[Project, Procurement]]:
+    """The unopened invitations that still took quotations at a moment, with their projects."""
+    query = (
+        select(Project, Procurement)
+        .join(Procurement, Procurement.project_id == Project.id)
+        .where(Project.state == "procuring", Procurement.opened_at.is_(None), Procurement.opens_at > moment)
+    )
+    return [(row[0], row[1]) for row in db.session.execute(query.order_by(Procurement.id))]
+
+
 def running_keys() -> set[bytes]:
     """The public keys of invitations whose quotations are still to be opened: in a terminated project none are."""
     query = select(Procurement.public_key).join(Project, Project.id == Procurement.project_id)

@@ -6,6 +6,12 @@ from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import N_
 
 INVITED = N_("项目“%(title)s”邀请报价，请在%(at)s前提交密封报价。")
+QUOTE_AGAIN = N_(
+    "系统恢复到了%(since)s的备份，之后对项目“%(title)s”提交、修改、撤回的报价没有留下。那以后办过的，请在%(at)s前再办一次。"
+)
+QUOTATIONS_LOST = N_(
+    "系统恢复到了%(since)s的备份，之后对项目“%(title)s”提交、修改、撤回的报价没有留下，这次邀请不能补办。那以后办过的，请马上告诉街道。"
+)
 AWARDED = N_("您的单位被确定为项目“%(title)s”的承接单位，正在公示；公示结束后签订合同。")
 NOT_AWARDED = N_(
     "项目“%(title)s”选定由%(firm)s承接，您的单位没有中选。理由和全部报价已经公开，公示期内可以提出异议。"

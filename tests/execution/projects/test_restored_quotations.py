@@ -1,0 +1,48 @@
+"""A restored back-up knows nothing of what firms sealed or took back since: they hear of it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import select
+
+from makers import outages
+from micro_projects import keeping
+from micro_projects.app import create_app
+from micro_projects.community.letters.models import Letter
+from micro_projects.execution.procurement import actions, keys
+from micro_projects.execution.project import queries
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
+from support import ballot
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.mark.parametrize(("meanwhile", "told"), [("", "再办一次"), ("over", "不能补办"), ("key", "不能补办")])
+def test_the_invited_hear_what_is_lost(works, settings, databases, database_kind, tmp_path, meanwhile, told):
+    works.born().registered().procuring()
+    invitation, firm = queries.procurement(works.project.id), works.as_("contractor1")
+    ballot.stamp(settings.database_url)
+    outages.look(served=True)
+    keeping.back_up(works.app, tmp_path / "copy")
+    works.clock.forward(timedelta(hours=1))
+    with act() as now:
+        actions.quote(firm, works.project, Money.yuan(16_000), 30, "含安装", now)
+    if meanwhile == "over":
+        works.clock.move_to(invitation.opens_at)
+    if meanwhile == "key":
+        keys.pairs().path(invitation.public_key).unlink()
+    db.session.rollback()
+    app = create_app(replace(settings, database_url=databases.bare(database_kind)), works.clock)
+    with app.app_context():
+        try:
+            keeping.restore(app, tmp_path / "copy")
+            theirs = select(Letter.msgid).where(Letter.person_id == firm.id, Letter.msgid.contains("备份"))
+            assert [told in one for one in db.session.scalars(theirs)] == [True]
+        finally:
+            db.session.remove()
+            db.engine.dispose()
