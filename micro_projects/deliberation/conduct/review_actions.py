@@ -119,7 +119,7 @@ def decide(by: Actor, review: WordsReview, hide: bool, ground: str, reason: str,
         review.office = office
         review.due_at = due_after(now, cycles.pack_of(review.place_id).appeal_days)
         db.session.flush()
-        letters.to([review.author_id], letters.HIDDEN, review, now)
+        letters.to_author(review, now)
         disclosing.hidden(review, ground, reason, office, now)
         _tell_of_quotations(review, ground, now)
 

@@ -1,0 +1,28 @@
+"""Words that were entered at the counter are hidden: their author, who has no account, learns how to appeal."""
+
+from __future__ import annotations
+
+import pytest
+from deliberation.conduct.test_reviews import BAD, hidden, reported, said
+
+from makers import counter
+from makers.visits import Visits
+from micro_projects.community.people import queries as people
+from micro_projects.deliberation.conduct.models import Contribution
+from micro_projects.deliberation.discussion.comments import actions as comments
+from micro_projects.extensions import db
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def test_workers_are_asked_to_tell_the_author_whom_no_letter_reaches(story) -> None:
+    proposal, visits = story.deliberating(), Visits(story.app, story.clock)
+    hidden(story, reported(story, said(story, proposal)))
+    assert "发言被隐藏" not in visits.sees("worker1", "/letters")
+    entry = people.entry_of(counter.add(visits, phone=""))
+    with act() as now:
+        comment = comments.comment(story.as_("worker1"), proposal, "against", BAD, now, entry=entry)
+    review = hidden(story, reported(story, db.session.get_one(Contribution, ("comment", comment.id))))
+    assert "先在窗口开通账号" in visits.sees("worker1", "/letters")
+    assert "先到社区窗口开通" in visits.sees("", f"/words/reviews/{review.token}")
