@@ -10,6 +10,7 @@ from sqlalchemy import select
 
 from micro_projects.community.people.models import PersonKey, PersonSecret
 from micro_projects.community.people.queries import vault
+from micro_projects.community.people.roll.clue_rules import initials
 from micro_projects.extensions import db
 
 KINDS = ("name", "phone", "address")
@@ -21,12 +22,23 @@ def bare(value: str) -> str:
 
 
 def may_be_one_name(typed: str, known: str) -> bool:
-    """Whether most of the shorter name agrees with the other. Masks and other ways of writing agree with anything."""
+    """Whether most of the shorter name agrees with the other. Masks and other ways of writing agree with anything.
+
+    Two whole names of one length must also be read with the same initials: brothers differ in one character.
+    """
     one, other = bare(typed).replace("某", ""), bare(known).replace("某", "")  # zh only
     agree = sum(block.size for block in SequenceMatcher(None, one, other).get_matching_blocks())
+    rare = 0
     if not (one + other).isascii():  # GB 2312 has two bytes for the common simplified characters alone
-        agree += max(sum(len(c.encode("gb2312", "ignore")) < 2 for c in name) for name in (one, other))
-    return not (one and other) or 2 * agree > min(len(one), len(other))
+        rare = max(sum(len(c.encode("gb2312", "ignore")) < 2 for c in name) for name in (one, other))
+    if one and other and 2 * (agree + rare) <= min(len(one), len(other)):
+        return False
+    return bool(rare) or one == other or len(one) != len(other) or _read_alike(one, other)
+
+
+def _read_alike(one: str, other: str) -> bool:
+    these, those = initials(one), initials(other)
+    return not (these and those) or bool(these & those)
 
 
 def mark(kind: str, value: str) -> bytes:

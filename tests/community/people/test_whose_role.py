@@ -29,7 +29,9 @@ def test_the_form_refuses_quite_another_name(visits, who):
     assert roles(visits, person) == {"finance"}
 
 
-@pytest.mark.parametrize(("name", "code"), [("王建国", 2), ("王芳", 2), ("王某某", 0), ("王秀蘭", 0)])
+@pytest.mark.parametrize(
+    ("name", "code"), [("王建国", 2), ("王芳", 2), ("王秀英", 2), ("王某某", 0), ("王秀蘭", 0)]
+)
 def test_and_so_does_a_table(visits, tmp_path, name, code):
     person, file = counter.add(visits), tmp_path / "staff.csv"
     file.write_text(f"姓名,证件号码,职务,辖区,任期开始\n{name},{NUMBER},finance,FT-LH,2026-01-01\n", "utf-8")
@@ -69,3 +71,9 @@ def test_one_character_in_common_makes_no_short_name_another(typed):
 @pytest.mark.parametrize("typed", ["王伟", "王*", "王某", "王X", "*伟", "王偉", "Wang Wei", "某某"])
 def test_a_short_name_may_be_masked_or_written_otherwise_too(typed):
     assert alike.may_be_one_name(typed, "王伟")
+
+
+def test_brothers_are_told_apart_by_how_their_names_are_read():
+    assert not alike.may_be_one_name("王建国", "王建军")
+    for typed in ("王健军", "王建軍", "王*军", "王某军", "王建X"):
+        assert alike.may_be_one_name(typed, "王建军"), typed
