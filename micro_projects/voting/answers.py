@@ -23,7 +23,7 @@ from micro_projects.proposals.proposal.disclosure_actions import objection_uphel
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import restoring, week
 from micro_projects.voting.entry import desk as paper_desk
-from micro_projects.voting.freezing.queries import review_until, roll_until
+from micro_projects.voting.freezing.queries import never_rewritten, review_until, roll_until
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.keepers.queries import to_vote_or_kept
@@ -215,6 +215,8 @@ def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
         return {"now": _("上一轮作废，%(why)s", why=pages.waits_for_review(until))}
     if proposal.state != "not_funded":
         return {}
+    if never_rewritten([proposal.id]):
+        return {"now": _("对它内容的异议成立，这个文本不能审定，所以这一轮作废以后不再表决。")}
     came_back = proposal.state_since >= round_.state_since
     if came_back and any(entry.kind == rules.NOT_REPEATED for entry in entries_of(round_.ref)):
         return {"now": _("这一轮作废以后，资金池里已经没有钱办它，不再重新表决。")}

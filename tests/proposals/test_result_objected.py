@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from datetime import timedelta
 
 import pytest
@@ -10,6 +11,7 @@ from sqlalchemy import literal, select, text
 from makers import conditions
 from makers.objecting import Objecting, newest
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.objections import queries as objections
@@ -23,7 +25,8 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.acting import act
-from support import voids
+from micro_projects.web.sentence import fill
+from support import examined, voids
 from support.voting import CONDITIONS, Story
 
 pytestmark = pytest.mark.founded
@@ -275,19 +278,38 @@ def frozen_with_one_withdrawn(year: Story) -> tuple[Objecting, Notice]:
     return Objecting(year), d2
 
 
-def test_a_text_rightly_objected_to_after_it_lost_is_not_approved_in_the_next_round(year: Story) -> None:
+@pytest.mark.each_database
+@pytest.mark.parametrize("won", [False, True])
+def test_a_text_that_cannot_be_approved_is_not_on_the_ballot_after_a_void_round(
+    year: Story, won: bool
+) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
-    first, lost = year.codes
-    notice = voted(year, 20)
-    assert queries.by_code(lost).state == "not_funded"
-    visits.decides(visits.takes_up(visits.letter(d2, "procedure")), "substance")
+    other, faulty = reversed(year.codes) if won else year.codes
+    notice, proposal = voted(year, 20), queries.by_code(faulty)
+    void = year.round
     with act() as now:
+        calls("objection_upheld", "proposal", proposal.id, d2, "substance", year.actor("district"), now)
         upheld = (notice, "procedure", year.actor("district"), now)
-        calls("objection_upheld", "proposal", queries.by_code(first).id, *upheld)
+        calls("objection_upheld", "proposal", queries.by_code(other).id, *upheld)
     year.pass_days(1)
-    year.to(voids.adopted(year, [[lost]] * 20).gate_unconfirmed_at)
-    with pytest.raises(Refused, match="never_rewritten"):
-        voids.approve(year, lost)
+    assert (year.codes, proposal.state) == ([other], "not_funded")
+    [said] = [one for one in entries_of(void.ref) if one.kind == "round.voided"]
+    assert f"重新投票。{faulty}不再表决" in fill(said.sentence, json.loads(said.sentence_facts), "zh")
+    assert "这个文本不能审定" in visits.sees("", f"/proposals/{faulty}")
+    assert "不参加重新表决" in " ".join(
+        db.session.scalars(select(Letter.msgid).where(Letter.person_id == proposal.author_id))
+    )
+    assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
+
+
+def test_no_round_follows_a_void_one_of_which_no_text_can_be_approved(year: Story) -> None:
+    visits, d2 = frozen_with_one_withdrawn(year)
+    visits.decides(visits.takes_up(visits.letter(d2, "procedure")), "substance")
+    void = year.round
+    voids.void(year)
+    year.pass_days(1)
+    assert (year.round, {queries.by_code(code).state for code in year.codes}) == (void, {"not_funded"})
+    assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
 
 
 @pytest.mark.parametrize("asked_before", [False, True])

@@ -194,6 +194,12 @@ def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
     )
 
 
+def never_rewritten(proposal_ids: Sequence[int]) -> set[int]:
+    """Of which an upheld objection asked a new version that did not come: they cannot be approved."""
+    query = select(Rerun.proposal_id).where(Rerun.proposal_id.in_(proposal_ids), Rerun.settled_at.is_(None))
+    return set(db.session.scalars(query))
+
+
 def versions(proposal_ids: Sequence[int]) -> dict[int, ProposalVersion]:
     """The version in force of each proposal."""
     rows = db.session.scalars(*_versions(proposal_ids))

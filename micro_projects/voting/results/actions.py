@@ -11,6 +11,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import together
 from micro_projects.deliberation.council.motions.queries import decided_in_office
 from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.notices import actions as notice_actions
@@ -23,7 +24,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.moving import take_each
-from micro_projects.voting.freezing.queries import lacks_money, roll_until
+from micro_projects.voting.freezing.queries import lacks_money, never_rewritten, roll_until
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -65,6 +66,7 @@ WITHOUT_VOTE = {
     VOIDED_FOR_GOOD: N_("%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，没有提案回到待表决状态。"),
 }
 """Instead of those, where the pack has the council resolve."""
+NOT_AGAIN = N_("%(voided)s%(codes)s不再表决：异议成立以后文本没有修改，不能审定。")
 VOID_ROOTS = N_("%(round)s作废前收到的选票和名册登记的指纹已公布；选票不开启，随即销毁。")
 RESULT = N_(
     "居民投票选出%(winners)d个项目，共%(spent)s，预算%(budget)s；收到选票%(ballots)d张，名册%(roll)d人，投票编号%(round)s。"
@@ -187,28 +189,32 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     round_.void_ground = ground
     if few:
         drop_sealed(round_)
-    words = _put_back(by, round_, now)
+    words, faulty = _put_back(by, round_, now)
     telling.voided(round_, words in (VOIDED, VOIDED_IN_PART), now)
     if until := roll_until(round_):
         letters.put_roll_right(round_, until, now)
-    disclose_step(
-        round_,
-        "round.voided",
-        WITHOUT_VOTE.get(words, words) if round_.without_vote else words,
-        now,
-        {"ground": ground} | (roots(round_) if round_.sealed_root else {}),
-        ground=rules.GROUNDS.get(ground, ground),
-    )
+    msgid = WITHOUT_VOTE.get(words, words) if round_.without_vote else words
+    told = say(msgid, round=round_.code, ground=rules.GROUNDS.get(ground, ground))
+    if faulty:
+        told = say(NOT_AGAIN, voided=told, codes=", ".join(faulty))
+    facts = {"round": round_.code, "ground": ground} | (roots(round_) if round_.sealed_root else {})
+    disclose_about(round_, "round.voided", told, at=now, facts=facts)
     calls.emit("round_voided", "round", round_, by, now)
 
 
-def _put_back(by: Actor, round_: Round, now: datetime) -> str:
-    """Its proposals are on the ballot again, and their authors told; the words in which that is disclosed."""
+def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[str]]:
+    """Its proposals are on the ballot again, and their authors told.
+
+    The words in which that is disclosed, and the codes of those that end instead, for they cannot be approved.
+    """
     proposals = queries.proposals_of(round_.id)
     excluded = group_queries.excluded([one.id for one in proposals if one.state == "not_funded"])
     counted = [one for one in proposals if PROPOSAL.can(one.state, "void") and one.id not in excluded]
+    owing = never_rewritten([one.id for one in proposals])
     with together():
         take_each(counted, "void", by=by, at=now, round=round_.code)
+        faulty = [one for one in proposals if one.state == "on_ballot" and one.id in owing]
+        take_each(faulty, "not_fund", by=by, at=now, holder=rules.COUNT)
         again = sum(one.state == "on_ballot" for one in proposals)
         in_doubt = again > 0 and lacks_money(round_)
         for proposal in proposals:
@@ -216,9 +222,13 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> str:
                 letters.again(proposal, round_, now, in_doubt=in_doubt)
             elif proposal.id in excluded:
                 letters.excluded(proposal, now)
-    if in_doubt:
-        return VOIDED_IN_DOUBT
-    return VOIDED if again == len(proposals) else VOIDED_IN_PART if again else VOIDED_FOR_GOOD
+        for proposal in faulty:
+            letters.not_rewritten(proposal, now)
+    codes = [one.code for one in faulty]
+    if not again:
+        return VOIDED_FOR_GOOD, codes
+    whole = again + len(faulty) == len(proposals)
+    return VOIDED_IN_DOUBT if in_doubt else VOIDED if whole else VOIDED_IN_PART, codes
 
 
 def lacks_roots(round_: Round) -> bool:

@@ -42,6 +42,9 @@ EXCLUDED = N_(
     "您的提案“%(title)s”不参加重新表决：和它互斥的另一件提案已经立项，或者还可能经复议立项，两件只能办一件。"
     "下一周期可以重新提出。"
 )
+NOT_REWRITTEN = N_(
+    "您的提案“%(title)s”不参加重新表决：对它内容的异议成立，这个文本不能审定。下一周期可以修改后重新提出。"
+)
 IN_DOUBT = N_("%(round)s作废，剩下的钱不够办您的提案“%(title)s”；是否重新表决，定了以后再告诉您。")
 NO_MONEY = N_("资金池里已经没有钱，不再重新表决，您的提案“%(title)s”本周期办不了。下一周期可以再提。")
 TOO_LITTLE = N_("剩下的钱不够办您的提案“%(title)s”，不再重新表决，本周期办不了。下一周期可以再提。")
@@ -67,6 +70,12 @@ def excluded(proposal: Proposal, now: datetime) -> None:
     """To the author, when another has the one place of its exclusive group."""
     url = f"/proposals/{proposal.code}"
     send([proposal.author_id], say(EXCLUDED, title=proposal.title), url, now, at_once=True)
+
+
+def not_rewritten(proposal: Proposal, now: datetime) -> None:
+    """To the author, when a round is void and an objection of substance was upheld against their text."""
+    url = f"/proposals/{proposal.code}"
+    send([proposal.author_id], say(NOT_REWRITTEN, title=proposal.title), url, now, at_once=True)
 
 
 def no_money(proposal: Proposal, now: datetime, *, some_left: bool = False) -> None:
