@@ -26,6 +26,9 @@ TOO_LONG = Refusal(
 )
 _WORDS = "(?:NO|[^0-9A-Z])*"
 _OF_EIGHT = re.compile(f"{_WORDS}(?:([0-9]{{10}}|[0-9]{{12}}){_WORDS})?([0-9]{{8}}){_WORDS}")
+_DAY = "20[0-9]{2}(?:0[1-9]|1[0-2])(?:0[1-9]|[12][0-9]|3[01])"
+_DATED = re.compile(f"{_WORDS}({_DAY})-?(?!20)([0-9]{{8}}){_WORDS}")
+"""A receipt's day and serial, 20260302-00000001. Where both begin alike they may be a range of invoices."""
 
 
 class Invoice(NamedTuple):
@@ -64,7 +67,12 @@ def _require_one(typed: str) -> None:
     """An invoice has twenty digits, or eight after its code: more are several, whatever stands between them."""
     runs = [len(run) for run in re.findall("[0-9]+", normalize("NFKC", typed))]
     require(sum(runs) <= 20, TOO_LONG, count=sum(runs))
-    require(sum(runs) == 20 or runs.count(8) < 2, SEVERAL)
+    require(sum(runs) == 20 or runs.count(8) < 2 or _is_dated(typed), SEVERAL)
+
+
+def _is_dated(typed: str) -> bool:
+    number = payment_rules.invoice_number(typed)
+    return "-" in number and _DATED.fullmatch(number) is not None
 
 
 def _is_same(one: str, other: str) -> bool:
@@ -77,7 +85,7 @@ def _is_same(one: str, other: str) -> bool:
 def _bare(number: str) -> str:
     """Without the No. that an invoice prints before it; twenty digits, or eight and their code, without any words."""
     number = re.sub(r"^(?:NO|发票号码?)[.:]*(?=[0-9-]{8,}$)", "", number)  # zh only
-    if eight := _OF_EIGHT.fullmatch(number):
+    if eight := _OF_EIGHT.fullmatch(number) or _DATED.fullmatch(number):
         return "".join(eight.groups(""))
     twenty = re.fullmatch("[^0-9]*([0-9]{20})[^0-9]*", number.replace("-", ""))
     return twenty[1] if twenty else number

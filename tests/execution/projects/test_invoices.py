@@ -209,6 +209,18 @@ def test_an_invoice_of_eight_digits_is_the_same_with_or_without_its_code(
 
 
 @pytest.mark.founded
+def test_a_day_and_a_serial_are_one_number_and_a_range_is_several(works: Works, client: Client) -> None:
+    new, firm = f"/projects/{works.to_execution().code}/payments/new", People(client).as_("contractor1")
+    typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
+    for number in ("20260302-00000001", "20260303-00000001"):
+        firm.post(new, number=number, **typed)
+    for number in ("20260302-00000001", "2026030200000001", "No.20260302-00000001号"):
+        assert "已经用在项目" in firm.post(new, 422, number=number, **typed)
+    for number in ("20260302-20260305", "12345678-12345679", "20260302/00000002", "20261302-00000001"):
+        assert "只能填一张发票的号码" in firm.post(new, 422, number=number, **typed)
+
+
+@pytest.mark.founded
 def test_an_invoice_that_is_handed_in_again_stands_once_in_the_register(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000, invoice="111")
     finance = People(client).as_("finance")
