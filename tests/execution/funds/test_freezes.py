@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING
 
 import pytest
@@ -30,10 +31,10 @@ pytestmark = pytest.mark.founded
 ORDER, LIFTED = "（2026）粤0304执保58号", "（2026）粤0304执保58号之一"
 
 
-def asked(works: Works, owner: SubjectRow | None = None) -> int:
+def asked(works: Works, owner: SubjectRow | None = None, order: str = ORDER) -> int:
     with act() as now:
         owner = owner or works.cycle.subject
-        return freeze_actions.ask(works.as_("district"), works.cycle, owner, "court", ORDER, now).number
+        return freeze_actions.ask(works.as_("district"), works.cycle, owner, "court", order, now).number
 
 
 def step(works: Works, act_: str, number: int, by: str = "finance") -> None:
@@ -106,6 +107,14 @@ def test_one_person_and_one_office_stop_nothing(works: Works) -> None:
     step(works, "decline", number)
     number = frozen(works)
     assert refusal(lambda: step(works, "thaw", number)) == "wrong_state"
+
+
+def test_an_order_is_the_same_however_its_number_is_typed(works: Works) -> None:
+    frozen(works)
+    for typed in ("(2026)粤0304执保58号", "〔2026〕粤 0304 执保 第５８号"):
+        assert refusal(partial(asked, works, order=typed)) == "freeze_known"
+    for other in (LIFTED, "（2026）粤0304执保5号"):
+        asked(works, order=other)
 
 
 def test_pages_say_it_first(works: Works, client: Client) -> None:

@@ -11,6 +11,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.freezes.rules import IN_FORCE, NO_FREEZE, WAITING
+from micro_projects.execution.funds.rules import paper_number
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import built_once
@@ -75,8 +76,10 @@ def _over(owner_ids: Sequence[int]) -> Select[MoneyFreeze]:
 
 def is_known(owner_id: int, document: str) -> bool:
     """Whether that order was recorded for that money already."""
-    query = select(MoneyFreeze.id).where(MoneyFreeze.owner_id == owner_id, MoneyFreeze.document == document)
-    return db.session.scalar(query.where(MoneyFreeze.state.in_((*IN_FORCE, "asked"))).limit(1)) is not None
+    query = select(MoneyFreeze.document).where(
+        MoneyFreeze.owner_id == owner_id, MoneyFreeze.state.in_((*IN_FORCE, "asked"))
+    )
+    return paper_number(document) in map(paper_number, db.session.scalars(query).all())
 
 
 def next_number(cycle_id: int) -> int:
