@@ -14,6 +14,7 @@ from micro_projects.disclosure.objections.rules import OPEN
 from micro_projects.execution import clock_queries
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.payments import conditions as payment_conditions
+from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import parties, queries, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
@@ -161,12 +162,18 @@ def _holds_ended(project: Project, wait: Wait) -> list[datetime] | None:
 
 
 def _is_stopped(project: Project, wait: Wait) -> bool:
-    """Frozen money stops each of them, a hold a payment, a payment what waits for it, a proposed end the contract."""
+    """Frozen money stops each of them, a hold a payment, a payment what waits for it, a proposed end the contract.
+
+    An open reversal of an advance keeps finance from recording that advance's repayment.
+    """
     assert project.cycle_id is not None
     if freeze_queries.over(project.id, project.cycle_id):
         return True
     if wait.what == "release_payment":
         return bool(parties.holds(project))
+    if wait.what == "reclaim":
+        owing = db.session.get(Contract, wait.ref_id) if wait.ref_id else queries.newest_contract(project.id)
+        return owing is not None and payment_queries.advance_reversing(owing.id)
     if wait.what == "terminate_officer":  # no payment is the officer's to finish, held or not
         return bool(queries.open_payments(project.id))
     if wait.what == "settle":  # one that is checked and not held is finance's own to finish

@@ -115,6 +115,21 @@ def test_nor_a_firm_whose_repayment_cannot_be_recorded(
     assert waited(works, "reclaim").overdue_at is not None
 
 
+@pytest.mark.parametrize("how", ["replaced", "terminated"])
+def test_nor_while_a_reversal_of_its_advance_is_open(works: Works, pages: ProjectPages, how: str) -> None:
+    ended(works, pages, how, 1_000, 3_000)
+    pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
+    assert "已经在办冲回" in pages.press("finance", "/reclaim", 409)
+    works.pass_days(40)
+    assert (waited(works, "reclaim").due_at, waited(works, "reclaim").overdue_at) == (None, None)
+    assert waited(works, "confirm_reversal").overdue_at is not None
+    pages.press("officer", "/payments/1/reverse/confirm")
+    works.pass_days(4)
+    assert waited(works, "reclaim").overdue_at is None
+    works.pass_days(15)
+    assert waited(works, "reclaim").overdue_at is not None
+
+
 def test_a_short_freeze_takes_none_of_the_days_to_pay(works: Works) -> None:
     works.to_execution().requested("advance", 4_000)
     checked(works)
