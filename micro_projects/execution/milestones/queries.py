@@ -122,7 +122,7 @@ class Use(NamedTuple):
 
 
 def used_before(attached: Iterable[Attached]) -> Mapping[int, Use]:
-    """Photos that stood as evidence before, anywhere, by file: the same picture, whatever its name. One statement."""
+    """Photos that were handed in before, anywhere, by file: the same picture, whatever its name. One statement."""
     photos = [one.file for one in attached if one.file.is_photo]
     if not photos:
         return {}
@@ -133,15 +133,13 @@ def used_before(attached: Iterable[Attached]) -> Mapping[int, Use]:
         .join(Project, Project.id == Milestone.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .where(File.sha256.in_({photo.sha256 for photo in photos}), EvidenceFile.evidence_id.is_not(None))
-        .order_by(File.id)
+        .order_by(EvidenceFile.evidence_id, File.id)
     )
-    uses = [(row[0], row[1], Use(*row[2:])) for row in db.session.execute(query)]
-    found: dict[int, Use] = {}
-    for photo in photos:
-        earlier = next((use for id_, sha, use in uses if sha == photo.sha256 and id_ < photo.id), None)
-        if earlier is not None:
-            found[photo.id] = earlier
-    return found
+    firsts: dict[bytes, tuple[int, Use]] = {}
+    for row in db.session.execute(query):
+        firsts.setdefault(row[1], (row[0], Use(*row[2:])))
+    known = ((photo.id, firsts.get(photo.sha256)) for photo in photos)
+    return {file_id: first[1] for file_id, first in known if first and first[0] != file_id}
 
 
 def first_with(project_id: int, number: int, token: str) -> Milestone | None:

@@ -11,7 +11,7 @@ from PIL import Image
 
 from makers.pictures import PDF
 from makers.project_pages import ProjectPages
-from makers.projects import Works
+from makers.projects import SUPERVISOR, Works
 from micro_projects.community.files import exif
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.showing import sentence
@@ -94,6 +94,18 @@ def test_a_photo_used_before_is_named(works: Works, client: Client) -> None:
     people.post(f"{second}/deliver", text="也做完了")
     assert "这张照片以前用过" in people.get(second)
     assert "这张照片以前用过" not in people.get(first)
+
+
+@pytest.mark.each_database
+def test_a_photo_stood_first_where_it_was_handed_in_first(works: Works, client: Client) -> None:
+    people, base = People(client).as_("contractor1"), f"/projects/{works.to_execution().code}/milestones"
+    for number in (2, 1):
+        add(people, f"{base}/{number}", "扶手", photo())
+    people.post(f"{base}/1/deliver", text="做完了")
+    assert "这张照片以前用过" in people.get(f"{base}/2/deliver")
+    people.post(f"{base}/2/deliver", text="也做完了")
+    assert "这张照片以前用过" in people.as_(SUPERVISOR).get(f"{base}/2/inspect")
+    assert "这张照片以前用过" not in people.get(f"{base}/1")
 
 
 @pytest.mark.each_database
