@@ -219,6 +219,11 @@ class Check(Form):
         description=_l("只在退回时勾选；会公示暂停这家单位承接项目，它可以提出异议。"),
     )
 
+    def validate_untrue(self, field: BooleanField) -> None:
+        """What is called false does not pass."""
+        if field.data and self.passed.data == "yes":
+            raise ValidationError(_l("材料是假的，请在上面选“不合格，退回”；不是假的，请去掉这个勾。"))
+
 
 class Inspect(Check):
     """A supervisor's look, with what it looked like."""

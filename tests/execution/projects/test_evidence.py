@@ -147,3 +147,12 @@ def test_handed_in_again_from_an_old_page_it_is_refused(works: Works, client: Cl
     people = People(client).as_("contractor1")
     people.post(f"/projects/{works.code}/milestones/1/deliver", 409, text="做完了")
     assert queries.milestone(works.project.id, 1).inspected_by is not None
+
+
+def test_nobody_passes_what_they_call_false(works: Works, client: Client) -> None:
+    people, base = People(client), f"/projects/{works.to_execution().code}/milestones/1"
+    people.as_("contractor1").post(f"{base}/deliver", text="做完了")
+    for who, step in ((SUPERVISOR, "inspect"), ("worker1", "verify")):
+        page = people.as_(who).post(f"{base}/{step}", 422, passed="yes", untrue="y", text="照片是别处的")
+        assert ("请在上面选“不合格，退回”" in page, "照片是别处的" in page) == (True, True)
+        people.post(f"{base}/{step}", passed="yes", text="看过了")
