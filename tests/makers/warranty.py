@@ -9,6 +9,7 @@ from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.models import Contractor
+from support.kept import kept
 
 
 def firm(works: Works, n: int) -> Contractor:
@@ -41,6 +42,11 @@ def given_to(pages: ProjectPages, n: int, yuan: int, status: int = 200) -> str:
 
 def under_mending(pages: ProjectPages, yuan: int = 100) -> None:
     """All of that: firm 2 is to mend, and firm 1's suspension is on notice."""
-    finished(pages.works)
-    left_unmended(pages.works)
-    given_to(pages, 2, yuan)
+    _under_mending(pages.works, yuan)
+
+
+@kept
+def _under_mending(works: Works, yuan: int) -> None:
+    finished(works)
+    left_unmended(works)
+    given_to(ProjectPages(works), 2, yuan)

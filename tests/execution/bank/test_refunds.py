@@ -28,6 +28,7 @@ from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.acting import act
 from support import examined
 from support.desks import desk_lines
+from support.kept import kept
 from support.people import People
 from support.terms import takes_office
 
@@ -39,6 +40,7 @@ NUMBER, PHARMACY = "6222000000001234567", "莲花药店"
 
 
 @pytest.fixture
+@kept
 def owing(bank: Bank) -> Bank:
     """A pharmacy gave ¥2,000 for a project of ¥18,000; its contract costs ¥16,000."""
     bank.born().registered().procuring().quoted(contractor1=16_000)

@@ -29,6 +29,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.acting import act
 from support.ballot import stamp
+from support.kept import kept
 from support.plain_sql import refused, sql
 from support.terms import takes_office
 
@@ -44,6 +45,7 @@ MATCH = (
 )
 
 
+@kept
 def paid_back(bank: Bank, how: str = "replaced", given: tuple[int, ...] = (2_000,)) -> Bank:
     """The firm paid ¥2,800 back, of which a tenth is the contributors'."""
     pages = ProjectPages(bank)

@@ -26,6 +26,7 @@ from micro_projects.voting.results import actions as results
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support import voids
+from support.kept import kept
 from support.voting import Story
 
 pytestmark = pytest.mark.founded
@@ -48,6 +49,7 @@ def ruled(year: Story, code: str, approved: bool, who: str = "district") -> None
         decide(year.actor(who), proposals.by_code(code), ruling, now)
 
 
+@kept
 def voided(year: Story) -> list[str]:
     """Of ¥90,000 the first is approved and the second with the district; the third lost, and the round is void."""
     caps = dict.fromkeys(("service", "goods", "works"), 60_000_00)
@@ -149,6 +151,7 @@ def test_and_when_a_second_round_is_voided_before_its_notice_let_anything_go(yea
 # -- beyond the budget, and while the money is frozen ----------------------------------------------------
 
 
+@kept
 def overshot(year: Story, *, with_district: bool = True) -> tuple[list[str], Objection]:
     """¥93,000 won of ¥90,000; the first is approved, the second as well or with the district; the third objected to."""
     caps = dict.fromkeys(("service", "goods", "works"), 60_000_00)

@@ -27,6 +27,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.web.acting import act
+from support.kept import kept
 from support.plain_sql import refused
 
 if TYPE_CHECKING:
@@ -67,6 +68,7 @@ def two_objections(works: Works, kind: str, first: str, second: str, outcome: st
     return other
 
 
+@kept
 def awarded_and_objected(works: Works, pages: ProjectPages, outcome: str = "substance") -> str:
     works.born().registered().procuring().quoted(contractor1=16_000, contractor2=16_500, contractor3=17_000)
     pages.press("officer", "/award", contractor=firm(works, 1).id, reason="最低")
