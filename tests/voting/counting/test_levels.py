@@ -11,7 +11,7 @@ from hypothesis import given, settings
 
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.equal_shares.engine import shares_of
-from micro_projects.voting.counting.equal_shares.lanes import Lanes
+from micro_projects.voting.counting.equal_shares.lanes import Buys, Lanes
 from micro_projects.voting.counting.equal_shares.levels import raised
 from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.numpy import Shares
@@ -28,12 +28,10 @@ def same(levels: Levels, standing: Standing, project: Project, more: int) -> Non
     """Both ways of counting this round."""
     method = Method(standing, shares_of(standing.data, standing.rule), rising=True, completed=False)
     every, quick = method.outcome(method.ranks()).found, levels.count(method, project, more)
-    assert (quick.course.projects, quick.course.start, quick.raises) == (
-        every.course.projects,
-        every.course.start,
-        every.raises,
-    )
-    assert (quick.beyond and quick.beyond.projects) == (every.beyond and every.beyond.projects)
+    assert (list(quick.bought), quick.raises) == (every.course.projects, every.raises)
+    first, step = method.starts()
+    assert first + quick.raises * step == every.course.start
+    assert (quick.beyond and list(quick.beyond)) == (every.beyond and every.beyond.projects)
 
 
 def check(case: Case, costs: int, voters: int) -> None:
@@ -120,3 +118,22 @@ def test_many_starts_at_once_buy_what_each_buys_alone(seed: int) -> None:
         course = shares.run(start, method.ranks())
         assert course is not None
         assert buys is None or (buys.projects, buys.short) == (tuple(course.projects), bool(course.short))
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_starts_that_go_on_from_known_purchases_buy_the_same_within_their_errors(seed: int) -> None:
+    data, rule, ties = a_round(seed)
+    shares = shares_of(data, rule)
+    rank = Method(count(data, rule, ties).standing, shares, rising=True, completed=False).ranks()
+    assert isinstance(shares, Shares)
+    lanes, starts = Lanes(shares, rank), [Fraction(n) for n in range(60, 260, 5)]
+    begun = [buys.first(n % 6) if buys else Buys() for n, buys in enumerate(lanes.bought(starts))]
+    found = lanes.bought(starts, begun)
+    assert sum(one is None for one in found) < len(starts) // 4
+    for start, buys in zip(starts, found, strict=True):
+        course = shares.run(start, rank)
+        assert course is not None
+        if buys:
+            assert (buys.projects, buys.short) == (tuple(course.projects), bool(course.short))
+            for price, error, exact in zip(buys.prices, buys.errors, course.bought, strict=True):
+                assert abs(Fraction(price) - exact.price) <= error < 1e-6

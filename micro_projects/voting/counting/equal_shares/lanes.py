@@ -1,45 +1,55 @@
 """Many starts of equal shares at once: what each of them buys, or that floats cannot tell.
 
-Starts near each other mostly buy the same in the same order, so they go side by side as columns of one table and
-part only where they buy something else. Nothing here is exact; everything is sure: prices come with a bound of their
-error, a project is taken only when its ρ lies below all others (or is the same 1/votes, where the rank decides), and a
-start for which that cannot be said is left to an exact run.
+The starts are the columns of one table. Each buys in its own order, one purchase a turn, and a project is priced
+once a turn for all starts that may buy it next. Nothing here is exact; everything is sure: prices come with a bound of
+their error, a project is taken only when its ρ lies below all others (or is the same 1/votes, where the rank decides),
+and a start for which that cannot be said is left to an exact run.
 
 The bound: F(y) = Σ min(money, y) over a project's supporters is concave, and its price solves F = cost. If everybody's
 money is wrong by `slip` at most, F is wrong by at most slip × those who pay less than the price, and the price by that
 over the number of those who pay more.
+
+A start may go on from purchases that are known. A voter then has the start less the prices of what they support, or
+nothing; that is wrong by the errors of these prices together, and by the rounding of their sum.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Sequence
+from dataclasses import dataclass, field
 from fractions import Fraction
-from typing import Any
+from sys import float_info
 
 import numpy as np
-from numpy.typing import NDArray
 
-from micro_projects.voting.counting.equal_shares.numpy import LEAST, NEAR, ULP, Floats, Mask, Shares
+from micro_projects.voting.counting.equal_shares.numpy import LEAST, NEAR, ULP, Floats, Mask, Places, Shares
 
 OFTEN = 2
-"""After so many purchases it is asked anew which projects can be afforded at all."""
+"""After so many turns it is asked anew which projects can be afforded at all."""
 
 
 @dataclass(frozen=True, slots=True)
 class Buys:
-    """What one start buys, in order. `short`: whether supporters of another project had too little."""
+    """What one start buys, in order. `short`: whether supporters of another project had too little.
 
-    projects: tuple[int, ...]
-    short: bool
+    `prices`: what a supporter pays for each, in the data's amounts; wrong by its `errors` and a rounding at most.
+    """
+
+    projects: tuple[int, ...] = ()
+    short: bool = True
+    prices: Sequence[float] = field(default=(), compare=False)
+    errors: Sequence[float] = field(default=(), compare=False)
+
+    def first(self, many: int) -> Buys:
+        """So many of its purchases."""
+        return Buys(self.projects[:many], True, self.prices[:many], self.errors[:many])
 
 
 @dataclass(frozen=True, slots=True)
 class _Price:
-    """Of one project, for every column: what its supporters pay, between which its ρ lies (inf: they have too
+    """Of one project, for some starts: what its supporters pay, between which its ρ lies (inf: they have too
     little), and how many they are where all who have something pay alike."""
 
-    project: int
     each: Floats
     error: Floats
     low: Floats
@@ -48,184 +58,162 @@ class _Price:
     unsure: Mask
 
 
-@dataclass(frozen=True, slots=True)
-class _Group:
-    """Starts that bought the same so far. `money`: a row for each distinct ballot, a column for each start.
+@dataclass(slots=True)
+class _Table:
+    """A column for each start. `money` has a row for each distinct ballot, `left` and `low` one for each project."""
 
-    `known`: the projects that may still be bought, with what their ρ is not below; `short`: those that may not.
-    """
-
-    starts: NDArray[np.intp]
     money: Floats
     slip: Floats
-    bought: tuple[int, ...]
-    known: Mapping[int, float]
     rounding: float
     alive: Mask
     """The ballots whose voters have something left at any of the starts."""
-    short: frozenset[int] = frozenset()
-
-    def only(self, which: NDArray[Any]) -> _Group:
-        """Some of its starts."""
-        if len(which) == len(self.starts) and which.dtype != np.bool_:
-            return self
-        return replace(self, starts=self.starts[which], money=self.money[:, which], slip=self.slip[which])
+    left: Mask
+    """Neither bought nor shut out by its group."""
+    low: Floats
+    """What its ρ is not below; inf when it is not bought any more."""
+    unsure: Mask
+    bought: list[list[tuple[int, float, float]]]
+    """Of each start: project, price and error, as in `Buys`."""
 
 
 class Lanes:
-    """One electorate, with equals in one order.
+    """One electorate, with equals in one order. Projects have their line in that order.
 
     `dearer`: a project and by how much; what is found then holds for each cost from its own to so much more.
-    `enough`: a start is left as soon as all that it may still buy costs no more than this together.
     """
 
-    def __init__(
-        self, shares: Shares, rank: Sequence[int], dearer: tuple[int, float] = (-1, 0.0), enough: float = 0.0
-    ) -> None:
-        self.enough = enough
-        self.rank, self.costs, self.groups = rank, shares.electorate.costs, shares.electorate.groups
-        self.dearer = dearer
-        self.open = [project for project in shares.electorate.open if shares.votes(project)]
-        supports = np.zeros((len(shares.weights), len(self.open)), dtype=np.bool_)
-        for place, project in enumerate(self.open):
-            supports[shares.backers[project], place] = True
-        kinds, which = np.unique(np.packbits(supports, axis=1), axis=0, return_inverse=True)
-        weights = np.bincount(which.reshape(-1), shares.weights, len(kinds))
-        supports = np.unpackbits(kinds, axis=1, count=len(self.open)).astype(np.bool_)
-        self.count = len(kinds)
-        self.backers = {
-            project: np.flatnonzero(supports[:, place]) for place, project in enumerate(self.open)
-        }
-        self.weights = {project: weights[rows] for project, rows in self.backers.items()}
-        self.table = supports.T * weights
+    def __init__(self, shares: Shares, rank: Sequence[int], dearer: tuple[int, float] = (-1, 0.0)) -> None:
+        electorate = shares.electorate
+        self.open = sorted((p for p in electorate.open if shares.votes(p)), key=rank.__getitem__)
+        self.lines = {project: line for line, project in enumerate(self.open)}
+        self.unit = float(electorate.unit)
+        self.costs = np.array([float(electorate.costs[project]) for project in self.open])
+        self.dearer = np.array([project == dearer[0] for project in self.open], dtype=np.bool_)
+        self.more = dearer[1]
+        supports = np.zeros((len(shares.weights), len(self.open) + 1), dtype=np.bool_)  # a byte at least
+        for line, project in enumerate(self.open):
+            supports[shares.backers[project], line] = True
+        packed = np.packbits(supports, axis=1)
+        ballots = packed.view(f"V{packed.shape[1]}").reshape(-1)
+        _, kinds, which = np.unique(ballots, return_index=True, return_inverse=True)
+        self.weights = np.bincount(which, shares.weights, len(kinds))
+        supports = np.ascontiguousarray(supports[kinds, :-1].T)
+        self.backers = [line.nonzero()[0] for line in supports]
+        self.supports = supports.astype(np.float64)
+        self.table = self.supports * self.weights
+        self.out = np.eye(len(self.open), dtype=np.bool_)
+        """Once a project is bought, it and the others of its exclusive groups are out."""
+        for group in {name for names in electorate.groups.values() for name in names}:
+            members = np.array([group in electorate.groups.get(p, ()) for p in self.open], dtype=np.bool_)
+            self.out |= np.outer(members, members)
 
-    def bought(self, starts: Sequence[Fraction]) -> list[Buys | None]:
-        """What each start buys; None where floats cannot tell."""
-        found: list[Buys | None] = [None] * len(starts)
-        begin = np.array([float(start) for start in starts])
-        money = np.broadcast_to(begin, (self.count, len(starts))).copy()
-        known = {project: NEAR / float(self.weights[project].sum()) for project in self.open}
-        rounding, alive = 2 * ULP * float(begin.max()), np.ones(self.count, dtype=np.bool_)
-        group = _Group(np.arange(len(starts)), money, 2 * ULP * begin, (), known, rounding, alive)
-        for free in sorted((p for p in self.open if not self.costs[p]), key=self.rank.__getitem__):
-            if free in group.known:
-                group = self._without(group, free)
-        waiting = [group]
-        while waiting:
-            group = waiting.pop()
-            if self.enough and not len(group.bought) % OFTEN:
-                group = self._affordable(group)
-            if self.enough and self._is_within(group):
-                self._end(group, found)
-                continue
-            prices = self._cheapest(group)
-            sure = ~np.any([price.unsure for price in prices], axis=0) if prices else None
-            if prices and sure is not None:
-                waiting += self._split(group, prices, sure, found)
-            else:
-                self._end(group, found)
+    def bought(self, starts: Sequence[Fraction], begun: Sequence[Buys] = ()) -> list[Buys | None]:
+        """What each start buys; None where floats cannot tell. `begun`: what each is known to buy first."""
+        table = self._begin(np.array([float(start) for start in starts]), begun or [Buys()] * len(starts))
+        for line in np.flatnonzero(self.costs == 0).tolist():
+            columns = np.flatnonzero(table.left[line])
+            self._enter(table, line, columns, np.zeros(len(starts)), np.zeros(len(starts)))
+        turn = 0
+        while np.isfinite(table.low).any():
+            if not turn % OFTEN:
+                self._drop_too_dear(table)
+            self._buy(table)
+            turn += 1
+        found: list[Buys | None] = []
+        for bought, short, unsure in zip(table.bought, table.left.any(axis=0), table.unsure, strict=True):
+            projects, prices, errors = list(zip(*bought, strict=True)) or [(), (), ()]
+            found.append(None if unsure else Buys(projects, bool(short), prices, errors))
         return found
 
-    def _affordable(self, group: _Group) -> _Group:
-        """Without the projects whose supporters have too little at every start."""
-        asked = [(place, project) for place, project in enumerate(self.open) if project in group.known]
-        voters = self.table[[place for place, _ in asked]]
-        most = (voters @ group.money + voters.sum(axis=1)[:, None] * group.slip).max(axis=1)
-        most *= 1 + 4 * self.count * ULP
-        never = {
-            project for (_, project), owned in zip(asked, most, strict=True) if owned < self.costs[project]
-        }
-        known = {project: bound for project, bound in group.known.items() if project not in never}
-        return replace(group, known=known, short=group.short | never)
+    def _begin(self, starts: Floats, begun: Sequence[Buys]) -> _Table:
+        """After the known purchases. No ρ is below that of all supporters who have something paying alike."""
+        bought = [list(zip(one.projects, one.prices, one.errors, strict=True)) for one in begun]
+        lines = [self.lines[project] for one in begun for project in one.projects]
+        many = np.array([len(one.projects) for one in begun])
+        columns = np.repeat(np.arange(len(starts)), many)
+        prices, taken = np.zeros((2, len(self.open), len(starts)))
+        prices[lines, columns] = [price / self.unit for one in begun for price in one.prices]
+        taken[lines, columns] = 1
+        errors = np.array([sum(one.errors) for one in begun]) / self.unit
+        slip = errors / NEAR + (2 + 8 * many) * ULP * (starts + errors)
+        money = starts - self.supports.T @ prices
+        money = np.maximum(money, LEAST) * (money >= -slip)
+        left = self.out @ taken == 0
+        with np.errstate(divide="ignore"):
+            low = np.where(left, NEAR / (self.table @ (money > 0).astype(np.float64)), np.inf)
+        rounding, unsure = 2 * ULP * float(starts.max()), np.zeros(len(starts), dtype=np.bool_)
+        return _Table(money, slip, rounding, money.any(axis=1), left, low, unsure, bought)
 
-    def _is_within(self, group: _Group) -> bool:
-        """Whether there is enough for all that may still be bought, and something that cannot be."""
-        most = self.dearer[1] + sum(self.costs[project] for project in (*group.bought, *group.known))
-        return most <= self.enough and any(project not in self.groups for project in group.short)
+    def _drop_too_dear(self, table: _Table) -> None:
+        """Out goes, at each start, what its supporters cannot afford."""
+        lines = np.flatnonzero(np.isfinite(table.low).any(axis=1))
+        voters = self.table[lines]
+        most = voters @ table.money + voters.sum(axis=1)[:, None] * table.slip
+        most *= 1 + 4 * (len(self.weights) + 2) * ULP
+        table.low[lines] = np.where(most < self.costs[lines, None], np.inf, table.low[lines])
 
-    def _end(self, group: _Group, found: list[Buys | None]) -> None:
-        for start in group.starts.tolist():
-            found[start] = Buys(group.bought, bool(group.short or group.known))
+    def _buy(self, table: _Table) -> None:
+        """The next purchase of every start. One that has none, or none for sure, is at its end."""
+        each, error, votes = np.zeros((3, *table.low.shape))
+        high, ceiling = np.full(table.low.shape, np.inf), np.full(len(table.slip), float_info.max)
+        lowest = table.low.min(axis=1)
+        for line in np.argsort(lowest)[: np.isfinite(lowest).sum()].tolist():
+            (columns,) = (table.low[line] <= ceiling).nonzero()
+            if len(columns):
+                price, here = self._price(table, line, columns, ceiling[columns]), (line, columns)
+                each[here], error[here], votes[here] = price.each, price.error, price.votes
+                table.low[here], high[here] = price.low, price.high
+                table.unsure[columns] |= price.unsure
+                np.minimum(ceiling, high[line], out=ceiling)
+        first = high.argmin(axis=0)
+        at = first, np.arange(len(first))
+        least, alike = high[at], votes[at]
+        by_rank = (votes == alike) & (alike > 0) & ~(self.dearer[:, None] | self.dearer[first])
+        near = (table.low <= least) & ~by_rank  # at another cost the rank may be another
+        near[at] = False
+        table.unsure |= np.isfinite(least) & near.any(axis=0)
+        buys = np.isfinite(least) & ~table.unsure
+        table.low[:, ~buys] = np.inf
+        each, error = np.where(buys, each[at], 0), np.where(buys, error[at], 0)
+        table.slip = (table.slip + error) * (1 + 4 * ULP) + table.rounding
+        for line in set(first[buys].tolist()):
+            here = buys & (first == line)
+            self._pay(table, line, each * here)
+            self._enter(table, line, np.flatnonzero(here), each, error)
 
-    def _cheapest(self, group: _Group) -> list[_Price]:
-        """Every project that may be the next of some start, by rank."""
-        ceiling = np.full(len(group.starts), np.inf)
-        prices = []
-        for project in sorted(group.known, key=group.known.__getitem__):
-            if group.known[project] > ceiling.max():
-                break
-            price = self._price(group, project, ceiling)
-            ceiling = np.minimum(ceiling, price.high)
-            prices.append(price)
-        return sorted(prices, key=lambda price: self.rank[price.project])
+    def _pay(self, table: _Table, line: int, each: Floats) -> None:
+        """`each` is 0 for the starts that buy something else."""
+        rows = self.backers[line][table.alive[self.backers[line]]]
+        money = table.money.take(rows, axis=0)
+        something = money > 0
+        money -= each
+        something &= money >= -table.slip
+        np.maximum(money, LEAST, out=money)
+        money *= something
+        table.money[rows], table.alive[rows] = money, something.any(axis=1)
 
-    def _split(
-        self, group: _Group, prices: list[_Price], sure: Mask, found: list[Buys | None]
-    ) -> Iterator[_Group]:
-        """The starts by what they buy next; those that buy nothing more are at their end."""
-        low, high = np.array([price.low for price in prices]), np.array([price.high for price in prices])
-        votes = np.array([price.votes for price in prices])
-        first, columns = high.argmin(axis=0), np.arange(len(group.starts))
-        least, alike = high[first, columns], votes[first, columns]
-        near = (low <= least) & ((votes != alike) | (alike == 0) | self._may_change(prices, first))
-        near[first, columns] = False
-        ends = np.isinf(least)
-        sure = sure & (ends | ~near.any(axis=0))
-        if not sure.any():
-            return
-        bounds = {price.project: float(price.low[sure].min()) for price in prices}
-        never = frozenset(project for project, bound in bounds.items() if np.isinf(bound))
-        known = {
-            project: bound for project, bound in {**group.known, **bounds}.items() if project not in never
-        }
-        group = replace(group, known=known, short=group.short | never)
-        if (sure & ends).any():
-            self._end(group.only(sure & ends), found)
-        for place in np.unique(first[sure & ~ends]).tolist():
-            which = np.flatnonzero(sure & ~ends & (first == place))
-            yield self._pay(group.only(which), prices[place], which)
+    def _enter(self, table: _Table, line: int, columns: Places, each: Floats, error: Floats) -> None:
+        """These starts have bought it."""
+        out = np.flatnonzero(self.out[line])[:, None], columns
+        table.left[out], table.low[out] = False, np.inf
+        prices, errors = (each * self.unit).tolist(), (error * self.unit).tolist()
+        for column in columns.tolist():
+            table.bought[column].append((self.open[line], prices[column], errors[column]))
 
-    def _may_change(self, prices: list[_Price], first: NDArray[np.intp]) -> Mask:
-        """Where the rank may not be the same at another cost."""
-        dearer = np.array([price.project == self.dearer[0] for price in prices])
-        changes: Mask = dearer[:, None] | dearer[first]
-        return changes
-
-    def _pay(self, group: _Group, price: _Price, which: NDArray[np.intp]) -> _Group:
-        """The money is the group's own: nobody looks at what it was."""
-        rows = self.backers[price.project][group.alive[self.backers[price.project]]]
-        slip = (group.slip + price.error[which]) * (1 + 4 * ULP) + group.rounding
-        left = group.money.take(rows, axis=0)
-        left -= price.each[which]
-        nothing = left < -slip
-        np.maximum(left, LEAST, out=left)
-        left[nothing] = 0.0
-        group.money[rows] = left
-        alive = group.alive.copy()
-        alive[rows] = ~nothing.all(axis=1)
-        return self._without(replace(group, slip=slip, alive=alive), price.project)
-
-    def _without(self, group: _Group, project: int) -> _Group:
-        """Once it is bought: it and the others of its exclusive groups are out."""
-        mine = set(self.groups.get(project, ()))
-        out = {other for other, names in self.groups.items() if mine.intersection(names)} | {project}
-        known = {other: bound for other, bound in group.known.items() if other not in out}
-        return replace(group, known=known, short=group.short - out, bought=(*group.bought, project))
-
-    def _price(self, group: _Group, project: int, ceiling: Floats) -> _Price:
+    def _price(self, table: _Table, line: int, columns: Places, ceiling: Floats) -> _Price:
         """Newton's way from below, as in an exact run; no further than to see that all ρ lie above `ceiling`."""
-        rows, weights = self.backers[project], self.weights[project]
-        living = group.alive[rows]
-        rows, weights = rows[living], weights[living]
-        money, votes, slip = group.money.take(rows, axis=0), float(weights.sum()), group.slip
-        cost = float(self.costs[project])
-        more = self.dearer[1] if project == self.dearer[0] else 0.0
+        rows = self.backers[line][table.alive[self.backers[line]]]
+        money, weights, slip = table.money.take(rows, axis=0), self.weights[rows], table.slip[columns]
+        if len(columns) < len(table.slip):
+            money = money.take(columns, axis=1)
+        votes, cost = float(weights.sum()), float(self.costs[line])
+        more = self.more if self.dearer[line] else 0.0
         rounding = 2 * (len(weights) + 8) * ULP * cost + more
         owned = weights @ money
         doubt = votes * slip + 2 * (len(weights) + 8) * ULP * np.maximum(owned, cost) + more
         too_little = owned < cost - doubt
         nothing = np.zeros(len(slip))
-        top = np.full(len(slip), group.known[project] * cost * NEAR)
+        top = table.low[line, columns] * cost * NEAR
         before = np.full(len(slip), -1.0)
         with np.errstate(divide="ignore", invalid="ignore"):
             while True:
@@ -240,9 +228,7 @@ class Lanes:
                 low = (each - 2 * (lost * slip + rounding) / rich - slip) / (cost + more) * NEAR
                 if (too_little | (low > ceiling)).all():
                     low = np.where(too_little, np.inf, low)
-                    return _Price(
-                        project, each, nothing, low, np.full(len(slip), np.inf), nothing, nothing > 0
-                    )
+                    return _Price(each, nothing, low, np.full(len(slip), np.inf), nothing, nothing > 0)
                 before = lost
                 top = np.where(rich > 0, np.maximum(top, each), top)
             reach = each + 2 * (lost * slip + rounding) / rich + 2 * slip
@@ -256,4 +242,4 @@ class Lanes:
             low = np.where(pure, alike, np.where(unsure, 0, (each - error) / (cost + more) * NEAR))
             high = np.where(pure, alike, np.where(unsure, np.inf, (each + error) / cost / NEAR))
         low, high = np.where(too_little, np.inf, low), np.where(too_little, np.inf, high)
-        return _Price(project, each, error, low, high, np.where(pure, rich, 0), unsure)
+        return _Price(each, error, low, high, np.where(pure, rich, 0), unsure)

@@ -41,42 +41,28 @@ class Raised:
 
 @dataclass(frozen=True, slots=True)
 class Level:
-    """The starts after `first` to `last` raises, which all buy the same in the same order.
-
-    `course` is that of the highest, `poorer` that of the lowest or of one below it.
-    """
+    """The starts after `first` to `last` raises, which all buy the same in the same order, and the highest's course."""
 
     first: int
     last: int
     course: Course
-    poorer: Course
 
 
-def climb(
-    run: Runs,
-    first: Fraction,
-    step: Fraction,
-    since: int = 0,
-    until: int | None = None,
-    lower: Course | None = None,
-) -> Iterator[Level]:
-    """Level after level, from `since` raises above `first` to `until`, or until nothing is left that more money
-    could buy. `lower`: the course of a lower start, which makes the first run quicker."""
-    course = run(first + since * step, lower=lower)
+def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterator[Level]:
+    """Level after level, from `since` raises above `first` until nothing is left that more money could buy."""
+    course = run(first + since * step)
     assert course is not None
-    yield Level(since, since, course, course)
+    yield Level(since, since, course)
     raises, stride = since, 1
     patience = rest = 1
-    while course.short and raises != until:
-        if until is not None:
-            stride = min(stride, until - raises)
+    while course.short:
         ahead = run(first + (raises + stride) * step, lower=course, prove=stride > 1)
         if ahead is None:
             stride //= 2
             patience = min(2 * patience, MOST_PATIENCE)
             rest = patience
             continue
-        yield Level(raises + 1, raises + stride, ahead, course if stride > 1 else ahead)
+        yield Level(raises + 1, raises + stride, ahead)
         raises += stride
         same = ahead.projects == course.projects
         course = ahead

@@ -48,13 +48,23 @@ class Method:
     rising: bool
     completed: bool
 
-    def outcome(self, rank: Sequence[int], found: Raised | None = None) -> Outcome:
-        """Buy, then complete; equals by `rank` (place in the data → rank). `found`: what is bought, when known."""
-        found = found or self._course(rank)
+    def outcome(self, rank: Sequence[int]) -> Outcome:
+        """Buy, then complete; equals by `rank` (place in the data → rank)."""
+        found = self._course(rank)
         turns = self._purchases(found.course)
-        completion = self._completion(found.course, turns, rank) if self.completed else None
+        completion = self._completion(found.course.projects, rank) if self.completed else None
         turns += self._rest(found.course, turns, completion, rank)
         return Outcome(found, tuple(turns), completion)
+
+    def funds(self, project: Project, bought: Sequence[int]) -> bool:
+        """Whether it is among these purchases, or is funded by their completion."""
+        if self.standing.places[project.id] in bought:
+            return True
+        if not self.completed:
+            return False
+        rest = self._completion(bought, self.ranks())
+        turns = zip(rest.contest, rest.purses, strict=False)
+        return any(p.id == project.id and purse.look(rest.terms, p.id, p.cost).funded for p, purse in turns)
 
     def ranks(self) -> list[int]:
         """By the tie rule."""
@@ -128,15 +138,15 @@ class Method:
             remaining -= project.cost
         return turns
 
-    def _completion(self, course: Course, turns: list[Turn], rank: Sequence[int]) -> Completion:
+    def _completion(self, places: Sequence[int], rank: Sequence[int]) -> Completion:
         """Greedy, over what was not bought, with what is left and what is left of the allowance."""
         standing = self.standing
-        bought = {turn.project for turn in turns}
+        bought = {standing.data.projects[place].id: standing.data.projects[place].cost for place in places}
         contest = [p for p in standing.data.projects if not p.withdrawn and p.id not in bought]
         contest.sort(key=lambda p: (-standing.scores[p.id], rank[standing.places[p.id]]))
-        left = standing.data.budget - sum(self._project(one).cost for one in course.bought)
+        left = standing.data.budget - sum(bought.values())
         terms = Terms(False, standing.rule.groups())
-        taken = {group: turn.project for turn in turns for group in terms.groups.get(turn.project, ())}
+        taken = {group: name for name in bought for group in terms.groups.get(name, ())}
         allowance = standing.rule.overshoot * standing.data.budget if left >= 0 else 0
         _, purses = spend(Purse(max(0, left), allowance, taken=taken), terms, contest)
         return Completion(tuple(contest), tuple(purses), terms)

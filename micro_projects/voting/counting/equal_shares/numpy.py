@@ -88,11 +88,10 @@ class Shares:
             points = chain.from_iterable(ballot.points for ballot, _ in data.ballots)
             given = np.fromiter((n > 0 for n in points), np.bool_, len(projects))
             projects, ballots = projects[given], ballots[given]
-        order = np.argsort(projects, kind="stable")
-        bounds = np.searchsorted(projects[order], np.arange(1, len(data.projects)))
-        parts = np.split(ballots[order], bounds) if data.projects else []
+        supports = np.zeros((len(data.projects), count), np.bool_)
+        supports[projects, ballots] = True
         weights = np.fromiter(map(itemgetter(1), data.ballots), np.float64, count)
-        backers = tuple(part[np.diff(part, prepend=-1) > 0] for part in parts)
+        backers = tuple(line.nonzero()[0] for line in supports)
         return cls(electorate, weights, backers, tuple(int(weights[part].sum()) for part in backers))
 
     def votes(self, project: int) -> int:

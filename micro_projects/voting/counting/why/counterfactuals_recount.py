@@ -13,14 +13,14 @@ was wrong, the search goes on by counting again until it stands between such a p
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 from functools import cached_property
 from math import ceil
 
 from micro_projects.voting.counting.equal_shares.engine import shares_of
-from micro_projects.voting.counting.equal_shares.method import Method, Outcome
+from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.trace import Completion, Purchase, Trace
 from micro_projects.voting.counting.purse import Purse, Terms, spend
 from micro_projects.voting.counting.round_data import Ballot, Form, Number, Project, RoundData
@@ -72,7 +72,7 @@ class SharesCount:
         self.standing = counted.standing
         self.rising, self.completed = trace.step is not None, trace.completion is not None
         self._bought = {purchase.project for purchase in trace.purchases}
-        self._levels = Levels(self.standing, who, counted.winners)
+        self._levels = Levels(self.standing, who, counted.winners, trace.raises)
         self._between = between
 
     def without(self, project: Project, start: Fraction | None = None) -> Run:
@@ -147,18 +147,18 @@ class SharesCount:
             standing = replace(standing, ties=Ties("lot", {name: rank for rank, name in enumerate(order)}))
         shares = shares_of(standing.data, standing.rule)
         method = Method(standing, shares, self.rising, self.completed)
-        found = self._levels.count(method, project, more) if self.rising else None
-        outcome = method.outcome(method.ranks(), found)
-        start = outcome.found.course.start * shares.electorate.unit
-        return Recount(project.id in outcome.winners, start, _over(standing, outcome, project))
+        if not self.rising:
+            return Recount(project.id in method.outcome(method.ranks()).winners, self.trace.start, 0)
+        ended, (first, step) = self._levels.count(method, project, more), method.starts()
+        start = (first + ended.raises * step) * shares.electorate.unit
+        return Recount(method.funds(project, ended.bought), start, _over(standing, ended.beyond, project))
 
 
-def _over(standing: Standing, outcome: Outcome, project: Project) -> Number:
-    beyond = outcome.found.beyond
-    if beyond is None or standing.places[project.id] not in beyond.projects:
+def _over(standing: Standing, beyond: Sequence[int] | None, project: Project) -> Number:
+    if beyond is None or standing.places[project.id] not in beyond:
         return 0
     budget = standing.data.budget
-    spent = sum(standing.data.projects[place].cost for place in beyond.projects)
+    spent = sum(standing.data.projects[place].cost for place in beyond)
     over = spent - budget - standing.rule.overshoot * budget
     return over if over > 0 else 0
 

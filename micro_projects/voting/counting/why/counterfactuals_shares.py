@@ -96,12 +96,10 @@ class SharesWhatIf:
         result: NDArray[Any] = tops * (1 + NEAR)
         return result
 
-    def most_cost(self, project: Project) -> float:
-        """A cost above which it would not have been bought at any moment."""
+    def most_cost(self, project: Project) -> NDArray[Any]:
+        """For each moment a cost above which it would not have been bought."""
         rows = self._money.who.of[project.id]
-        return (
-            float(self._most_costs(project, rows, self._money.who.weights[rows]).max()) if len(rows) else 0.0
-        )
+        return self._most_costs(project, rows, self._money.who.weights[rows]) if len(rows) else np.zeros(1)
 
     # -- the least number of supporters --------------------------------------------------------------------
 
@@ -131,11 +129,11 @@ class SharesWhatIf:
                 best, moment = fewer, t
         return More(best, moment) if best <= everybody else None
 
-    def least_more(self, project: Project) -> float:
-        """A number of additional supporters below which it would not have been bought at any moment."""
+    def least_more(self, project: Project) -> NDArray[Any]:
+        """For each moment a number of additional supporters below which it would not have been bought."""
         who = self._money.who
         rows = who.of[project.id]
-        return float(self._fewest(project, rows, who.weights[rows], who.free(project.id)).min())
+        return self._fewest(project, rows, who.weights[rows], who.free(project.id))
 
     def _fewest(self, project: Project, rows: Rows, weights: Rows, free: NDArray[np.bool_]) -> NDArray[Any]:
         """For each moment a number that the least number of additional supporters is not below."""

@@ -1,28 +1,28 @@
-"""Counting a changed round again under `mes_add1`, only at the starts where the change can matter.
+"""Counting a changed round again under `mes_add1`, only where the change can matter.
 
 Until a project is bought, a round in which it costs something else, or has more supporters, buys what the round
-without it buys. So the levels of that round (starts that buy the same) are gone through once, and of each is kept
-the highest cost at which the project could have been bought anywhere in it, and the least number of further
-supporters. A level that this shuts out is passed over; in the others the changed round is counted. The result is
-that of counting every start.
+without it buys. So the levels of that round (starts that buy the same) are gone through once, and before each purchase
+of each is kept the highest cost at which the project could have been bought there, and the least number of further
+supporters. A level that this shuts out is passed over; in the others the changed round is counted from the first
+purchase that it does not shut out. The result is that of counting every start.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
+from functools import cached_property
 from itertools import count, groupby, islice
-from operator import itemgetter
 
 import numpy as np
 
-from micro_projects.voting.counting.equal_shares.course import Bought, Course
+from micro_projects.voting.counting.equal_shares.course import Bought
 from micro_projects.voting.counting.equal_shares.engine import shares_of
 from micro_projects.voting.counting.equal_shares.lanes import Buys, Lanes
-from micro_projects.voting.counting.equal_shares.levels import Level, Raised, climb
+from micro_projects.voting.counting.equal_shares.levels import climb
 from micro_projects.voting.counting.equal_shares.method import Method
-from micro_projects.voting.counting.equal_shares.numpy import Shares
+from micro_projects.voting.counting.equal_shares.numpy import Floats, Shares
 from micro_projects.voting.counting.equal_shares.trace import Purchase
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.standing import Standing
@@ -31,8 +31,10 @@ from micro_projects.voting.counting.why.counterfactuals_shares import SharesWhat
 
 MANY = 96
 """Starts looked at together."""
+FEW = 16
+"""So many beyond where a count is expected to end."""
 LONG = 32
-"""Starts that buy the same: from so many on it is quicker to prove it than to look at each."""
+"""Starts of one level at most: the more, the less its bounds shut out."""
 
 
 class Most(Money):
@@ -47,51 +49,66 @@ class Most(Money):
             self.has[t + 1, rows] = np.maximum(self.has[t, rows] - float(bought.price), 0)
 
 
+@dataclass(frozen=True, slots=True)
+class Ended:
+    """What the start that counts buys, after how many `raises`; `beyond`: what the next buys, if that is too much."""
+
+    raises: int
+    bought: Sequence[int]
+    beyond: Sequence[int] | None = None
+
+
 @dataclass(slots=True)
 class Known:
-    """A level, and what it takes to be bought in it: the highest cost (a float not below it), and the least number
-    of further supporters (not above it)."""
+    """A level: the starts from `first` raises on, which all buy the same in the same order."""
 
-    level: Level
-    shared: bool = True
+    first: int
+    richest: Fraction
+    """The last of them, in the data's amounts."""
+    buys: Sequence[Buys]
+    shared: bool = False
     """Whether it is one of the round itself."""
-    reach: dict[str, tuple[float, float]] = field(default_factory=dict)
+    reach: dict[tuple[str, bool], Floats] = field(default_factory=dict)
+    """What it takes to be bought before each purchase: the highest cost (a float not below it), or (True) the least
+    number of further supporters (not above it)."""
 
 
 class Levels:
-    """The levels of a count by `mes_add1`, found as far as somebody asks."""
+    """The levels of a count by `mes_add1`, found as far as somebody asks. `raises`: where that count ended."""
 
-    def __init__(self, standing: Standing, who: Supporters, winners: Collection[str]) -> None:
-        self._standing, self._who, self._winners = standing, who, winners
+    def __init__(
+        self, standing: Standing, who: Supporters, winners: Collection[str], raises: int = 0
+    ) -> None:
+        self._standing, self._who, self._winners, self._raises = standing, who, winners, raises
         self._open = [p for p in standing.data.projects if not p.withdrawn]
-        self._all = Kept(map(Known, _climbed(standing)))
+        self._all = Kept(replace(known, shared=True) for known in _climbed(standing, 0, raises))
         self._others: dict[str, Kept] = {}
         self._ended: dict[str, int] = {}
         self._known: dict[str, tuple[Number | None, dict[int, Buys]]] = {}
 
-    def count(self, method: Method, project: Project, more: int) -> Raised:
+    def count(self, method: Method, project: Project, more: int) -> Ended:
         """What `method` finds: it counts the round with `project` changed. `more`: by how many supporters."""
-        starts, waiting, last = self._starts(method, project, more), list[int](), 0
-        ended = self._ended.get(project.id, 0)
-        near = range(ended + 1, ended + 1 + LONG)  # where the last search ended, this one often does
-        for known in self._without(project):
-            level, last = known.level, known.level.last
-            shut_out = self._is_shut_out(known, project, more)
-            ends = shut_out and level.first > 0 and not method.within(level.course.projects)
-            if not shut_out and last - level.first < LONG:
-                waiting += range(level.first, last + 1)
-            if waiting and (ends or len(waiting) >= MANY or last in near or last - level.first >= LONG):
-                if found := starts.among(waiting):
-                    self._ended[project.id] = found.raises
-                    return found
-                waiting = []
-            if ends:
-                return Raised(starts.course(level.first - 1), level.first - 1, level.course, [])
-            if not shut_out and last - level.first >= LONG and (found := starts.climbed(level.first, last)):
-                return found
-        found = (starts.among(waiting) if waiting else None) or starts.climbed(last)
-        assert found is not None
+        found = self._count(self._starts(method, project, more), project, more)
+        self._ended[project.id] = found.raises
         return found
+
+    def _count(self, starts: Starts, project: Project, more: int) -> Ended:
+        """Starts wait, with the purchases that come before it, until they are many or the end is likely."""
+        levels, waiting, last = self._without(project), dict[int, Buys](), 0
+        likely = self._ended.get(project.id, self._raises) + 1  # it often ends where the last one did
+        for known in levels:
+            moment, last = self._moment(known, project, more), known.first + len(known.buys) - 1
+            bought = known.buys[0].projects
+            ends = moment is None and known.first > 0 and not starts.within(bought)
+            if moment is not None:
+                waiting |= {n: buys.first(moment) for n, buys in enumerate(known.buys, known.first)}
+            if waiting and (ends or len(waiting) >= MANY or last >= likely):
+                if found := starts.among(waiting, levels.buys):
+                    return found
+                waiting, likely = {}, last + FEW if last >= likely else likely
+            if ends:
+                return Ended(known.first - 1, starts.at(known.first - 1, levels.buys), bought)
+        return starts.among(waiting, levels.buys) or starts.climbed(last)
 
     def _starts(self, method: Method, project: Project, more: int) -> Starts:
         """What is found at one cost is kept for the next higher: the search asks for both."""
@@ -116,130 +133,140 @@ class Levels:
     def _until_bought(self, project: Project) -> Iterator[Known]:
         place = self._standing.places[project.id]
         for known in self._all:
-            if place in known.level.course.projects:
+            if place in known.buys[0].projects:
                 own = self._standing.data.projects[place]  # at another cost the round may have another unit
                 gone = replace(own, withdrawn=True)
-                for level in _climbed(changed(self._standing, project, gone), known.level.first):
-                    yield Known(level, shared=False)
+                yield from _climbed(changed(self._standing, project, gone), known.first, self._raises)
                 return
             yield known
 
-    def _is_shut_out(self, known: Known, project: Project, more: int) -> bool:
-        """Whether it is bought at no start of the level."""
-        if project.id not in known.reach:
-            bought = known.level.course.projects
-            wanted = [p for p in self._open if self._standing.places[p.id] not in bought]
-            known.reach = dict(self._reach(known.level, wanted if known.shared else [project]))
-        cost, voters = known.reach[project.id]
-        return more < voters if more else project.cost > cost
+    def _moment(self, known: Known, project: Project, more: int) -> int | None:
+        """How many purchases come before it at every start of the level, at least; None when it is bought at none."""
+        if (project.id, more > 0) not in known.reach:
+            self._reach(known, project, more > 0)
+        reach = known.reach[project.id, more > 0]
+        shut_out = more < reach if more else float(project.cost) > reach
+        moment = int(shut_out.argmin())
+        return None if shut_out[moment] else moment
 
-    def _reach(self, level: Level, projects: Iterable[Project]) -> Iterator[tuple[str, tuple[float, float]]]:
+    def _reach(self, known: Known, project: Project, more: bool) -> None:
         """Prices as at the poorest start, money as at the richest: it is bought for no more anywhere between."""
-        money = Most(self._who, level.course.start * self._standing.data.step, self._purchases(level.course))
-        asked = SharesWhatIf(self._standing, money, self._purchases(level.poorer))
-        for project in projects:
-            least = 0 if project.id in self._winners else asked.least_more(project)
-            yield project.id, (asked.most_cost(project), least)
-
-    def _purchases(self, course: Course) -> tuple[Purchase, ...]:
-        data = self._standing.data
-        return tuple(purchase(data.projects[one.project], one, data.step) for one in course.bought)
+        data, places, poorest, richest = (
+            self._standing.data,
+            self._standing.places,
+            known.buys[0],
+            known.buys[-1],
+        )
+        purchases = []
+        for t, place in enumerate(richest.projects):
+            one, most = data.projects[place], (poorest.prices[t] + poorest.errors[t]) * (1 + NEAR)
+            rho, price = most / one.cost if one.cost else 0, max(richest.prices[t] - richest.errors[t], 0)
+            purchases.append(Purchase(one.id, one.cost, Fraction(rho), Fraction(price), 0, 0))
+        asked = SharesWhatIf(self._standing, Most(self._who, known.richest, purchases), tuple(purchases))
+        others = [
+            p
+            for p in self._open
+            if known.shared and places[p.id] not in richest.projects and p.id != project.id
+        ]
+        for one in (project, *(p for p in others if not (more and p.id in self._winners))):
+            own = data.projects[places[one.id]]
+            known.reach[one.id, more] = asked.least_more(own) if more else asked.most_cost(own)
 
 
 class Starts:
     """The starts of one round: at which of them its count ends."""
 
     def __init__(
-        self,
-        method: Method,
-        known: dict[int, Buys] | None = None,
-        dearer: tuple[int, float] = (-1, 0.0),
-        within: bool = True,
+        self, method: Method, known: dict[int, Buys] | None = None, dearer: tuple[int, float] = (-1, 0.0)
     ) -> None:
-        self._method, rank = method, method.ranks()
-        self._run, self._starts = method.runs(rank), method.starts()
-        self._lanes = None
-        if isinstance(method.shares, Shares):
-            enough = float(method.standing.data.budget / method.shares.electorate.unit) if within else 0.0
-            self._lanes = Lanes(method.shares, rank, dearer, enough)
+        self._shares, self._rank, self._dearer = method.shares, method.ranks(), dearer
+        self._run, self._starts, self.within = method.runs(self._rank), method.starts(), method.within
         self.known = {} if known is None else known
         """What is bought after so many raises, by what was found before."""
+        self._exact: dict[int, Buys] = {}
 
-    def course(self, raises: int) -> Course:
-        """Exactly what is bought after so many raises."""
-        found = self._run(self._starts[0] + raises * self._starts[1])
-        assert found is not None
-        return found
+    @cached_property
+    def _lanes(self) -> Lanes | None:
+        return Lanes(self._shares, self._rank, self._dearer) if isinstance(self._shares, Shares) else None
 
-    def _bought(self, raises: Sequence[int]) -> Iterator[Buys]:
-        first, step = self._starts
-        asked = [n for n in raises if n not in self.known]
-        if self._lanes and asked:
-            found = self._lanes.bought([first + n * step for n in asked])
-            self.known |= {n: bought for n, bought in zip(asked, found, strict=True) if bought}
-        for n in raises:
-            if n in self.known:
-                yield self.known[n]
-            else:  # floats cannot tell
-                course = self.course(n)
-                yield Buys(tuple(course.projects), bool(course.short))
+    def _start(self, raises: int) -> Fraction:
+        return self._starts[0] + raises * self._starts[1]
 
-    def among(self, raises: Sequence[int]) -> Raised | None:
+    def _bought(self, begun: Mapping[int, Buys]) -> Iterator[Buys]:
+        """After each number of raises, given what is bought first."""
+        asked = [n for n in begun if n not in self.known]
+        for n in begun:
+            if (
+                asked and n == asked[0] and self._lanes
+            ):  # not sooner: a count may end at a start that is known
+                found = self._lanes.bought([self._start(n) for n in asked], [begun[n] for n in asked])
+                self.known |= {n: bought for n, bought in zip(asked, found, strict=True) if bought}
+            yield self.known.get(n) or self._exactly(n)
+
+    def _exactly(self, raises: int) -> Buys:
+        """Where floats cannot tell."""
+        course = self._run(self._start(raises))
+        assert course is not None
+        prices = [float(one.price * self._shares.electorate.unit) for one in course.bought]
+        self._exact[raises] = Buys(tuple(course.projects), bool(course.short), prices, [0.0] * len(prices))
+        return self._exact[raises]
+
+    def at(self, raises: int, without: Sequence[Buys]) -> Sequence[int]:
+        """What a start buys that was counted; or that was passed over, and buys as the round `without` the project."""
+        return (self.known.get(raises) or self._exact.get(raises) or without[raises]).projects
+
+    def among(self, begun: Mapping[int, Buys], without: Sequence[Buys]) -> Ended | None:
         """The count, when it ends at one of these starts and at none before."""
-        for n, bought in zip(raises, self._bought(raises), strict=True):
-            if n and not self._method.within(bought.projects):
-                return Raised(self.course(n - 1), n - 1, self.course(n), [])
+        for n, bought in zip(begun, self._bought(begun), strict=True):
+            if n and not self.within(bought.projects):
+                return Ended(n - 1, self.at(n - 1, without), bought.projects)
             if not bought.short:
-                return Raised(self.course(n), n, None, [])
+                return Ended(n, bought.projects)
         return None
 
-    def levels(self, since: int) -> Iterator[Level]:
-        """From one start upwards, until nothing is left that more money could buy."""
+    def levels(self, since: int, likely: int) -> Iterator[Known]:
+        """From one start upwards, until nothing is left that more money could buy. Beyond `likely` few ask."""
         while True:
-            every = range(since, since + MANY)
-            for buys, same in groupby(zip(self._bought(every), every, strict=True), key=itemgetter(0)):
-                numbers = [n for _, n in same]
-                if not buys.short:
-                    yield self._level(numbers[0], numbers[0])
-                    return
-                for first in range(numbers[0], numbers[-1] + 1, LONG):
-                    yield self._level(first, min(first + LONG - 1, numbers[-1]))
-            since += MANY
+            many = min(MANY, abs(likely - since) + FEW)
+            for buys, same in groupby(self._bought(dict.fromkeys(range(since, since + many), Buys()))):
+                while level := list(islice(same, LONG if buys.short else 1)):
+                    richest = self._start(since + len(level) - 1) * self._shares.electorate.unit
+                    yield Known(since, richest, level)
+                    if not buys.short:
+                        return
+                    since += len(level)
 
-    def _level(self, first: int, last: int) -> Level:
-        highest = self.course(last)
-        return Level(first, last, highest, self.course(first) if first < last else highest)
-
-    def climbed(self, since: int, until: int | None = None) -> Raised | None:
-        """The same for all starts from one to another, or until it ends."""
-        course = None
-        for level in climb(self._run, *self._starts, since, until):
-            if level.first and not self._method.within(level.course.projects):
-                return Raised(course or self.course(level.first - 1), level.first - 1, level.course, [])
-            course = level.course
-            if not course.short:
-                return Raised(course, level.last, None, [])
-        return None
+    def climbed(self, since: int) -> Ended:
+        """The count, when it ends at this start or later."""
+        ended: Ended | None = None
+        for level in climb(self._run, *self._starts, since):
+            if level.first and not self.within(level.course.projects):
+                before = ended.bought if ended else self._exactly(level.first - 1).projects
+                return Ended(level.first - 1, before, level.course.projects)
+            ended = Ended(level.last, level.course.projects)
+        assert ended is not None
+        return ended
 
 
 class Kept:
-    """Levels that were found stay."""
+    """Levels that were found stay. `buys`: what they buy, by the number of raises."""
 
     def __init__(self, levels: Iterator[Known]) -> None:
-        self._levels, self._found = levels, list[Known]()
+        self._levels, self._found, self.buys = levels, list[Known](), list[Buys]()
 
     def __iter__(self) -> Iterator[Known]:
         for at in count():
             if at == len(self._found):
-                self._found.extend(islice(self._levels, 1))
-            if at == len(self._found):
-                return
+                if (known := next(self._levels, None)) is None:
+                    return
+                self._found.append(known)
+                self.buys += known.buys
             yield self._found[at]
 
 
-def _climbed(standing: Standing, since: int = 0) -> Iterator[Level]:
+def _climbed(standing: Standing, since: int, likely: int) -> Iterator[Known]:
     method = Method(standing, shares_of(standing.data, standing.rule), rising=True, completed=False)
-    return Starts(method, within=False).levels(since)
+    return Starts(method).levels(since, likely)
 
 
 def changed(old: Standing, project: Project, instead: Project) -> Standing:
