@@ -329,6 +329,7 @@ LISTENS = (
     ("lot_drawn", "tie", lot_drawn),
     ("lot_drawn", sample_rules.PURPOSE, sample_actions.drawn),
     ("round_void", "proposal", round_void),
+    ("not_approvable", "proposal", result_actions.not_approvable),
     ("proposal_life", "proposal", proposal_life),
     ("frozen_on", "person", enrolment.frozen_on),
     ("restored", "place", restoring.restored),

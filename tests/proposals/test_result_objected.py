@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -15,6 +16,8 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.objections import queries as objections
+from micro_projects.disclosure.open_data import producing
+from micro_projects.disclosure.open_data.tables import proposal_rows
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
@@ -23,6 +26,7 @@ from micro_projects.proposals import answers, due_queries
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
+from micro_projects.voting.freezing.queries import roll_until
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import fill
@@ -278,6 +282,14 @@ def frozen_with_one_withdrawn(year: Story) -> tuple[Objecting, Notice]:
     return Objecting(year), d2
 
 
+def stage(year: Story, code: str) -> str:
+    """As the open data have it; the story's D1 names nobody, so it is made to name this one."""
+    data, named = producing.dataset(year.founded.place(), 2026), {"proposals": [{"proposal": code}]}
+    told = [replace(one, facts=named) if one.kind == "notice.D1" else one for one in data.told]
+    [row] = proposal_rows.proposals(replace(data, told=told))
+    return str(row["stage"])
+
+
 @pytest.mark.each_database
 @pytest.mark.parametrize("won", [False, True])
 def test_a_text_that_cannot_be_approved_is_not_on_the_ballot_after_a_void_round(
@@ -296,9 +308,32 @@ def test_a_text_that_cannot_be_approved_is_not_on_the_ballot_after_a_void_round(
     [said] = [one for one in entries_of(void.ref) if one.kind == "round.voided"]
     assert f"重新投票。{faulty}不再表决" in fill(said.sentence, json.loads(said.sentence_facts), "zh")
     assert "这个文本不能审定" in visits.sees("", f"/proposals/{faulty}")
+    assert (stage(year, faulty), stage(year, other)) == ("not_funded", "on_ballot")
     assert "不参加重新表决" in " ".join(
         db.session.scalars(select(Letter.msgid).where(Letter.person_id == proposal.author_id))
     )
+    assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("void", [True, False])
+def test_nor_when_the_objection_is_upheld_before_the_next_round_is_frozen(year: Story, void: bool) -> None:
+    visits, d2 = frozen_with_one_withdrawn(year)
+    other, faulty = year.codes
+    proposal = queries.by_code(faulty)
+    if void:
+        voids.void(year, "roll")
+    with act() as now:
+        calls("objection_upheld", "proposal", proposal.id, d2, "substance", year.actor("district"), now)
+    if not void:  # a ballot that is frozen stays as it is
+        assert (proposal.state, stage(year, faulty)) == ("on_ballot", "on_ballot")
+        return
+    year.to(roll_until(year.round))
+    assert (year.round.number, year.codes, proposal.state) == (2, [other], "not_funded")
+    assert stage(year, faulty) == "not_funded"
+    assert "这个文本不能审定" in visits.sees("", f"/proposals/{faulty}")
+    theirs = select(Letter.msgid).where(Letter.person_id == proposal.author_id)
+    assert sum("不参加重新表决" in one for one in db.session.scalars(theirs)) == 1
     assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
 
 

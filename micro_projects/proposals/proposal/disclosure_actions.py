@@ -212,7 +212,7 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
     elif notice.kind == "D1" and outcome == "procedure":
         _supplements(by, "D1", _in(proposals, "screened_in", "deliberating"), now, "procedure")
     elif notice.kind in ("D1", "D2"):
-        _owe(proposals if outcome == "substance" else [], notice, now)
+        _owe(proposals if outcome == "substance" else [], notice, by, now)
         anew = _voted_anew(ids, notice) if outcome == "procedure" else ()
         decided = [one for one in _in(proposals, "advanced", "deferred") if one.id not in anew]
         _return(decided, notice, outcome, by, now)
@@ -251,7 +251,7 @@ def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Act
     take_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
 
 
-def _owe(proposals: Sequence[Proposal], notice: Notice, now: datetime) -> None:
+def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:
     """What is on the ballot already can get no new version: it owes one all the same, and is not approved."""
     at, owing = bulk.stored(now), _in(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
     rows = [(one.id, notice.id, notice.kind, one.version, at) for one in owing]
@@ -259,6 +259,8 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, now: datetime) -> None:
     asked = _in(owing, *rules.MAY_OWE)
     _tell_authors(asked, letters.AMEND, now)
     letters.pass_on(asked, letters.TELL_TO_AMEND, now)
+    if on_ballot := _in(owing, "on_ballot"):
+        calls.emit("not_approvable", "proposal", on_ballot, by, now)
 
 
 def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:

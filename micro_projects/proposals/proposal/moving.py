@@ -66,6 +66,7 @@ MINUTED_ELSEWHERE = {
     "defer": STEPPED["defer"],
 }
 """Told all the same where the session, and so its minutes, belong to another cycle."""
+NOT_VOTED_AGAIN = N_("提案%(code)s《%(title)s》不再表决：异议成立以后文本没有修改，不能审定。")
 
 
 def take(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
@@ -101,6 +102,13 @@ def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetim
     with many(), together(), followers_of([one.id for one in proposals]):
         for alike in by_state.values():
             take_all(alike, act, by=by, at=at, **facts)
+
+
+def disclose_not_voted_again(proposals: Sequence[Proposal], at: datetime) -> None:
+    """They end after a void round, for their text cannot be approved: no count tells that."""
+    with many(), together(), followers_of([one.id for one in proposals]):
+        for proposal in proposals:
+            _disclose(proposal, NOT_VOTED_AGAIN, "on_ballot", at)
 
 
 def _disclose(proposal: Proposal, words: str, before: str, at: datetime) -> None:

@@ -23,7 +23,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
-from micro_projects.proposals.proposal.moving import take_each
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.moving import disclose_not_voted_again, take_each
 from micro_projects.voting.freezing.queries import lacks_money, never_rewritten, roll_until
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.opening import actions as count_actions
@@ -196,16 +197,18 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     msgid = WITHOUT_VOTE.get(words, words) if round_.without_vote else words
     told = say(msgid, round=round_.code, ground=rules.GROUNDS.get(ground, ground))
     if faulty:
-        told = say(NOT_AGAIN, voided=told, codes=", ".join(faulty))
+        told = say(NOT_AGAIN, voided=told, codes=", ".join(one.code for one in faulty))
     facts = {"round": round_.code, "ground": ground} | (roots(round_) if round_.sealed_root else {})
     disclose_about(round_, "round.voided", told, at=now, facts=facts)
+    if faulty:
+        disclose_not_voted_again(faulty, now)
     calls.emit("round_voided", "round", round_, by, now)
 
 
-def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[str]]:
+def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Proposal]]:
     """Its proposals are on the ballot again, and their authors told.
 
-    The words in which that is disclosed, and the codes of those that end instead, for they cannot be approved.
+    The words in which that is disclosed, and those that end instead, for they cannot be approved.
     """
     proposals = queries.proposals_of(round_.id)
     excluded = group_queries.excluded([one.id for one in proposals if one.state == "not_funded"])
@@ -214,7 +217,7 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[str]]:
     with together():
         take_each(counted, "void", by=by, at=now, round=round_.code)
         faulty = [one for one in proposals if one.state == "on_ballot" and one.id in owing]
-        take_each(faulty, "not_fund", by=by, at=now, holder=rules.COUNT)
+        _end(by, faulty, now)
         again = sum(one.state == "on_ballot" for one in proposals)
         in_doubt = again > 0 and lacks_money(round_)
         for proposal in proposals:
@@ -222,13 +225,25 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[str]]:
                 letters.again(proposal, round_, now, in_doubt=in_doubt)
             elif proposal.id in excluded:
                 letters.excluded(proposal, now)
+    if not again:
+        return VOIDED_FOR_GOOD, faulty
+    whole = again + len(faulty) == len(proposals)
+    return VOIDED_IN_DOUBT if in_doubt else VOIDED if whole else VOIDED_IN_PART, faulty
+
+
+def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> None:
+    """An objection was upheld against these texts on the ballot: those that wait for the next round end."""
+    frozen = queries.in_standing_round([one.id for one in proposals])
+    if waiting := [one for one in proposals if one.id not in frozen]:
+        _end(by, waiting, now)
+        disclose_not_voted_again(waiting, now)
+
+
+def _end(by: Actor, faulty: Sequence[Proposal], now: datetime) -> None:
+    with together():
+        take_each(faulty, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in faulty:
             letters.not_rewritten(proposal, now)
-    codes = [one.code for one in faulty]
-    if not again:
-        return VOIDED_FOR_GOOD, codes
-    whole = again + len(faulty) == len(proposals)
-    return VOIDED_IN_DOUBT if in_doubt else VOIDED if whole else VOIDED_IN_PART, codes
 
 
 def lacks_roots(round_: Round) -> bool:
