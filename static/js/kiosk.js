@@ -1,8 +1,9 @@
 // A tablet that many people use one after the other: when nobody touches it, it goes back to its start by itself, and
 // a page that the browser kept is asked for again. <body data-kiosk="/booth/…" data-seconds="60">.
+// No module, and no syntax after 2015: an old tablet that runs scripts ignores <noscript>.
 const { kiosk: start, seconds } = document.body.dataset;
 const patience = Number(seconds) * 1000;
-const WARN = 15_000;
+const WARN = 15000;
 const warning = document.querySelector("[data-idle]");
 let touched = Date.now();
 

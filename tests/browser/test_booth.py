@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -101,6 +102,17 @@ def test_an_untouched_tablet_goes_back_and_keeps_nothing(page: Page, story: Stor
     assert sum(url.endswith(start) for url in asked) == 1, "asked each second, a slow start never comes"
     assert "长者饭堂" not in page.inner_text("body")
     assert channels(story) == {}
+
+
+def test_so_does_one_too_old_for_modules(page: Page, story: Story) -> None:
+    start, code = tablet(story)
+    page.clock.install()
+    choose(page, start, code)
+    script = page.locator("script[src*=kiosk]")
+    assert script.get_attribute("type") is None, "it runs scripts, so <noscript> does not lead it back"
+    assert not re.search(r"\d_\d|\?[.?]|catch \{", page.request.get(script.get_attribute("src") or "").text())
+    page.clock.run_for(61_000)
+    page.wait_for_url(f"**{start}")
 
 
 def test_back_shows_nothing_of_the_last_voter(page: Page, story: Story) -> None:
