@@ -30,6 +30,9 @@ const parts = [...content.children].filter(
 );
 const alone = content.firstElementChild === parts[0];
 parts.slice(alone ? 1 : 0).forEach(fold);
+window.addEventListener("beforeprint", () => {
+  for (const folded of content.querySelectorAll(".easy-more")) folded.open = true;
+});
 
 // A list to choose from: one of it at a time.
 function page(list) {
@@ -58,9 +61,9 @@ function page(list) {
     where.textContent = content.dataset.of.replace("{n}", at + 1).replace("{all}", items.length);
   }
   pager.append(before, where, next);
+  show(0); // first: where it fails, the whole list stays
   list.classList.add("easy-one");
   list.after(pager);
-  show(0);
 }
 
 document.querySelectorAll("[data-choosing] > ul.choices").forEach(page);

@@ -116,6 +116,53 @@ def test_large_print_is_never_under_22_pixels(browser: Any, site: str) -> None:
     assert small == []
 
 
+def older(browser: Any, width: int) -> Any:
+    """A page in a browser that does not know what came to style sheets after those of docs/browsers.md."""
+    newer = r"(?<=:)has(?=\()|(?<=::)details-content|inset(?=:)|anywhere"
+    sheet = re.sub(newer, "unknown", (ROOT / "static/css/site.css").read_text("utf-8"))
+    page = browser.new_page(viewport={"width": width, "height": 900})
+    page.route("**/site.css*", lambda route: route.fulfill(body=sheet, content_type="text/css"))
+    return page
+
+
+@pytest.mark.browser
+def test_an_older_browser_lays_out_and_prints_the_same(browser: Any, site: str) -> None:
+    page, faults = older(browser, 1280), []
+    page.goto(f"{site}/pictures-zh.html")
+    if page.is_visible("details.menu") or page.is_visible(".bigger"):
+        faults.append("the telephone's menu beside the wide one")
+    if page.locator(".ba-after").bounding_box() != page.locator(".before-after-pair").bounding_box():
+        faults.append("the second photo is not on the first")
+    page.set_viewport_size({"width": 320, "height": 900})
+    page.evaluate("document.querySelector('h1').textContent = 'f'.repeat(64)")
+    if page.evaluate("document.documentElement.scrollWidth") > 320:
+        faults.append("a hash is not broken")
+    page.emulate_media(media="print")
+    if not page.locator("details.more > summary").first.is_visible():
+        faults.append("nothing on paper tells of what is folded")
+    page.close()
+    assert faults == []
+
+
+@pytest.mark.browser
+def test_large_print_puts_on_paper_what_it_folded(browser: Any, site: str) -> None:
+    page = browser.new_page()
+    page.goto(f"{site}/pictures-zh-large.html")
+    assert not page.is_visible(".timeline")
+    page.evaluate("dispatchEvent(new Event('beforeprint'))")
+    assert page.is_visible(".timeline")
+    page.close()
+
+
+@pytest.mark.browser
+def test_an_old_web_view_shows_the_ballot_in_large_print(browser: Any, site: str) -> None:
+    page = browser.new_page()
+    page.add_init_script("delete Element.prototype.toggleAttribute")  # as in Chromium 61 to 68
+    page.goto(f"{site}/ballot-zh-large.html")
+    assert page.locator("li.choice:visible").count() == page.locator("li.choice").count() > 1
+    page.close()
+
+
 @pytest.mark.browser
 def test_choosing_tells_number_and_cost(browser: Any, site: str) -> None:
     page = browser.new_page(viewport={"width": 390, "height": 900})
