@@ -269,6 +269,15 @@ def test_interests_are_new_rows_and_a_home_stays_sealed(council: Council) -> Non
     assert any("利害关系" in one for one in items)
 
 
+@pytest.mark.parametrize("kind", ["kin", "property", "other"])
+def test_a_firm_is_declared_under_any_kind_of_interest(council: Council, kind: str) -> None:
+    place, by = council.founded.place(), council.member(1)
+    firm = {"organisation": "青禾园林", "credit_code": "91440300MA5EXAMPX1"}
+    done(interest_actions.declare, by, place, kind, "妹妹开的公司", **firm)
+    [line] = interest_queries.register(place.id, today(council))[by.id]
+    assert (line.organisation, line.credit_code) == tuple(firm.values())
+
+
 @pytest.mark.each_database
 def test_the_database_keeps_seats_by_itself(council: Council) -> None:
     place = council.founded.place()

@@ -279,6 +279,9 @@ def test_members_and_requirements_over_http(council: Council, people: People) ->
     get("resident09", f"{base}/interests")
     post("resident09", f"{base}/interests", 422, kind="employer", text="")
     post("resident09", f"{base}/interests", kind="employer", text="开便利店")
+    for kind, typed in (("employer", "kin_name"), ("other", "relation"), ("none", "organisation")):
+        page = post("resident09", f"{base}/interests", 422, kind=kind, text="有来往", **{typed: "写下的"})
+        assert ("下面填了" in page, "写下的" in page) == (True, True)
     assert "开便利店" in get("", f"{base}/register")
     at = post("resident09", f"{base}/interests", kind="property").partition("href=")[2].split('"')[1]
     get("resident09", at)

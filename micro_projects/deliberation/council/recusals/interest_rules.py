@@ -17,7 +17,8 @@ KINDS = {
     "none": N_("没有利害关系"),
 }
 """``none`` is a declaration too: the member says that there is nothing."""
-OF_FIRMS = ("employer", "post", "supplier")
+OF_FIRMS = tuple(kind for kind in KINDS if kind != "none")
+"""What may name a firm: a relative or a tenant may have one, too."""
 CREDIT_CODE = re.compile(r"[0-9A-HJ-NPQRTUWXY]{18}")
 """统一社会信用代码 (GB 32100): eighteen digits and capital letters without I, O, S, V, Z."""
 PROPERTY_TEXT = N_("有房产或住处申报，位置不公开")

@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.committee import rules as committee_rul
 from micro_projects.deliberation.council.recusals import interest_rules
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
-from micro_projects.web.forms import Form, at_most, narrow, required
+from micro_projects.web.forms import Form, ValidationError, at_most, narrow, required
 
 
 class Ticks(SelectMultipleField):  # type: ignore[misc]
@@ -145,6 +145,13 @@ class DeclareInterest(Form):
     )
     since_on = DateField(_l("从什么时候起"), [Optional()])
     submit = SubmitField(_l("申报并公开"))
+
+    def validate_kind(self, field: SelectField) -> None:
+        """Whoever is named is declared."""
+        if field.data != "kin" and (self.relation.data or self.kin_name.data or self.kin_code.data):
+            raise ValidationError(_l("下面填了亲属，这里请选“亲属”；不是申报亲属的，请清空亲属的三栏。"))
+        if field.data == "none" and (self.organisation.data or self.credit_code.data):
+            raise ValidationError(_l("下面填了单位，这里请选是哪一类；确实没有的，请清空单位的两栏。"))
 
 
 class ChallengeForm(Form):
