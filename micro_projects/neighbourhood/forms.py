@@ -12,7 +12,7 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.neighbourhood import rules
 from micro_projects.neighbourhood.actions import Stranger
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, ValidationError, at_most, chosen, required
 
 
 def choices(named: Iterable[tuple[str, str]]) -> list[SelectChoice]:
@@ -47,6 +47,11 @@ class Report(Form):
             del self.helping, self.resident
         if signed_in and not worker:
             del self.name, self.contact
+
+    def validate_helping(self, field: BooleanField) -> None:
+        """What a named resident said is not the worker's own report."""
+        if (self.name.data or self.contact.data) and not (field.data or self.resident.data):
+            raise ValidationError(_l("填了居民的称呼或电话，请勾上这一项；是您自己反映的，请清空这两栏。"))
 
     def stranger(self, signed_in: bool) -> Stranger | None:
         """Who reports it, when that is not whoever is signed in."""

@@ -101,6 +101,14 @@ def test_wrong_input_says_what_is_wrong(in_use: Reported, client) -> None:
     assert client.get("/matters/FT-LH-2026-777-M1").status_code == 404
 
 
+def test_a_named_residents_report_does_not_become_the_workers_own(in_use: Reported, client) -> None:
+    signed_in(client, "worker1")
+    sent = send(client, in_use, name="李阿婆", contact="3栋门口小卖部")
+    assert sent.status_code == 422
+    assert all(one in text(sent) for one in ("请勾上这一项", "小卖部", '<details class="more" open>'))
+    assert send(client, in_use).status_code == 303
+
+
 def test_a_worker_enters_it_at_the_counter(in_use: Reported, client) -> None:
     signed_in(client, "worker1")
     sent = send(client, in_use, topic="other", helping="y", name="李阿婆", contact="3栋门口小卖部")
