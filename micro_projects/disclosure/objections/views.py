@@ -34,6 +34,7 @@ from micro_projects.web.acting import act, adding, me, me_or_none, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.refusals import lines, words
+from micro_projects.web.show import ZONE
 from micro_projects.web.unchanged import require_unchanged, shows
 
 PROCEDURE = "procedure"
@@ -84,6 +85,10 @@ def enter_post(code: str) -> Any:
     valid = form.validate()
     if valid and form.channel.data == "letter" and not form.box_on.data:
         form.box_on.errors = [_("请填写信投进意见箱的日期。")]
+        valid = False
+    today = now().astimezone(ZONE).date()
+    if valid and form.channel.data != "letter" and form.box_on.data not in (None, today):
+        form.box_on.errors = [_("填了投信的日期，请在上面选“写信投进意见箱”；当面提出的，请清空日期。")]
         valid = False
     if not valid:
         return _object_page(one, form), 422
