@@ -25,3 +25,10 @@ def test_it_is_among_the_files_that_an_auditor_can_open(story: Story, client: Cl
         document=(BytesIO(PDF), "决定.pdf"),
     )
     assert f"提案{code}的会议决定" in people.as_("auditor").get("/audit/files")
+
+
+def test_nothing_is_approved_with_a_ground_against_it(story: Story, client: Client) -> None:
+    code, day = story.selected().code, story.now.astimezone(ZONE).date().isoformat()
+    typed = {"meeting_number": "福街会1号", "meeting_on": day, "ground": "law", "reason": "占用消防通道"}
+    page = People(client).as_("officer").post(f"/proposals/{code}/decision", 422, approved="yes", **typed)
+    assert ("请在上面选“不予审定”" in page, "占用消防通道" in page) == (True, True)

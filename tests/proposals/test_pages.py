@@ -108,6 +108,8 @@ def test_a_resident_proposes_and_neighbours_second(story: Story, client: Client)
     bad = client.post("/proposals/FT-LH-2026-001/screening", data={"passed": "no", "reason": "理由文字"})
     assert bad.status_code == 422
     assert "理由文字" in bad.text
+    both = {"passed": "yes", "ground": "illegal", "reason": "理由"}
+    assert "请在上面选“不通过”" in client.post("/proposals/FT-LH-2026-001/screening", data=both).text
     good = client.post(
         "/proposals/FT-LH-2026-001/screening", data={"passed": "no", "ground": "illegal", "reason": "理由"}
     )

@@ -25,7 +25,16 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
 from micro_projects.proposals.proposal.text_fields import NEEDED, SAID, Text
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, narrow, public, required
+from micro_projects.web.forms import (
+    Form,
+    MoneyField,
+    ValidationError,
+    at_most,
+    chosen,
+    narrow,
+    public,
+    required,
+)
 
 
 def yes_no(yes: Any, no: Any) -> list[SelectChoice]:
@@ -155,6 +164,11 @@ class ScreenForm(Form):
         description=_l("会公开。只谈形式要件和条款，不评价好坏；不要写个人的姓名、电话、住址。"),
     )
 
+    def validate_ground(self, field: SelectField) -> None:
+        """What is said to be on the negative list does not pass."""
+        if field.data and self.passed.data == "yes":
+            raise ValidationError(_l("选了依据的条款，请在上面选“不通过”；通过的，请改回“通过的不用选”。"))
+
 
 class AppealForm(Form):
     """Why the author appeals."""
@@ -190,6 +204,11 @@ class DecisionForm(Form):
         description=_l("不予审定必须写明理由。会公开，不要写个人的姓名、电话、住址。"),
     )
     document = UploadField(_l("附上会议决定"), [Optional()])
+
+    def validate_ground(self, field: SelectField) -> None:
+        """What has a legal ground against it is not approved."""
+        if field.data and self.approved.data == "yes":
+            raise ValidationError(_l("选了依据的条款，请在上面选“不予审定”；审定的，请改回“审定的不用选”。"))
 
 
 class PlainForm(Form):
