@@ -171,6 +171,9 @@ def test_pages(story: Story, client: Client) -> None:
     assert again.status_code == 422
     assert "三号楼住户" in again.text
     whole = {**half, "noise-harm": "吵", "noise-measure": "白天施工"}
+    denied = {**whole, "noise-likelihood": "0", "cost-harm": "无"}
+    again = client.post(f"{here}/assess", data=denied)
+    assert (again.status_code, "下面写了风险" in again.text, "白天施工" in again.text) == (422, True, True)
     assert client.post(f"{here}/assess", data=whole).status_code == 303
     page = client.get(here).text
     assert "高风险" in page
@@ -179,3 +182,4 @@ def test_pages(story: Story, client: Client) -> None:
     assert refused_.status_code in (409, 422)
     assert "听证会" in refused_.text
     assert "三号楼住户" in client.get(f"{here}/assess").text
+    assert "下面写了风险" not in client.post(f"{here}/assess", data=denied).text  # the form began with them

@@ -11,8 +11,12 @@ from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.disclosure.redactions.telling import or_blank
+from micro_projects.kernel.text import line
 from micro_projects.proposals.conditions.rules import ASPECTS, LIKELIHOODS, PARTIES, SEVERITIES, Aspect
 from micro_projects.web.forms import Form, MoneyField, StopValidation, at_most, chosen, public, required
+
+NOTHING = frozenset({"", "无", "没有", "不涉及", "/", "-"})  # zh only
+"""What people write in a field that does not apply."""
 
 
 class AspectForm(Form):
@@ -44,6 +48,17 @@ class AspectForm(Form):
     affected = StringField(_l("影响谁"), [Optional(), at_most(200), public])
     harm = StringField(_l("会出什么事"), [Optional(), at_most(400), public])
     measure = StringField(_l("怎么防"), [Optional(), at_most(400), public])
+
+    earlier: Aspect | None = None
+    """What the form began with: those words may be left standing."""
+
+    def validate_likelihood(self, field: SelectField) -> None:
+        """A risk that was just described applies."""
+        old = self.earlier
+        standing = (old.affected, old.harm, old.measure) if old else ()
+        typed = {one.data or "" for one in (self.affected, self.harm, self.measure)}
+        if field.data == "0" and typed.difference(NOTHING, map(line, standing)):
+            raise StopValidation(_l("下面写了风险，请选会不会出事；确实不涉及的，请清空下面写的话。"))
 
     def aspect(self, name: str) -> Aspect:
         """What was filled in; what does not apply keeps no words."""
@@ -79,6 +94,11 @@ class RiskForm(Form):
     def aspects(self) -> list[Aspect]:
         """All six."""
         return [self[name].form.aspect(name) for name in ASPECTS]
+
+    def began_with(self, known: list[Aspect]) -> None:
+        """The earlier assessment that the page was filled with."""
+        for aspect in known:
+            self[aspect.aspect].form.earlier = aspect
 
     def fill(self, who: str, known: list[Aspect]) -> None:
         """Begin from an earlier assessment."""

@@ -130,6 +130,8 @@ def assessing(code: str) -> Any:
 def assess(code: str) -> Any:
     """Assess the risk of the version in force."""
     form, proposal = RiskForm(), queries.by_code(code)
+    if known := condition_queries.assessments(proposal.id):
+        form.began_with(known[0].aspects)
 
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
