@@ -294,6 +294,8 @@ def test_pages(story: Story, client: Client) -> None:
     assert (
         client.post(f"{here}/legality", data={"favourable": "yes", "capacity": "counsel"}).status_code == 422
     )
+    others = {"favourable": "yes", "capacity": "officer", "given_by": "某律师事务所"}
+    assert "写了别人的姓名或单位" in client.post(f"{here}/legality", data=others).text
     given = client.post(
         f"{here}/price",
         data={

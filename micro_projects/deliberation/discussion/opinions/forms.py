@@ -18,6 +18,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.forms import yes_no
 from micro_projects.tables.workbook import pasted
 from micro_projects.web import tables
+from micro_projects.web.acting import me
 from micro_projects.web.forms import Form, RowsField, StopValidation, at_most, chosen, public, required
 from micro_projects.web.refusals import line
 
@@ -64,6 +65,13 @@ class GivenForm(Form):
         _l("姓名或单位"), [Optional(), at_most(80), public], description=_l("专员本人给的不用填。会公开。")
     )
     document = UploadField(_l("附件"), [Optional()])
+
+    def validate_given_by(self, field: StringField) -> None:
+        """Another's opinion is not the officer's own."""
+        if self.capacity.data == "officer" and field.data != me().name:
+            raise StopValidation(
+                _l("写了别人的姓名或单位，请在上面选是谁给的意见；专员本人给的，请清空这一栏。")
+            )
 
 
 class LegalityForm(GivenForm):
