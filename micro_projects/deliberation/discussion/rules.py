@@ -54,6 +54,12 @@ MERGE_NEEDS_OTHERS = Refusal(
 )
 NO_MERGE = Refusal("no_merge", N_("没有这个合并建议。"), N_("请从提案页查找。"), 404)
 MERGE_CLOSED = Refusal("merge_closed", N_("这个合并建议已经结束。"), N_("请查看提案页上的最新情况。"))
+AGREED_WITH_REASON = Refusal(
+    "agreed_with_reason",
+    N_("写了不同意的理由，按的却是“同意合并”；同意不能附带条件。"),
+    N_("有条件或者不同意的，请按“不同意”；同意的，请清空理由再按。"),
+    422,
+)
 MERGE_ANSWERED = replace(MERGE_CLOSED, why=N_("这件提案已经答复过这个合并建议，或者与它无关。"))
 MERGE_OPEN = Refusal(
     "merge_open", N_("其中一件提案还有没结束的合并建议。"), N_("请等那个建议有了结果，再提新的。")

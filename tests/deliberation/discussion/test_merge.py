@@ -67,6 +67,8 @@ def test_each_author_reads_word_by_word_what_became_of_the_own_text(story: Story
     without = client.post(address, data={"proposal": second.code, "agreed": "no"})
     assert without.status_code == 422
     assert "不同意合并，要说明理由" in without.text
+    but = client.post(address, data={"proposal": second.code, "agreed": "yes", "reason": "软垫要保留"})
+    assert (but.status_code, "不能附带条件" in but.text, "软垫要保留" in but.text) == (422, True, True)
     assert (
         client.post(address, data={"proposal": second.code, "agreed": "no", "reason": "软垫更急"}).status_code
         == 303

@@ -138,6 +138,7 @@ def merge_post(token: str) -> Any:
     def do(at: datetime) -> None:
         reason, answer = form.reason.data or "", form.agreed.data
         require(answer in ("yes", "no"), rules.UNKNOWN_CHOICE)
+        require(answer == "no" or not reason, rules.AGREED_WITH_REASON)
         text_actions.answer_merge(me(), offer, proposal, answer == "yes", at, reason=reason)
 
     return handle_form(
