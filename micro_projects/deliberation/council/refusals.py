@@ -171,6 +171,12 @@ WRONG_CHOICE = Refusal("wrong_choice", N_("没有这个选项。"), N_("请从�
 ORDER_UNREAD = Refusal(
     "order_unread", N_("“排在第几项”填的“%(typed)s”不是数字。"), N_("请只填数字，例如 2。"), 422
 )
+NOT_LEFT_OUT = Refusal(
+    "not_left_out",
+    N_("有一项写了不列入的理由，却没有勾“这次先不列入”。"),
+    N_("不列入的，请勾上；要列入的，请清空那一项的理由。"),
+    422,
+)
 NOBODY_CHOSEN = Refusal("nobody_chosen", N_("没有选成员。"), N_("请先勾选成员，再按按钮。"), 422)
 MEMBERS_SIGN = Refusal(
     "members_sign",

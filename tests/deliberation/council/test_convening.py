@@ -197,6 +197,8 @@ def test_pages(council: Council, waiting: Waiting) -> None:
     when = {"starts_at": "2026-03-07T19:00", "venue": "二楼会议室", "topics": "楼道堆物怎么办"}
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"out-proposal.advance:X-1": "1"})
     assert "有规定的办理时限" in kept
+    kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"why-proposal.advance:X-1": "材料没齐"})
+    assert "写了不列入的理由" in kept
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"number-proposal.advance:X-1": "第2"})
     assert "填的“第2”不是数字" in kept
     assert 'value="第2"' in kept

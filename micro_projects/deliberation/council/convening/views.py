@@ -140,6 +140,8 @@ def _order() -> dict[str, int]:
 
 def _left_out() -> dict[str, str]:
     keys = [k.removeprefix(OUT) for k in request.form if k.startswith(OUT)]
+    reasoned = {k.removeprefix(WHY) for k, why in request.form.items() if k.startswith(WHY) and why.strip()}
+    require(reasoned <= set(keys), refusals.NOT_LEFT_OUT)
     return {key: request.form.get(WHY + key, "").strip()[:200] for key in keys}
 
 
