@@ -255,6 +255,11 @@ class Vary(Form):
     scope = BooleanField(_l("要做的内容也改变了"))
     reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=_l("理由会公开。"))
 
+    def validate_direction(self, field: RadioField) -> None:
+        """More or less is by some amount."""
+        if field.data != "same" and self.amount.data is None and not self.amount.process_errors:
+            raise ValidationError(_l("选了追加或核减，请在下面填变化多少；金额不变的，请选“不变”。"))
+
     def validate_amount(self, field: MoneyField) -> None:
         """An amount goes one way or the other."""
         if field.data and self.direction.data == "same":
