@@ -15,7 +15,7 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.execution.acceptance import rules
 from micro_projects.execution.project.models import CheckItem
-from micro_projects.web.forms import Form, at_most, chosen, narrow, public, required
+from micro_projects.web.forms import Form, ValidationError, at_most, chosen, narrow, public, required
 
 TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l("不合格（下一步写明，并拍照）")}
 
@@ -92,6 +92,11 @@ class AgainForm(Form):
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
     days = _days()
+
+    def validate_days(self, field: IntegerField) -> None:
+        """What still needs days to be mended does not pass."""
+        if field.data and self.passed.data == "yes":
+            raise ValidationError(_l("还要改的，请在上面选“还是不合格”；已经改好的，请清空天数。"))
 
 
 class ImpressionForm(Form):

@@ -65,6 +65,7 @@ def test_a_list_with_one_fault(works: Works, client: Client) -> None:
     people.get(f"{base}/items/1/mend")
     people.post(f"{base}/items/1/mend", photo=True, text="已加固")
     people.as_(SUPERVISOR).get(f"{base}/items/1/again")
+    assert "请清空天数" in people.post(f"{base}/items/1/again", 422, passed="yes", days="3")
     people.post(f"{base}/items/1/again", passed="yes")
     assert works.project.state == "acceptance"
     page = people.as_("resident10").get(base)
