@@ -10,7 +10,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.execution.settlement import rules
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
+from micro_projects.web.forms import Form, MoneyField, ValidationError, at_most, chosen, required
 
 PUBLIC = _l("会公开。")
 LEFT = _l("违约金有变的才填，只能比现在少；全部免除填0，不变的不填。")
@@ -73,6 +73,11 @@ class Decide(Form):
         _l("结果和理由"), [required(), at_most(1000)], description=_l("逐条写明谁对、怎么办。会公开。")
     )
     penalty = MoneyField(_l("还要扣的违约金"), [Optional()], description=LEFT)
+
+    def validate_met_on(self, field: DateField) -> None:
+        """Only what was agreed at a meeting has its day."""
+        if field.data and self.how.data == "decision":
+            raise ValidationError(_l("填了会面日期，请在上面选“三方当面商定”；是裁定的，请清空日期，会面的经过可以写在理由里。"))
 
 
 class Waive(Form):
