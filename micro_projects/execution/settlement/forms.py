@@ -77,7 +77,9 @@ class Decide(Form):
     def validate_met_on(self, field: DateField) -> None:
         """Only what was agreed at a meeting has its day."""
         if field.data and self.how.data == "decision":
-            raise ValidationError(_l("填了会面日期，请在上面选“三方当面商定”；是裁定的，请清空日期，会面的经过可以写在理由里。"))
+            raise ValidationError(
+                _l("填了会面日期，请在上面选“三方当面商定”；是裁定的，请清空日期，会面的经过可以写在理由里。")
+            )
 
 
 class Waive(Form):
@@ -128,6 +130,15 @@ class DecideReplacement(Form):
         ],
     )
     reason = TextAreaField(_l("理由"), [at_most(1000)], description=_l("不更换的要写明，会公开。"))
+
+    def validate_reason(self, field: TextAreaField) -> None:
+        """A firm is replaced for the reason that it was heard on."""
+        if field.data and self.replace.data == "yes":
+            raise ValidationError(
+                _l(
+                    "更换的，公开的是街道专员提请的理由，这里写的不会记下。要更换，请清空；不更换，请在上面改选。"
+                )
+            )
 
 
 class Side(Form):
