@@ -66,6 +66,7 @@ def _listed(about: Scope, heads: list[Head]) -> Files:
     for path, body in _files(about, heads):
         hashes[path] = hashlib.sha256(body).hexdigest()
         yield path, body
+    queries.still_covered(heads[-1])
     hashes |= {path: hashlib.sha256(body).hexdigest() for path, body in verifier.items()}
     yield "manifest.json", canonical.dump(_manifest(about, heads, hashes))
     yield from verifier.items()

@@ -25,6 +25,7 @@ from micro_projects.verification.evidence.refusals import (
     NO_SUCH,
     NOT_SIGNED,
     NOTHING_YET,
+    WITHHELD_MEANWHILE,
 )
 
 ALWAYS = ("calendar.%", "log.%", "uptime.%")
@@ -159,6 +160,11 @@ def _signs(key: LogKey, head: LogCheckpoint) -> bool:
 def last_redaction() -> int:
     """Where in its log the last redaction stands; -1 when there is none."""
     return _last_redaction()[1]
+
+
+def still_covered(newest: Head) -> None:
+    """Refused when a redaction came after `newest`: what was read since may lack a part, and nothing says why."""
+    require(_last_redaction() < (newest.log.id, newest.checkpoint.size), WITHHELD_MEANWHILE)
 
 
 def _last_redaction() -> tuple[int, int]:

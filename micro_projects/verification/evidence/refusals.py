@@ -26,6 +26,11 @@ BEFORE_REDACTION = Refusal(
     N_("在这个检查点以后，内容又有过遮盖；按它生成的证据包缺少说明遮盖的条目，核对不能通过。"),
     N_("请用第%(least)d条以后的检查点；不写就用最新的。"),
 )
+WITHHELD_MEANWHILE = Refusal(
+    "withheld_meanwhile",
+    N_("证据包生成期间又有内容被遮盖，这一份没有生成完。"),
+    N_("请重新生成。"),
+)
 NOTHING_YET = Refusal(
     "nothing_disclosed_yet",
     N_("到这个检查点为止，这个周期还没有公开过任何内容。"),
