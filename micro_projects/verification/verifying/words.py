@@ -61,6 +61,10 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "读取网址需要安装 httpx；也可以下载证据包后检查",
         "reading an address needs httpx; or download the bundle and check that",
     ),
+    "not_now": (
+        "服务器现在不能应答（状态%(status)s），没有核对完；请稍后再核对",
+        "the server cannot answer now (status %(status)s), so the check was not finished; check again later",
+    ),
     "redirected": ("转到了别的网站，不予跟随", "leads to another site, which is not followed"),
     "status": ("应答状态%(status)s", "answered with status %(status)s"),
     "no_file_list": ("网址没有文件清单，逐个文件核对不适用", "an address has no list of its files"),

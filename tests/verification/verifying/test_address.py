@@ -176,6 +176,26 @@ def test_a_part_that_is_gone(serve: Serve) -> None:
     assert (status, report["findings"][0]["where"]) == (1, path)
 
 
+@pytest.mark.parametrize(
+    ("ending", "answered"),
+    [("0.jsonl", 500), ("0.jsonl", 429), ("photo-1", 503), ("checkpoint", 502), ("/45", 408)],
+)
+def test_a_house_that_cannot_answer_just_now_is_not_at_fault(
+    serve: Serve, ending: str, answered: int
+) -> None:
+    answers = addresses(story())
+    path = next(path for path in answers if path.endswith(ending))
+    address = serve(answers | {path: (answered, "")})
+    status, report = asked(address)
+    assert status == 2
+    assert (report["unreadable"]["where"], report["unreadable"]["code"]) == (address + path, "not_now")
+
+
+def test_a_house_that_refuses_what_it_signed_is(serve: Serve) -> None:
+    status, report = asked(serve(addresses(story()) | {"/disclosures/QH/batch/0.jsonl": (403, "")}))
+    assert (status, ("leaf", "status") in found(report)) == (1, True)
+
+
 def test_a_bundle_fetched(serve: Serve, tmp_path: Path) -> None:
     path = zipped(story().files(), tmp_path / "b.zip")
     address = serve({"/evidence/FT-LH-2026.zip": path.read_bytes()})

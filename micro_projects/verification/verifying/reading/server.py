@@ -34,6 +34,8 @@ except ImportError:  # the copy in a bundle needs it for addresses only
     httpx = None  # type: ignore[assignment]
 
 BATCH = 256
+_NOT_NOW = (408, 429, *range(500, 600))
+"""Statuses that say nothing of the log: the server, or one in front of it, is busy or away."""
 _LOCAL = {"127.0.0.1", "::1", "localhost"}
 
 
@@ -82,6 +84,8 @@ class Site:
             status, location, body = self._once(address, most, accept)
             if status == 200:
                 return body
+            if status in _NOT_NOW:
+                raise Unreadable(address, "not_now", status=status)
             if status not in (301, 302, 303, 307, 308):
                 raise Broken(path, "missing" if status == 404 else "status", status=status)
             address = str(httpx.URL(address).join(location))
