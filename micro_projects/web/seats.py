@@ -11,6 +11,8 @@ from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from contextvars import Context
 
+from flask import Response, request
+
 from micro_projects import precedence
 from micro_projects.kernel.refusal import N_, Refusal, require
 
@@ -63,6 +65,13 @@ class Seated:
         """Take the seat; before that nothing is made."""
         _take()
         self._seated = True
+
+    def sit_for(self, answer: Response) -> None:
+        """Take the seat where `answer` sends them. A 412 would send them too: it is emptied."""
+        if answer.status_code != 200:
+            answer.set_data(b"")
+        elif request.method == "GET":
+            self.sit()
 
     def __iter__(self) -> Iterator[bytes]:
         return self

@@ -113,6 +113,8 @@ def test_an_archive_is_made_only_on_a_seat_and_while_it_is_sent(
         known = {"If-None-Match": client.head(address).headers["ETag"]}
         assert client.get(address, headers=known).status_code == 304
         assert client.get(address).status_code == 503
+        resumed = client.get(address, headers={"If-Match": '"an earlier one"', "Range": "bytes=100-"})
+        assert (resumed.status_code, len(resumed.data)) == (412, 0)
     assert not ran[producing.dataset.__code__]
     all_taken.pop().close()
     begun = client.get(address)

@@ -8,7 +8,7 @@ from datetime import datetime
 from functools import cache
 from pathlib import Path
 
-from flask import Flask, Response, current_app, request
+from flask import Flask, Response, current_app
 
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -35,8 +35,7 @@ def sent(district: Place, in_words: bool) -> Response:
     pieces = Seated(_made(app, district, cycles, newest, in_words))
     name = f"{district.code}{'.zh' if in_words else ''}.zip"
     answer = answering.growing(pieces, hashlib.sha256(said.encode()).hexdigest(), newest, name, name)
-    if answer.status_code == 200 and request.method == "GET":
-        pieces.sit()
+    pieces.sit_for(answer)
     return answer
 
 

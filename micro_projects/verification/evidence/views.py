@@ -42,8 +42,7 @@ def _sent(code: str, name: str) -> Response:
     save_as(answer, f"{name}-evidence.zip")
     answer.set_etag(bundle.tag(about, heads))
     answer.make_conditional(request)
-    if answer.status_code == 200 and request.method == "GET":
-        pieces.sit()
+    pieces.sit_for(answer)
     return answer
 
 
