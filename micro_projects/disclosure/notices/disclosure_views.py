@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from flask import Response, render_template, request, stream_with_context
+from flask import Response, render_template, request
 
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.facts import view as facts_view
@@ -80,10 +80,10 @@ def batch(log: str, number: int) -> Any:
     row = page_queries.log(log)
     size = machine_form.batch_size(row, number)
     require(size > 0, rules.NO_ENTRY)
-    tag = machine_form.batch_tag(row, number)
-    lines = machine_form.batch(row.id, row.code, number, size)
-    answer = Response(stream_with_context(lines), mimetype="application/jsonl")
-    return _readable(answer, tag)
+    answer = _readable(Response(mimetype="application/jsonl"), machine_form.batch_tag(row, number))
+    if answer.status_code == 200:  # whole, with its length: a verifier takes a line that lacks for a fault
+        answer.set_data(b"".join(machine_form.batch(row.id, row.code, number, size)))
+    return answer
 
 
 @bp.get("/disclosures/<log>/<int:index>/parts/<name>")

@@ -10,9 +10,10 @@ import pytest
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.facts.own_parts import person, said
-from micro_projects.disclosure.log import disclosing
+from micro_projects.disclosure.log import disclosing, machine_form
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
+from support.work import called
 
 FACTS = {"cycle": "FT-LH-2026", "silent": False, "text": ""}
 PHOTO = b"\xff\xd8 not really a picture"
@@ -72,6 +73,15 @@ def test_readable_from_anywhere_and_not_sent_twice(index, client, founded):
     old = client.get("/disclosures/QH/batch/0.jsonl").headers["ETag"]
     _disclose(founded, 2)
     assert client.get("/disclosures/QH/batch/0.jsonl").headers["ETag"] != old
+
+
+@pytest.mark.founded
+def test_a_batch_that_the_reader_has_is_not_made(index, client):
+    got = client.get("/disclosures/QH/batch/0.jsonl")
+    assert got.content_length == len(got.data), "one that is cut off is not taken for a short one"
+    with called() as ran:
+        again = client.get("/disclosures/QH/batch/0.jsonl", headers={"If-None-Match": got.headers["ETag"]})
+    assert (again.status_code, ran[machine_form.form.__code__]) == (304, 0)
 
 
 @pytest.mark.founded
