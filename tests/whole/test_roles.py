@@ -71,7 +71,7 @@ def test_every_page(app: Flask, login: str) -> None:
         walked += 1
         try:
             with counted() as asked:
-                status = client.get(path).status_code
+                status = client.get(path, buffered=True).status_code
         except Exception as error:
             wrong.append(f"{endpoint} {path}: {type(error).__name__}: {error}"[:300])
             continue
@@ -90,7 +90,7 @@ def _over(client: Any, path: str, asked: list[str], most: int) -> list[str]:
     """More questions than a page may ask. What is read once per process does not count: the page is opened again."""
     if len(asked) > most:
         with counted() as asked:
-            client.get(path)
+            client.get(path, buffered=True)
     return [f"{path}: {len(asked)}\n  " + "\n  ".join(s[:150] for s in asked)] if len(asked) > most else []
 
 
