@@ -1,7 +1,5 @@
 """What can be searched: one entry for each disclosed thing, and the terms it is found by."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import ForeignKey, Index, UniqueConstraint

@@ -1,7 +1,5 @@
 """Matters and their course. What the rules say about who ends one, the database holds too."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index

@@ -1,7 +1,5 @@
 """Forms that were sent and done."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy.orm import Mapped, mapped_column

@@ -1,5 +1,6 @@
 """A web worker holds what it needs, and gives back the rest."""
 
+import inspect
 import os
 import pickle
 import platform
@@ -13,8 +14,10 @@ import httpx
 import openpyxl
 import pytest
 
+from micro_projects import packages
 from micro_projects.community.people.roll.clue_rules import initials
 from micro_projects.execution.bank.orders import files, layout
+from micro_projects.extensions import Base
 from micro_projects.founding import template
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.word_diff import changes
@@ -58,6 +61,19 @@ def test_a_start_loads_no_library_that_few_pages_need(tmp_path):
         [sys.executable, "-c", starting], cwd=ROOT, env=told, capture_output=True, check=True, text=True
     )
     assert {"flask", "alembic", "typst", *LARGE} & set(said.stdout.split()) == {"flask"}
+
+
+def test_a_start_compiles_no_columns_annotation():
+    """Under ``from __future__ import annotations`` each is a text, which SQLAlchemy takes apart and compiles."""
+    packages.load_models()
+    as_text = {
+        one.__module__
+        for mapper in Base.registry.mappers
+        for one in mapper.class_.__mro__
+        for said in inspect.get_annotations(one).values()
+        if isinstance(said, str) and said.startswith("Mapped[")
+    }
+    assert as_text == set()
 
 
 ASKING = """

@@ -1,7 +1,5 @@
 """How people want to hear, what everybody in a place is told, and each message on its way."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text

@@ -1,7 +1,5 @@
 """What is kept about a stored file; its bytes lie in STORAGE_URL under the token."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey

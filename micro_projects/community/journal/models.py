@@ -1,7 +1,5 @@
 """Subjects (one real table for all the procedure speaks about), the journal, and a state on a row."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import ForeignKey, Index, UniqueConstraint

@@ -1,7 +1,5 @@
 """Messages to people, and what they follow."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import ForeignKey, Index, text

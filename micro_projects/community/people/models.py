@@ -1,7 +1,5 @@
 """People, their secrets (encrypted), accounts, roles with terms, the roll of a community."""
 
-from __future__ import annotations
-
 import secrets
 from datetime import date, datetime
 

@@ -1,7 +1,5 @@
 """Places, their maps, and calendars with source and provisional flag."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

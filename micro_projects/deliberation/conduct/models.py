@@ -1,7 +1,5 @@
 """What was said (as far as limits and counts need), reports, and what was decided on them. Nothing is deleted."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint

@@ -1,7 +1,5 @@
 """Merges, the committee's opinion on the agenda; comments, questions and opinions stand in files of their own."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey

@@ -1,7 +1,5 @@
 """A forum, who does what at it, who takes part, what was said and what became of it."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

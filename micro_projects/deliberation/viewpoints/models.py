@@ -4,8 +4,6 @@ While open an answer stands under the roll's entry, without a time. At closing t
 and the link is destroyed: `stance` and `participant` rows go, `stance_kept` rows stay (docs/secrecy.md).
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import (

@@ -1,7 +1,5 @@
 """Sheets that no longer hang, or cannot be read: who said so, and what the worker found."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text

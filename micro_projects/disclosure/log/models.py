@@ -1,7 +1,5 @@
 """The public log, notices with their periods and gates, objections' subjects, public lots."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import (

@@ -1,7 +1,5 @@
 """Objections: who says what against which notice, who decides, and how."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, UniqueConstraint, and_, or_, text

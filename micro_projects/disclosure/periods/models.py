@@ -1,7 +1,5 @@
 """Periods made longer: each with why, by how much, and its entry in the log."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

@@ -1,7 +1,5 @@
 """When people could reach the program: heartbeats, and the outages between them."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint

@@ -1,7 +1,5 @@
 """Withholding: who asked for it, who confirmed it, the sealed bytes until appeals are over, the appeals."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, text

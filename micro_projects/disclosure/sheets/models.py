@@ -1,7 +1,5 @@
 """The printed sheets of a notice: their bytes, made once after signing, and anew when its period became longer."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

@@ -1,7 +1,5 @@
 """What stands behind a signed log: its keys, its signed heads, who witnesses it, and what its signer refused."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, UniqueConstraint

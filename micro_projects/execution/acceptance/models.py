@@ -1,7 +1,5 @@
 """Acceptance with its check-list and every look at it, and what residents say of the finished work (X8)."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, UniqueConstraint

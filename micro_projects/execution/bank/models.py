@@ -4,8 +4,6 @@ No account's number stands here in clear: a payee's is sealed under the data key
 community's own under a key of its row. What is compared is a keyed hash.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

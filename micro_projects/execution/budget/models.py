@@ -1,7 +1,5 @@
 """The budget codes (预算科目) of grants and payments: the newest row of each counts, the earlier ones stay."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index

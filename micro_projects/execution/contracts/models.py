@@ -1,7 +1,5 @@
 """Contracts, milestones, evidence, inspections and verifications (X4, X5)."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

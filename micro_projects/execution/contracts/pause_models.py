@@ -1,7 +1,5 @@
 """Suspensions of a project: why, until when it was expected, when work went on (X5)."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, case, text

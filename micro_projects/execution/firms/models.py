@@ -1,7 +1,5 @@
 """Firms (承接单位), by what marks two of them belong together, and when one is not to quote."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, case, text

@@ -3,8 +3,6 @@
 What stands behind some postings (grants, …) has its tables in ``*_models.py``, loaded from here.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint

@@ -1,7 +1,5 @@
 """What an invoice says beside its number and issuer, which stand with the request it is for."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The photos and documents of a milestone: added one after the other, handed in together, then as they are for ever."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey

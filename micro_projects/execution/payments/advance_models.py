@@ -1,7 +1,5 @@
 """What a replaced firm owes back of its advance: the part that no verified work earned (X3)."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey

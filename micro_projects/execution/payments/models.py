@@ -1,7 +1,5 @@
 """Payment requests and variations (X6, X7)."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text

@@ -1,7 +1,5 @@
 """Invitations to quote, sealed quotations, what ties bidders, awards (X3)."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

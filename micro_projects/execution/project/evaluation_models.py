@@ -1,7 +1,5 @@
 """What an evaluation came to (X10). Who was drawn and asked, and what they said, is kept by `evaluations`."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

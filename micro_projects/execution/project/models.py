@@ -1,7 +1,5 @@
 """The project, and what it waits for. Its parts' tables stand in ``*_models.py``, loaded from here."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text

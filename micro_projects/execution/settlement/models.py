@@ -1,7 +1,5 @@
 """The final account and how it was agreed on, a penalty that was waived, an early end, mending from the retention."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Partners under agreement, what they offer, and what residents need. A need's own words are sealed."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey

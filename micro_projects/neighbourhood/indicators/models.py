@@ -1,7 +1,5 @@
 """Who voted, by grid and by age band: counted once when a round is over, kept as it may be shown."""
 
-from __future__ import annotations
-
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 

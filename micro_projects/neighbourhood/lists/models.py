@@ -1,7 +1,5 @@
 """The lists a place publishes: each edition whole and never changed. And what residents say of a service."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint

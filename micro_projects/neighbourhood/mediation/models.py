@@ -1,7 +1,5 @@
 """Mediations and legal questions: nothing of them is readable, nor whose they are, without the installation's key."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

@@ -3,8 +3,6 @@
 The legality opinion is deliberation's. All are bound to one version; what stands is the newest of each kind.
 """
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

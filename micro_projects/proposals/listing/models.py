@@ -1,7 +1,5 @@
 """What a list of proposals reads, however many a cycle has. The database derives it, whoever writes a proposal."""
 
-from __future__ import annotations
-
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 

@@ -1,7 +1,5 @@
 """Which pictures stand beside a proposal."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import ForeignKey, Index

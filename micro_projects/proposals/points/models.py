@@ -3,8 +3,6 @@
 It is no part of the proposal: neither of its text, nor of the hash that is disclosed, voted on and approved.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index

@@ -1,7 +1,5 @@
 """Proposals with their versions, seconds, screening, appeal, decision."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint

@@ -1,7 +1,5 @@
 """By which words a proposal is found while a similar one is typed: derived from its text in force."""
 
-from __future__ import annotations
-
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 

@@ -1,7 +1,5 @@
 """An audit with its scope and term, its samples, working papers, hearing and follow-ups."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint

@@ -1,7 +1,5 @@
 """Who is asked by lot, who has answered, and what was answered: the last without anybody's name."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint

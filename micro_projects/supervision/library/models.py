@@ -1,7 +1,5 @@
 """Past projects as one looks them up: written from their final account and evaluation, found by their words."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer, func, select

@@ -1,7 +1,5 @@
 """The call for supervisors, who put themselves forward, the lot's population, seats. Others in ``*_models.py``."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint

@@ -1,7 +1,5 @@
 """Voting without an account: printed codes and their runs; booths, their shifts and who was checked in."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text

@@ -1,7 +1,5 @@
 """Exclusive groups: proposals of which at most one can be funded, as the moderator names them before a freeze."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

@@ -1,7 +1,5 @@
 """The shares of a round's private key: who took which, that they have it on paper, that they gave it back."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, UniqueConstraint

@@ -4,8 +4,6 @@ A stub and a ballot part leave the printer on one sheet; which serial stood besi
 table says whose stub was used (docs/decisions/paper.md).
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text

@@ -1,7 +1,5 @@
 """Reconciling: what was compared before anything was opened, differences with their explanation, and the proof."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text

@@ -1,7 +1,5 @@
 """Rounds, what is on the ballot, who may vote and did, sealed ballots, cast-vote records, the result."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint

@@ -1,7 +1,5 @@
 """The auditor's public sample of marked voters: who was drawn, and whether they say they voted. Never what."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

@@ -1,7 +1,5 @@
 """The codes by which people get into their account, on a slip or in a message: of each a keyed hash is kept."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text

@@ -1,7 +1,5 @@
 """What people ask of the counter, until it is decided; what they typed is gone afterwards."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index

@@ -1,7 +1,5 @@
 """By what somebody on the roll is found half typed, and how far a large roll is that is being taken over."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import BigInteger, ForeignKey, Index, text

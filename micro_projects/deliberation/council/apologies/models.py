@@ -1,7 +1,5 @@
 """Members who said that they cannot come."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import ForeignKey

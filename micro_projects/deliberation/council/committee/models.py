@@ -1,7 +1,5 @@
 """The standing committee: its members, what it may decide and up to which amount, what it reported."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey

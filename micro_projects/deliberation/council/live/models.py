@@ -1,7 +1,5 @@
 """What is seen of a running session, as the last act left it."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import ForeignKey

@@ -1,7 +1,5 @@
 """Minutes (会议纪要): drafted by the program, corrected by those who were there, signed, standing."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

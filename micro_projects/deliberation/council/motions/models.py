@@ -1,7 +1,5 @@
 """Motions and the votes cast by name, with what the database itself refuses (invariant 7)."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

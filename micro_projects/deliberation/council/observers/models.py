@@ -1,7 +1,5 @@
 """Residents who come to listen to a session (旁听)."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text

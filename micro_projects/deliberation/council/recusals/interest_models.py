@@ -1,7 +1,5 @@
 """What may touch on a member's judgement (利害关系), declared by the member; what is public, and what is not."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index

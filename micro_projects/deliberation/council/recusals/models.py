@@ -1,7 +1,5 @@
 """Who stands aside from which item (回避), and who asked in writing that somebody should."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

@@ -1,7 +1,5 @@
 """A fifth of the members, or the pack's number of residents, can require a session: who signs, until when."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text

@@ -1,7 +1,5 @@
 """The council's seats (席位), who sits on which for a term, vacancies, by-elections (补选)."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

@@ -3,8 +3,6 @@
 docs/decisions/secret-vote.md. The triggers stand in `motions.models`, beside those of votes by name.
 """
 
-from __future__ import annotations
-
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 

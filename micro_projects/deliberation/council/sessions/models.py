@@ -1,7 +1,5 @@
 """The council's members, its sessions with attendance, recusals, motions and votes."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from fractions import Fraction
 

@@ -1,7 +1,5 @@
 """Who asks to speak at a session, who has the floor, who had it (发言): one row for each time somebody asks."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

@@ -1,7 +1,5 @@
 """Comments in threads of one level, and every edition of their words. Nobody writes in another's name."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index

@@ -1,7 +1,5 @@
 """Professional opinions (专业意见): on legality, feasibility and price, each bound to one version of the text."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index

@@ -1,7 +1,5 @@
 """Which photo stands beside which comment or question."""
 
-from __future__ import annotations
-
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 

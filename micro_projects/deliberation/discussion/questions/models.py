@@ -1,7 +1,5 @@
 """Questions put to a role or to the proposal's author, with their deadline, and the one answer each."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, func, select

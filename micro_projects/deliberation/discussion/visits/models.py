@@ -1,7 +1,5 @@
 """Site visits (现场踏勘): planned, joined by anybody on the roll, then reported with photos, or called off."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text

@@ -1,7 +1,5 @@
 """Arguments for and against a proposal (赞成和反对的理由), and who finds them right."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

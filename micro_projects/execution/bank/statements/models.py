@@ -1,7 +1,5 @@
 """What the bank says: its statements and lines, and which posting of the ledger each line is."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text

@@ -1,7 +1,5 @@
 """Frozen money: whose, on what ground, by which two people; while it is in force nothing leaves those accounts."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

@@ -1,7 +1,5 @@
 """Pledges to a project, and each movement of their money: arrived, or given back."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint

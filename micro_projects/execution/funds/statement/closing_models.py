@@ -1,7 +1,5 @@
 """Months and years that are closed: their statement is in the log, and nothing is posted into them any more."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text

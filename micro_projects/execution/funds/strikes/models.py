@@ -1,7 +1,5 @@
 """Counter-entries: who said that an entry was wrong, and who confirmed it. Only a confirmed one has postings."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text

@@ -1,7 +1,5 @@
 """Further grants: who recorded one, who confirmed it. Only a confirmed one becomes a posting."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text

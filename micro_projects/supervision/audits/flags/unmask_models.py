@@ -1,7 +1,5 @@
 """What an auditor opened that others see masked."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey

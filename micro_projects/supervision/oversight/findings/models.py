@@ -1,7 +1,5 @@
 """Findings, their answers and reviews, holds on payments."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index

@@ -1,7 +1,5 @@
 """What came from the phone of somebody on their round, once for each key made there, however often it was sent."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey

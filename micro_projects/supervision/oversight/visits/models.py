@@ -1,7 +1,5 @@
 """What a supervisor saw on a visit."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

@@ -1,7 +1,5 @@
 """What each supervisor says at the end, in three sentences."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Any
 
