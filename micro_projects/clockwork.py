@@ -26,6 +26,7 @@ from micro_projects import packages
 from micro_projects.community.journal import waiting
 from micro_projects.community.journal.models import DueWork
 from micro_projects.disclosure.periods import uptime_actions, uptime_watch
+from micro_projects.disclosure.signing import succession
 from micro_projects.extensions import Overtaken, db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, meanwhile
@@ -40,6 +41,15 @@ PACE = 5.0
 RELIED_ON = ("cycle.postpone", "notice.unposted", "objection.lapse", "notice.gate")
 """While one of these cannot say what is due, nothing is done: a gate would open early, a draft lapse, or a ballot be
 frozen without what still waits."""
+DESTROYING = (
+    "files.sweep",
+    "procurement.key",
+    "secret_vote.key",
+    "round.freeze",
+    "round.give_up_key",
+    "round.destroy_key",
+)
+"""These remove or replace files on the database's word, so they wait while it is another's or an older copy."""
 LEAPT = (
     "the machine's clock leapt by %s seconds. Nothing is done, by people or by the clock, until it is right again, "
     "or somebody who compared it says that it is right now: micro-projects clock --right"
@@ -203,7 +213,10 @@ def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
     every = []
     for job in awake():
         try:
-            every += [(due, job) for due in due_of(job, at)]
+            found = due_of(job, at)
+            if found and job.name in DESTROYING and not succession.is_own(going.app.extensions["settings"]):
+                continue
+            every += [(due, job) for due in found]
         except Exception as error:
             if job.name in RELIED_ON:
                 raise

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from datetime import date, datetime
 
 from micro_projects.community.journal.waiting import NOW, TODAY, any_of
-from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.queries import disclosed
 from micro_projects.execution import clock_queries
 from micro_projects.execution.ending import retention_actions, retention_queries, termination_actions
@@ -102,9 +101,8 @@ def keys_left(now: datetime) -> Iterator[Due]:
     """Keys of invitations that ended with their project, were rolled back, or were opened as the power went."""
     if procurement_keys.pairs().empty():
         return
-    left = procurement_keys.pairs().left_behind(procurement_queries.running_keys())
-    if left and places.district() is not None:  # else they are another database's, or wait for a restore
-        yield from (Due(file.name, now) for file in left)
+    for file in procurement_keys.pairs().left_behind(procurement_queries.running_keys()):
+        yield Due(file.name, now)
 
 
 def destroy_key(due: Due, now: datetime) -> None:

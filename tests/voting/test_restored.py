@@ -15,7 +15,9 @@ from config import Settings
 from makers import outages
 from micro_projects import keeping
 from micro_projects.app import create_app
+from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
+from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
@@ -235,3 +237,17 @@ def test_a_key_that_keepers_gave_back_and_is_gone_again_is_lost(story):
     keys.destroy(story.round.code)
     story.to(story.clock.now())
     assert (story.round.state, moved(story)) == ("reconciled", "key")
+
+
+def test_a_start_on_an_older_copy_does_not_replace_the_key_of_a_round(story, settings, tmp_path) -> None:
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+    keeping.back_up(story.app, tmp_path / "copy")
+    story.freeze()
+    sign_due(story.app)
+    older = replace(settings, database_url=f"sqlite:///{tmp_path / 'copy' / keeping.SQLITE}")
+    app = create_app(older, story.clock)
+    tick(app)
+    with app.app_context():
+        db.engine.dispose()
+    assert not keys.is_lost(story.round)

@@ -14,7 +14,6 @@ from datetime import datetime
 from flask import current_app
 
 from micro_projects.community.files import queries, storage
-from micro_projects.community.places import queries as places
 from micro_projects.extensions import once_written
 from micro_projects.kernel.due import Due, Job
 from micro_projects.web.show import ZONE
@@ -26,15 +25,12 @@ LOOKED = "files_looked_on"
 
 
 def unnamed(now: datetime) -> Iterator[Due]:
-    """The disk is looked through once a day by each process; due only when something is left over.
-
-    A database without a district names nothing: what is stored is then another's, or waits for a restore.
-    """
+    """The disk is looked through once a day by each process; due only when something is left over."""
     today = now.astimezone(ZONE).date()
     if current_app.extensions.get(LOOKED) == today:
         return
     current_app.extensions[LOOKED] = today
-    if queries.left_over(_before()) and places.district() is not None:
+    if queries.left_over(_before()):
         yield Due(today.isoformat(), now)
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.models import Minutes
@@ -95,9 +94,8 @@ def keys_left(now: datetime) -> Iterator[Due]:
     """Keys of secret votes that ended: the power went before the file did."""
     if secret_keys.pairs().empty():
         return
-    left = secret_keys.pairs().left_behind(secret_queries.public_keys())
-    if left and places.district() is not None:  # else they are another database's, or wait for a restore
-        yield from (Due(file.name, now) for file in left)
+    for file in secret_keys.pairs().left_behind(secret_queries.public_keys()):
+        yield Due(file.name, now)
 
 
 def destroy_key(due: Due, now: datetime) -> None:

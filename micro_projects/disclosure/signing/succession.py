@@ -6,7 +6,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from micro_projects.disclosure.log.models import Log
-from micro_projects.disclosure.signing import actions, refusals
+from micro_projects.disclosure.signing import actions, beginning, refusals
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing import signer as signing
@@ -15,7 +15,25 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
+from micro_projects.settings import Settings
 from micro_projects.web.acting import act
+
+
+def is_own(settings: Settings) -> bool:
+    """Whether the database has a log, and that goes on from what was signed beside these keys.
+
+    A signer with an account of its own shows it by signing. Where nothing is remembered, nothing speaks against it.
+    """
+    head = log_queries.head()
+    if head is None:
+        return False
+    if not settings.signer:
+        return head.signed > 0 and head.alarm is None
+    folder = settings.keys
+    if head.code not in log_keys.remembered(folder):
+        return not beginning.why_not(head, folder)
+    last = signing.memory(head, folder)
+    return last is not None and signing.lost(head, last) is None
 
 
 def after_restore(folder: Path, base_url: str) -> Log | None:

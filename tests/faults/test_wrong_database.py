@@ -1,0 +1,82 @@
+"""A data folder meets a database that is not its own, or an older copy: nothing in the folder is destroyed."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from flask import Flask
+
+from config import Settings
+from micro_projects import keeping
+from micro_projects.app import create_app
+from micro_projects.clockwork import tick
+from micro_projects.community.files import storage
+from micro_projects.community.places import queries as places
+from micro_projects.deliberation.council.secret_votes import keys as secret_keys
+from micro_projects.demo.founding import found
+from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.disclosure.signing import succession
+from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.execution.procurement import keys as quotation_keys
+from micro_projects.extensions import db
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.web.acting import act
+from micro_projects.web.sentence import say
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def held(inside: Flask) -> list[Path]:
+    """An old stored file, a key of quotations and one of a secret vote."""
+    token = storage.new_token()
+    storage.write(token, {"document": b"%PDF"})
+    os.utime(storage.folder(token), (0, 0))
+    keys = [pairs.path(pairs.make()) for pairs in (quotation_keys.pairs(), secret_keys.pairs())]
+    return [storage.folder(token), *keys]
+
+
+@contextmanager
+def started(settings: Settings, clock: ManualClock) -> Iterator[Flask]:
+    app = create_app(settings, clock)
+    with app.app_context():
+        try:
+            yield app
+        finally:
+            db.session.remove()
+            db.engine.dispose()
+
+
+@pytest.mark.parametrize("signer", [True, False])
+def test_a_district_that_is_founded_before_the_restore_destroys_nothing(
+    held, settings, databases, clock, signer
+):
+    with started(replace(settings, database_url=databases.fresh("sqlite"), signer=signer), clock) as app:
+        with act() as now:
+            found(now, "hash")
+        tick(app)
+    assert [path.exists() for path in held] == [True] * 3
+
+
+def test_an_older_copy_destroys_nothing_until_the_district_goes_on_from_it(
+    held, inside, settings, clock, tmp_path
+):
+    keeping.back_up(inside, tmp_path / "copy")
+    place = places.place("QH")
+    with act() as now:
+        facts = {"cycle": "FT-LH-2026", "year": 2026}
+        disclose("cycle.ended", say("又一条"), place_id=place.id, path=place.path, at=now, facts=facts)
+    assert sign_due(inside)
+    older = replace(settings, database_url=f"sqlite:///{tmp_path / 'copy' / keeping.SQLITE}")
+    with started(older, clock) as app:
+        tick(app)
+        assert [path.exists() for path in held] == [True] * 3
+        succession.after_restore(settings.keys, settings.base_url)
+    with started(older, clock) as app:
+        tick(app)
+    assert [path.exists() for path in held] == [False] * 3
