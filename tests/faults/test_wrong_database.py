@@ -9,12 +9,14 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 from flask import Flask
 
 from config import Settings
 from micro_projects import keeping
 from micro_projects.app import create_app
 from micro_projects.clockwork import tick
+from micro_projects.commands import cli
 from micro_projects.community.files import storage
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council.secret_votes import keys as secret_keys
@@ -80,3 +82,14 @@ def test_an_older_copy_destroys_nothing_until_the_district_goes_on_from_it(
     with started(older, clock) as app:
         tick(app)
     assert [path.exists() for path in held] == [False] * 3
+
+
+def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings, tmp_path):
+    """As when the district's database is another one, and its settings were not given."""
+    before = {path: path.read_bytes() for path in settings.keys.iterdir()}
+    told = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1"}
+    there = environment | {f"MICRO_PROJECTS_{name}": value for name, value in told.items()}
+    for _ in range(2):
+        stopped = CliRunner().invoke(cli, ["demo"], env=there)
+        assert {path: path.read_bytes() for path in settings.keys.iterdir() if path.is_file()} == before
+        assert (stopped.exit_code, "MICRO_PROJECTS_HOME" in stopped.output) == (2, True)
