@@ -76,6 +76,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
         TEMPLATES_AUTO_RELOAD=False,
     )
     clock = clock or settings.clock_now()
+    shared_folder.check_start(settings.shared, settings.home)
     app.extensions.update(settings=settings, clock=clock, vault=Vault.at(settings.keys))
     if settings.shared:
         shared_folder.note_seen(settings.shared, settings.home)

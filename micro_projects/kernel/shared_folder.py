@@ -19,6 +19,24 @@ def mounted(shared: str, home: Path) -> Path:
     return Path(shared).resolve()
 
 
+def check_start(shared: str, home: Path) -> None:
+    """OSError where a start would make new keys, though this machine has the district's or has seen them elsewhere."""
+    keys, own = Path(shared or home, "keys"), home / "keys"
+    if keys.is_dir():
+        return
+    if shared and any(own.glob("*")):
+        raise OSError(
+            errno.EIO,
+            f"MICRO_PROJECTS_SHARED has no folder keys; move {own} into {shared}, and withheld.jsonl if there is one",
+        )
+    for mark in sorted(home.glob("shared_seen_*")):
+        raise OSError(
+            errno.EIO,
+            f"there is no folder {keys}: give MICRO_PROJECTS_SHARED as it was, and mount it. "
+            f"If the keys are lost for good, remove {mark}",
+        )
+
+
 def note_seen(shared: str, home: Path) -> None:
     """Its keys are there. Whoever may not write to HOME starts all the same."""
     with suppress(OSError):
@@ -27,5 +45,5 @@ def note_seen(shared: str, home: Path) -> None:
 
 
 def _mark(shared: str, home: Path) -> Path:
-    """One for each folder: another that is named later is new."""
+    """One for each folder."""
     return home / f"shared_seen_{zlib.crc32(os.fsencode(Path(shared).absolute())):08x}"

@@ -37,10 +37,13 @@ def unmounted(shared: Path) -> Iterator[None]:
 
 
 @pytest.fixture
-def init(environment: dict[str, str]):
+def init(environment: dict[str, str], tmp_path: Path):
+    """On a machine that has no keys of its own, unless another HOME is given."""
     ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
-    return lambda shared: CliRunner().invoke(
-        cli, ["init"], env=environment | {"MICRO_PROJECTS_SHARED": str(shared)}
+    return lambda shared, home=tmp_path / "machine": CliRunner().invoke(
+        cli,
+        ["init"],
+        env=environment | {"MICRO_PROJECTS_SHARED": str(shared), "MICRO_PROJECTS_HOME": str(home)},
     )
 
 
@@ -79,11 +82,30 @@ def test_a_start_stops_and_makes_no_key_of_its_own(init, tmp_path: Path) -> None
 
 
 def test_a_new_folder_gets_its_keys_at_the_first_start(init, settings: Settings, tmp_path: Path) -> None:
-    for shared in (tmp_path / "one", tmp_path / "another"):
-        shared.mkdir()
-        assert replace(settings, shared=str(shared)).keys == shared / "keys"
-        assert init(shared).exit_code == 0
-        assert (shared / "keys" / "people-1.key").is_file()
+    shared = tmp_path / "shared"
+    shared.mkdir()
+    assert replace(settings, shared=str(shared)).keys == shared / "keys"
+    assert init(shared).exit_code == 0
+    assert (shared / "keys" / "people-1.key").is_file()
+
+
+def test_keys_that_still_lie_in_home_are_moved_first(init, settings: Settings, tmp_path: Path) -> None:
+    shared = tmp_path / "shared"
+    shared.mkdir()
+    stopped = init(shared, settings.home)
+    assert (stopped.exit_code, str(settings.keys) in stopped.output) == (2, True)
+    assert list(shared.iterdir()) == []
+    shutil.move(settings.keys, shared)
+    assert init(shared, settings.home).exit_code == 0
+
+
+@pytest.mark.parametrize("typed", ["sahred", ""])
+def test_a_setting_that_is_mistyped_or_left_out_makes_no_keys(init, tmp_path: Path, typed: str) -> None:
+    assert init(tmp_path / "shared").exit_code == 0
+    stopped = init(typed and tmp_path / typed)
+    assert (stopped.exit_code, "MICRO_PROJECTS_SHARED" in stopped.output) == (2, True)
+    assert list(tmp_path.glob("*/keys")) == [tmp_path / "shared" / "keys"]
+    assert init((tmp_path / "shared").rename(tmp_path / "elsewhere")).exit_code == 0
 
 
 def test_a_folder_that_is_lost_for_good_is_begun_anew_as_the_start_says(init, tmp_path: Path) -> None:
