@@ -19,12 +19,12 @@ def is_newest(engine: Engine) -> bool:
 
     Or at a later one: while machines are renewed one by one, the others go on, and may start anew.
     """
-    return _revision(engine) >= _newest()
+    return _revision(engine) >= newest()
 
 
 def is_later(engine: Engine) -> bool:
     """Whether a newer release has migrated it: it may hold what this one does not know."""
-    return _revision(engine) > _newest()
+    return _revision(engine) > newest()
 
 
 def _revision(engine: Engine) -> str:
@@ -34,7 +34,8 @@ def _revision(engine: Engine) -> str:
         return connection.execute(text("SELECT version_num FROM alembic_version")).scalar() or ""
 
 
-def _newest() -> str:
+def newest() -> str:
+    """The number of this release's last migration."""
     return max(path.name[:4] for path in MIGRATIONS.glob("[0-9]*.py"))
 
 

@@ -17,7 +17,7 @@ from micro_projects.settings import WrongSetting
 def migrate() -> None:
     """Bring the database up to this release, if it is not, or if that was broken off."""
     check_database()
-    if upgrade():
+    if upgrade() or _is_renewed():
         derive()
 
 
@@ -39,6 +39,21 @@ def _underived() -> Path:
     """A file that lies in HOME from before an upgrade until all is derived."""
     home: Path = current_app.extensions["settings"].home
     return home / "upgrade_begun"
+
+
+def _is_renewed() -> bool:
+    """Whether this is one of several machines, at its first start of a release: an older one wrote until it stopped."""
+    if not current_app.extensions["settings"].shared:
+        return False
+    try:
+        return _derived().read_text(encoding="utf-8") != schema.newest()
+    except OSError:
+        return True
+
+
+def _derived() -> Path:
+    """A file in HOME: the newest migration of the release that derived here last."""
+    return _underived().with_name("derived")
 
 
 def check_database() -> None:
@@ -85,4 +100,6 @@ def derive() -> None:
         library_actions.enter_missing(now)
         closing_actions.close_past_years(CLOCK_ACTOR, now)
     with suppress(OSError):
-        _underived().unlink()
+        _underived().unlink(missing_ok=True)
+        if current_app.extensions["settings"].shared:
+            _derived().write_text(schema.newest(), encoding="utf-8")

@@ -49,6 +49,22 @@ def test_an_upgrade_that_was_broken_off_is_finished_by_the_next_start(inside, se
 
 
 @pytest.mark.founded
+def test_each_of_several_machines_derives_once_what_older_ones_wrote(
+    inside, settings, founded, clock, tmp_path
+):
+    def derived_by(machine: str) -> bool:
+        db.session.execute(delete(SimilarTerm))  # as a release writes that does not know them
+        db.session.commit()
+        inside.extensions["settings"] = replace(settings, home=tmp_path / machine, shared=str(settings.home))
+        starting.migrate()
+        return db.session.query(SimilarTerm).count() > 0
+
+    Story(inside, clock, founded).begin().submitted()
+    ballot.stamp(settings.database_url)
+    assert [derived_by(machine) for machine in ("first", "last", "last")] == [True, True, False]
+
+
+@pytest.mark.founded
 def test_production_has_no_demo(environment: dict[str, str]) -> None:
     ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
     real = {"MICRO_PROJECTS_PRODUCTION": "1", "MICRO_PROJECTS_BASE_URL": "https://projects.example.cn"}
