@@ -11,6 +11,7 @@ import shutil
 import sqlite3
 from contextlib import closing, suppress
 from datetime import datetime
+from functools import partial
 from hashlib import sha256
 from pathlib import Path
 from urllib.parse import quote
@@ -151,7 +152,7 @@ def say_damaged(store: Store) -> None:
 def _copy_files(source: Store, target: Store, engine: Engine) -> None:
     """What they hold, not who may write them: from a read-only medium they would come back read-only."""
     if not (isinstance(source, Folder) and isinstance(target, Folder)):
-        copying.copy(source, target)
+        copying.copy(source, target, partial(_whole, engine))
         return
     waiting = [Path()]
     while waiting:
@@ -163,17 +164,26 @@ def _copy_files(source: Store, target: Store, engine: Engine) -> None:
                 waiting += [path / below.name for below in one.iterdir()]
             elif to.exists() and filecmp.cmp(one, to, shallow=False):
                 continue
-            elif not to.exists() or _mends(one, to, engine):
+            elif not to.exists() or _mends(engine, to.parent.name, one.read_bytes(), to.read_bytes()):
                 shutil.copyfile(one, to)
             else:
                 click.echo(f"{one} may be damaged: it differs from {to}, which is kept", err=True)
 
 
-def _mends(one: Path, to: Path, engine: Engine) -> bool:
+def _whole(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> bytes:
+    """The same choice where one side is a bucket."""
+    if new == old or _mends(engine, token, new, old):
+        return new
+    click.echo(
+        f"{token}/{name} may be damaged: it differs from the one that is there, which is kept", err=True
+    )
+    return old
+
+
+def _mends(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
     """A stored file never changes. Its row's hash says which copy is whole; without one, only a cut one is known."""
     with engine.connect() as connection:
-        whole = connection.scalar(select(File.sha256).where(File.token == to.parent.name))
-    new, old = one.read_bytes(), to.read_bytes()
+        whole = connection.scalar(select(File.sha256).where(File.token == token))
     return whole != sha256(old).digest() and (whole == sha256(new).digest() or new.startswith(old))
 
 

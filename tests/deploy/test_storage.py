@@ -114,6 +114,20 @@ def test_a_back_up_holds_them_and_they_move_to_a_folder_and_back(
     assert f"{photo.token}/1920" in wrong.output
 
 
+def test_a_restore_mends_a_damaged_file_and_names_a_damaged_copy(
+    inside: Flask, keep: Callable[[bytes], File], environment: dict[str, str], tmp_path: Path
+) -> None:
+    here, there = keep(PDF).token, keep(PDF).token
+    keeping.back_up(inside, tmp_path / "copy")
+    stored.write(here, {"document": b"damaged"})
+    (stores.Folder(tmp_path / "copy" / "files").place(there) / "document").write_bytes(b"damaged")
+    empty = environment | {"MICRO_PROJECTS_DATABASE_URL": f"sqlite:///{tmp_path}/empty.sqlite3"}
+    done = CliRunner().invoke(cli, ["restore", str(tmp_path / "copy")], env=empty)
+    assert done.exit_code == 0, done.output
+    assert (here in done.stderr, there in done.stderr) == (False, True)
+    assert [stored.read(token, "document") for token in (here, there)] == [PDF, PDF]
+
+
 @pytest.mark.parametrize(
     ("name", "value", "said"),
     [

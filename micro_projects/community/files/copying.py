@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Callable
 from typing import NamedTuple
 
 from micro_projects.community.files import rules
@@ -20,16 +21,27 @@ class Copied(NamedTuple):
     """In bytes."""
 
 
-def copy(source: Store, target: Store) -> Copied:
-    """Copy every file that is not there yet; refused at the first that does not arrive as it was."""
+def copy(
+    source: Store, target: Store, choose: Callable[[str, str, bytes, bytes], bytes] | None = None
+) -> Copied:
+    """Copy every file that is not there yet; refused at the first that does not arrive as it was.
+
+    Of a part that is on both sides, `choose` (token, name, the source's, the target's) says what the target keeps.
+    """
     files = parts = size = 0
     for token in sorted(source.tokens()):
         try:
             bodies = {name: source.read(token, name) for name in source.parts(token)}
         except FileNotFoundError:
             continue  # an upload whose act was refused meanwhile
-        if bodies.keys() - target.parts(token):
-            target.discard(token)  # half of it, from a copy that was broken off
+        there, mended = target.parts(token), False
+        if choose:
+            old = {name: target.read(token, name) for name in there}
+            both = {name: choose(token, name, bodies[name], old[name]) for name in bodies if name in old}
+            bodies = old | bodies | both
+            mended = bodies != old
+        if mended or bodies.keys() - there:
+            target.discard(token)  # damaged, or half of it from a copy that was broken off
             target.write(token, bodies)
         for name, body in bodies.items():
             require(
