@@ -48,6 +48,28 @@ def test_a_back_up_by_hand_does_not_take_the_place_of_the_nights() -> None:
     assert night != day
 
 
+@pytest.mark.parametrize(
+    ("ages", "left"),
+    [
+        (range(10), range(7)),
+        ([0, *range(9, 16)], [0, *range(9, 15)]),  # the first after eight nights that failed
+        ([0] * 7 + [6, 7], [0] * 7 + [6]),  # many by hand
+    ],
+)
+def test_a_back_up_goes_when_it_is_a_week_old_and_seven_are_newer(tmp_path: Path, ages, left) -> None:
+    unit = (DEPLOY / "etc" / "systemd" / "system" / "micro-projects-backup.service").read_text()
+    line = next(one for one in unit.splitlines() if " rm " in one).removeprefix("ExecStart=")
+    line = (
+        line.replace("$$", "$").replace("%%", "%").replace("/var/lib/micro-projects-backups", str(tmp_path))
+    )
+    for number, age in enumerate(ages):
+        (folder := tmp_path / f"{age} {number}").mkdir()
+        then = folder.stat().st_mtime - age * 86400 - 60
+        os.utime(folder, (then, then))
+    subprocess.run(["sh", "-c", line], check=True)
+    assert sorted(int(folder.name.split()[0]) for folder in tmp_path.iterdir()) == list(left)
+
+
 def test_the_settings_are_right_once_name_and_secret_are_given() -> None:
     lines = (DEPLOY / "etc" / "micro-projects" / "environment").read_text().splitlines()
     given = dict(line.split("=", 1) for line in lines if line and not line.startswith("#"))
