@@ -37,7 +37,10 @@ def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *,
 
 def in_turns(place: Place, now: datetime) -> list[list[int]]:
     """All residents who wait for a code and can be reached, as many together as one act takes."""
-    all_ = [one.person_id for one in queries.residents(place.id, now, None, by_message=True)]
+    return _turns([one.person_id for one in queries.residents(place.id, now, None, by_message=True)])
+
+
+def _turns(all_: list[int]) -> list[list[int]]:
     return [all_[start : start + rules.AT_ONCE] for start in range(0, len(all_), rules.AT_ONCE)]
 
 
@@ -47,6 +50,21 @@ def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: dat
         one.person_id for one in queries.residents(place.id, now, None, by_message=True, among=person_ids)
     ]
     return send(by, place, still, now, waited_for=False) if still else 0
+
+
+def officials_in_turns(by: Actor, place: Place, now: datetime) -> list[list[int]]:
+    """`in_turns`, of those in office whom `by` may help."""
+    return _turns(list(queries.reached_by(_unsent(queries.own_officials(by, place.path, now)))))
+
+
+def send_to_officials(by: Actor, place: Place, person_ids: Sequence[int], now: datetime) -> int:
+    """`send_to_waiting`, of those in office."""
+    still = _unsent(queries.officials(place.path, now, among=person_ids))
+    return send(by, place, still, now, waited_for=False) if still else 0
+
+
+def _unsent(officials: Sequence[queries.Waiting]) -> list[int]:
+    return [one.person_id for one in officials if not (one.slip_until or one.undelivered)]
 
 
 def send_to_asker(by: Actor, place: Place, person_id: int, now: datetime) -> None:

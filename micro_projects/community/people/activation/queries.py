@@ -51,8 +51,13 @@ class Waiting(NamedTuple):
     """The last message with a code did not arrive."""
 
 
-def officials(path: str, now: datetime, limit: int = 500) -> list[Waiting]:
-    """Who holds a role in a place or below it and has no account yet: each once, with their first role."""
+def officials(
+    path: str, now: datetime, limit: int | None = None, *, among: Sequence[int] | None = None
+) -> list[Waiting]:
+    """Who holds a role in a place or below it and has no account yet: each once, with their first role.
+
+    `among`: of these people only.
+    """
     query = (
         select(
             Person.id,
@@ -68,7 +73,7 @@ def officials(path: str, now: datetime, limit: int = 500) -> list[Waiting]:
         .outerjoin(Account, Account.person_id == Person.id)
         .outerjoin(Activation, _slip(now))
         .where(Place.path.startswith(path, autoescape=True), without_account())
-        .where(_not_over(now))
+        .where(_not_over(now), *([] if among is None else [RoleHolding.person_id.in_(among)]))
         .order_by(Place.path, RoleHolding.id)
         .limit(limit)
     )

@@ -61,15 +61,14 @@ def send_codes(place: str) -> Any:
     try:
         require(form.seen.data == str(codes.newest(where.id)), code_rules.SLIPS_AGAIN)
         if form.who.data == "office":
-            with act() as at:
-                waiting = [one for one in codes.own_officials(me(), where.path, at) if not one.slip_until]
-                reached = [one.person_id for one in waiting if not one.undelivered]
-                sent = message_actions.send(me(), where, reached, at, waited_for=False)
+            for some in message_actions.officials_in_turns(me(), where, now()):
+                with act() as at:
+                    sent += message_actions.send_to_officials(me(), where, some, at)
         else:
             for some in message_actions.in_turns(where, now()):
                 with act() as at:
                     sent += message_actions.send_to_waiting(me(), where, some, at)
-            require(sent, code_rules.NOT_REACHED)
+        require(sent, code_rules.NOT_REACHED)
     except Refused as refused:
         return _page(where, lines(refused)), refused.refusal.status
     return redirect(url_for("people.slips", place=where.code, sent=sent), 303)
