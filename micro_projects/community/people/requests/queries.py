@@ -52,7 +52,7 @@ def by_mac(mac: bytes) -> PersonRequest | None:
     return db.session.scalar(select(PersonRequest).where(PersonRequest.mac == mac))
 
 
-def waiting(place_id: int, limit: int = 200) -> Sequence[PersonRequest]:
+def waiting(place_id: int, limit: int = rules.MOST_WAITING) -> Sequence[PersonRequest]:
     """A community's undecided requests, oldest first."""
     query = select(PersonRequest).where(
         PersonRequest.place_id == place_id, PersonRequest.decided_at.is_(None)

@@ -1,0 +1,22 @@
+"""However many may wait for a community's counter, a worker finds each."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers.visits import Visits
+from micro_projects.community.people.requests import actions, rules
+from micro_projects.community.places import queries as places
+from micro_projects.kernel.actor import Actor
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def test_who_asked_last_is_listed_too(visits: Visits) -> None:
+    with act() as now:
+        place = places.place("FT-LH")
+        for n in range(rules.MOST_WAITING):
+            actions.ask(Actor(None, ""), place, "register", {"name": f"周{n}"}, now)
+    links = visits.opens("worker1", "/c/FT-LH/requests").links
+    assert len({one for one in links if "/requests/" in one}) == rules.MOST_WAITING
