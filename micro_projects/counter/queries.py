@@ -25,7 +25,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.show import ZONE
 
 MOST = 12
-"""Of each kind; a page for somebody who waits."""
+"""Of each kind so many stand open on a page for somebody who waits; the rest is folded."""
 
 
 class Year(NamedTuple):
@@ -76,7 +76,6 @@ def proposals(entry: RollEntry) -> list[Open]:
             )
         )
         .order_by(case((own, 0), else_=1), Proposal.seconds.desc(), Proposal.id)
-        .limit(3 * MOST)
     )
     return [Open(row[0], bool(row[1])) for row in db.session.execute(query)]
 
@@ -98,7 +97,7 @@ def offices(person_id: int, now: datetime) -> tuple[str, ...]:
 def notices(paths: Sequence[str], now: datetime) -> Sequence[Notice]:
     """Notices of a community and of what lies above it to which one may still object, the first to end first."""
     query = select(Notice).where(Notice.path.in_(paths), Notice.ends_at > now, Notice.posted_at <= now)
-    return db.session.scalars(query.order_by(Notice.ends_at, Notice.id).limit(MOST)).all()
+    return db.session.scalars(query.order_by(Notice.ends_at, Notice.id)).all()
 
 
 def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:

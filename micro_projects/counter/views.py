@@ -127,6 +127,7 @@ def _person(place: str, code: str, refused: Refused | None = None) -> Any:
         who=who,
         other_grids=households.other_grids(who.entry) if "done" in request.args else [],
         open=ways.open_to(community, who, now()),
+        most=queries.MOST,
         extra=lines(refused),
         seconded=request.args.get("seconded", ""),
     )

@@ -74,7 +74,6 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
             _("现在没有在公示的事项。"),
         )
     )
-    reportable = matters.reportable(place.id)[: queries.MOST]
     found.append(
         Group(
             _("反映问题"),
@@ -85,7 +84,7 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
                 ),
                 *(
                     Way(one.title, url_for("neighbourhood.report", about=one.code, resident=who.entry.code))
-                    for one in reportable
+                    for one in matters.reportable(place.id)
                 ),
             ],
         )
@@ -101,7 +100,7 @@ def _reported(place: Place, who: Hit) -> Iterator[Group]:
             url_for("neighbourhood.matter", code=one.code, resident=who.entry.code),
             f"{one.code} · {_(STATES[one.state])}",
         )
-        for one in matters.at_counter(who.entry.person_id, place.id, me().id)[: queries.MOST]
+        for one in matters.at_counter(who.entry.person_id, place.id, me().id)
     ]
     if ways:
         yield Group(_("反映过的事：看进展，说解决了没有"), ways)
@@ -145,7 +144,7 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
             )
             for one in there
             if one.proposal.author_id != who.entry.person_id and not one.seconded
-        ][: queries.MOST],
+        ],
         _("没有还能附议的提案，或者都附议过了。"),
     )
 

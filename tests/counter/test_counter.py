@@ -298,3 +298,12 @@ def test_a_slip_for_somebody_in_office_is_offered_to_the_administrator_alone(cli
     assert ("开通单" in seen, "请找管理员" in seen, "更正信息" in seen) == (False, True, True)
     sign_in(client, "admin")
     assert "印一张新的开通单" in client.get(page).text
+
+
+def test_every_proposal_that_seeks_seconds_is_offered(client, story):
+    codes = [story.submitted(who=f"resident{2 + n // 3:02d}").code for n in range(13)]
+    sign_in(client)
+    page = client.get(f"{COUNTER}/{of(200)[0].code}").text
+    at_once, _, folded = page.partition("还有 2 项")
+    assert [code for code in codes if f'value="{code}"' not in at_once] == codes[-2:]
+    assert all(f'value="{code}"' in folded for code in codes[-2:])
