@@ -152,8 +152,8 @@ def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = Fa
 
 
 def others_open(matter: Matter) -> Sequence[tuple[str, str]]:
-    """The newest matters that one may be joined to: code and first words."""
-    query = joinable(matter).order_by(Matter.id.desc()).limit(50)
+    """The matters that one may be joined to, newest first: code and first words."""
+    query = joinable(matter).order_by(Matter.id.desc())
     return [(row[0].code, row[1]) for row in db.session.execute(query)]
 
 

@@ -354,3 +354,12 @@ def test_the_doctor_finds_what_nobody_confirmed(in_use: Reported) -> None:
     db.session.execute(db.text("DROP TRIGGER matter_turn_fixed"))
     db.session.execute(db.text("UPDATE matter_turn SET by_id = 1 WHERE act = 'confirm'"))
     assert [matter.code in finding.what for finding in solved_by_reporter()] == [True]
+
+
+def test_the_oldest_of_many_can_be_joined_too(in_use: Reported) -> None:
+    old, *_, new = [
+        in_use.report("other", f"第{n}处松了", who=f"resident{5 + n % 20:02d}") for n in range(52)
+    ]
+    assert old.code in dict(queries.others_open(in_use.read(new)))
+    with act() as now:
+        handling_actions.join(in_use.as_("worker1"), in_use.read(new), in_use.read(old), now)
