@@ -14,6 +14,9 @@ from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_models import Heartbeat, Outage
 from micro_projects.extensions import db
 
+MOST_OUTAGES, MOST_EXTENSIONS = 100, 50
+"""The newest, which the page lists."""
+
 
 def heartbeat(part: str) -> Heartbeat | None:
     """When ``clock`` or ``pages`` was last seen."""
@@ -39,13 +42,18 @@ class Gap(NamedTuple):
     notices: int
 
 
-def outages(limit: int = 100) -> Sequence[Gap]:
+def outages(limit: int = MOST_OUTAGES) -> Sequence[Gap]:
     """Outages, newest first."""
     longer = (
         select(func.count()).where(NoticeExtension.outage_id == Outage.id).correlate(Outage).scalar_subquery()
     )
     rows = db.session.execute(select(Outage, longer).order_by(Outage.starts_at.desc()).limit(limit))
     return [Gap(row[0], row[1]) for row in rows]
+
+
+def times_down() -> int:
+    """How many outages there were."""
+    return db.session.scalar(select(func.count(Outage.id))) or 0
 
 
 class Sum(NamedTuple):
@@ -71,7 +79,7 @@ class Extended(NamedTuple):
     code: str
 
 
-def extensions(limit: int = 50) -> Sequence[Extended]:
+def extensions(limit: int = MOST_EXTENSIONS) -> Sequence[Extended]:
     """Periods made longer, newest first."""
     query = (
         select(NoticeExtension, Notice.code)

@@ -19,13 +19,16 @@ from micro_projects.web.acting import now
 @allow("uptime.read")
 def uptime() -> Any:
     """Outages, what each did to periods, and how it is measured."""
-    total = uptime_queries.total()
+    total, gaps = uptime_queries.total(), uptime_queries.outages()
+    extensions = uptime_queries.extensions(uptime_queries.MOST_EXTENSIONS + 1)
     return render_template(
         "disclosure/uptime.html",
         total=total,
         share=_share(total),
-        gaps=uptime_queries.outages(),
-        extensions=uptime_queries.extensions(),
+        gaps=gaps,
+        times=len(gaps) if len(gaps) < uptime_queries.MOST_OUTAGES else uptime_queries.times_down(),
+        extensions=extensions[: uptime_queries.MOST_EXTENSIONS],
+        more_extensions=len(extensions) > uptime_queries.MOST_EXTENSIONS,
         why=WHY,
         rules=extension_rules,
         at=now(),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import socket
 from datetime import timedelta
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -116,6 +117,15 @@ def test_the_page_says_it_all(beat, client):
     assert "0.00%" in page
     client.set_cookie("lang", "en", domain="127.0.0.1")
     assert "The whole system stood still" in client.get("/uptime").get_data(as_text=True)
+
+
+def test_outages_are_counted_beyond_those_that_are_listed(beat, client):
+    beat(0)
+    for _ in range(103):
+        beat(6)
+    page = client.get("/uptime").text
+    assert re.search(r"打不开的次数\D*103\b|\b103\D*打不开的次数", page)
+    assert "只列出最新的100条。" in page
 
 
 def test_a_page_is_asked_for_as_a_reader_would(live_server):
