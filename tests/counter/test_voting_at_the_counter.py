@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from makers.visits import Visits
+from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.kernel import base32
 from micro_projects.voting.codes import actions as code_actions
@@ -65,3 +66,21 @@ def test_a_vote_that_is_cast_elsewhere_is_not_denied(inside, clock, founded, cha
     story.to(story.round.opens_at)
     page = Visits(inside, clock).sees("worker1", f"{COUNTER}/{people.roll(founded.community)[200].code}")
     assert ("现在没有投票" in page, "正在投票，但现在不能在窗口投" in page) == (False, True)
+
+
+def test_a_household_too_large_to_list_is_said_to_be(inside, clock, founded):
+    with act() as now:
+        by = founded.actor("admin", now)
+        for _ in range(51):
+            person = people_actions.add_person(by, "周一", now)
+            people_actions.enrol(founded.community, None, person.id, "集体户", now)
+    story = Story(inside, clock, founded)
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000})
+    story.freeze()
+    story.to(story.round.opens_at)
+    worker, at = Visits(inside, clock).browser("worker1"), f"/rounds/{story.round.code}"
+    assert "只列出前20位" in worker.post(f"{at}/paper/hand-in", data={"who": "集体户"}).text
+    assert "只列出前50位" in worker.post(f"{at}/letters/find", data={"household": "集体户"}).text
+    few = people.roll(founded.community)[200].household
+    assert "只列出前" not in worker.post(f"{at}/paper/hand-in", data={"who": few}).text

@@ -34,6 +34,7 @@ def finding(
         crumbs=pages.breadcrumbs(round_),
         form=form,
         voters=voters,
+        most_found=code_queries.MOST_FOUND,
         channels=rules.CHANNELS,
         refused=words(refused.refusal, refused.facts) if refused else (),
         **shown,

@@ -37,6 +37,8 @@ from micro_projects.voting.codes.rules import CodeAccount
 from micro_projects.voting.rounds.households import VOTES, channel_of, of_its_place, row_of, who_stayed
 from micro_projects.voting.rounds.models import Round, RoundVoter
 
+MOST_FOUND = 50
+"""Of one household."""
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
 
 
@@ -297,4 +299,4 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
         round_ = db.session.get(Round, round_id)
         ways = ways_of(round_.place_id if round_ else 0, household)
         query = query.where(of_its_place(round_id), RollEntry.household.in_(ways))
-    return [Voter(*row) for row in db.session.execute(query.order_by(RollEntry.id).limit(50))]
+    return [Voter(*row) for row in db.session.execute(query.order_by(RollEntry.id).limit(MOST_FOUND))]

@@ -84,6 +84,7 @@ def _counter(
         round_,
         find=find,
         there=there,
+        most_found=paper_sheet_queries.MOST_FOUND,
         chosen=chosen,
         form=form,
         extra=lines(refused),
