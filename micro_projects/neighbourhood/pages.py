@@ -228,6 +228,8 @@ def _who(turn: MatterTurn, officials: dict[int, str]) -> str:
         return str(_(rules.OFFICES[turn.office])) if turn.act in ("overdue", "invite") else ""
     if turn.act in SAYS:
         return str(_("反映人"))
+    if turn.act == "propose" and not turn.text:  # a draft, often the reporter's; an urgent order has its code
+        return ""
     return f"{_(rules.OFFICES[turn.office])} {officials.get(turn.by_id, '')}".strip()
 
 

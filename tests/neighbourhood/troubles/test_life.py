@@ -61,6 +61,16 @@ def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
     assert f"/matters/{matter.code}" in page
 
 
+def test_a_reporter_who_begins_the_draft_is_not_named_on_the_page(here: Neighbourhood, client) -> None:
+    here.begin()
+    at = f"/matters/{priced(here, client).code}"
+    assert signed_in(client, "resident05").post(f"{at}/propose").status_code == 303
+    client.post("/sign-out")
+    page = text(client.get(at))
+    assert "提成提案" in page
+    assert here.as_("resident05").name not in page
+
+
 def test_the_draft_holds_what_was_said(here: Neighbourhood, client) -> None:
     here.begin()
     matter = priced(here, client)
