@@ -117,6 +117,17 @@ def test_after_an_appeal_the_former_handler_knows_no_more(case, client):
     assert [leak for login in ("", "worker1", "auditor") for leak in leaks(client, case, login)] == []
 
 
+def test_what_was_said_at_the_counter_is_read_by_its_handler_and_by_no_worker(story, client):
+    code = story.post("D1", story.subjects(1))
+    said = Said(None, WORDS, shielded=True, affected="我住三号楼对面")
+    story.made = story.do(objections.enter_objection, "worker1", story.notice(code), said, "王小明", "", None)
+    for login in ("worker1", "worker2", handler(story)):
+        visit(client, login)
+        page = client.get(f"/objections/{story.made.code}").text
+        helps = login.startswith("worker")
+        assert (WORDS in page, said.affected in page, "撤回这件异议" in page) == (not helps, not helps, helps)
+
+
 def test_log_letters_and_journal_do_not_tell(case):
     first = handler(case)
     case.do(deciding.acknowledge, first, case.made)
