@@ -201,20 +201,24 @@ class Beside(NamedTuple):
 
 
 def beside(objection: Objection) -> Sequence[Beside]:
-    """What its handler may deal with together: it and the others to the notice, its own person's first."""
+    """What its handler may deal with together: it and the others to the notice, its own person's first.
+
+    A shielded one is linked to no other: a named one would tell whose it is, without a look that is journalled.
+    """
+    same = Objection.id == objection.id
+    if not objection.shielded:
+        same = (Objection.person_id == objection.person_id) & ~Objection.shielded
     query = (
-        select(Objection, SubjectRow)
+        select(Objection, SubjectRow, same)
         .outerjoin(SubjectRow, SubjectRow.id == Objection.subject_id)
         .where(
             Objection.notice_id == objection.notice_id,
             Objection.handler_id == objection.handler_id,
             Objection.state.in_(("received", "acknowledged")),
         )
-        .order_by(case((Objection.person_id == objection.person_id, 0), else_=1), Objection.number)
+        .order_by(case((same, 0), else_=1), Objection.number)
     )
-    return [
-        Beside(row[0], row[1], row[0].person_id == objection.person_id) for row in db.session.execute(query)
-    ]
+    return [Beside(row[0], row[1], bool(row[2])) for row in db.session.execute(query)]
 
 
 class Line(NamedTuple):

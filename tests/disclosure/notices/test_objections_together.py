@@ -90,6 +90,20 @@ def test_one_answer_to_many_each_its_own_record_and_what_follows_once(d1, heard,
     assert len(decided) == 3
 
 
+@pytest.mark.parametrize("shielded", [(True, False), (False, True)])
+def test_a_named_objection_does_not_tell_whose_a_shielded_one_is(d1, client, shielded):
+    made = [
+        file(d1, shielded=shielded[0]),
+        file(d1, "resident02"),
+        file(d1, about=1, shielded=shielded[1]),
+    ]
+    sign_in(client, handler(d1, made[0]))
+    page = client.get(f"/objections/{made[0].code}/together").text
+    assert "是同一人提的" not in page
+    places = [page.index(f'value="{one.code}"') for one in made]
+    assert places == sorted(places)
+
+
 def test_only_its_handler_sees_them_together(d1, client):
     made = file(d1)
     others = {"officer", "officer2"} - {handler(d1, made)}
