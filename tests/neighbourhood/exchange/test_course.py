@@ -106,6 +106,8 @@ def test_what_nobody_takes_becomes_a_proposal_with_its_words_and_course(visits: 
     assert "到期没有单位认领" in visits.sees("", at)
     assert "没有单位认领，可以写成提案" in visits.sees("resident05", "/desk")
     visits.sends("resident06", f"{at}/propose", 403)
+    for who in ("resident05", "worker1"):  # the words were written under the promise that they are not public
+        assert "提交以后，这些话和提案人都会公开" in visits.sees(who, at)
     draft = visits.sends("resident05", f"{at}/propose")
     page = visits.browser("resident05").get(draft).get_data(as_text=True)
     for words in ("上门理发", "妈妈下不了楼", "列入服务项目", "到期没有单位认领"):
