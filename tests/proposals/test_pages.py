@@ -140,6 +140,12 @@ def test_a_worker_enters_for_a_resident(story: Story, client: Client) -> None:
     assert "DEMO00000001" in twice.text
 
 
+def test_a_draft_says_that_workers_read_it(story: Story, client: Client) -> None:
+    code = story.draft().code
+    sign_in(client, "worker1")
+    assert "只有提案人和社区工作者看得到" in client.get(f"/proposals/{code}").text
+
+
 def test_a_draft_is_its_authors(story: Story, client: Client) -> None:
     code = story.draft().code
     assert client.get(f"/proposals/{code}").status_code == 404

@@ -100,7 +100,7 @@ GROUPS = {
 """How the list can be seen in parts: name in the address → (what people read, states)."""
 
 ANSWERS_NOW = {
-    "draft": N_("这是草稿，只有您看得到，还没有提交。"),
+    "draft": N_("这是草稿，还没有提交；只有提案人和社区工作者看得到。"),
     "submitted": N_("正在征集附议：已有%(seconds)d人，需要%(needed)d人，%(until)s截止。"),
     "seconded": N_("附议已够，等待街道初审，%(until)s前办结。"),
     "not_seconded": N_("附议人数不足，本周期没有进入初审。"),
@@ -199,7 +199,7 @@ FREE = frozenset({"draft", "submitted", "seconded", "not_seconded", "on_ballot"}
 """States in which no notice about it runs: nothing can hold it."""
 OWED = N_("异议成立，等提案人最迟%(until)s修改文本；改好以后补充公示，在那之前不往下走。")
 
-UNSENT = N_("这份草稿没有在%(ends)s以前提交，不再往下办。文字都在下面，只有您看得到。")
+UNSENT = N_("这份草稿没有在%(ends)s以前提交，不再往下办。文字都在下面，只有提案人和社区工作者看得到。")
 SCREENING_LATE = N_("附议已够，等待街道初审。应在%(until)s前办结，已经逾期。")
 APPROVAL_DUE = N_("已经入选，决议公开期满，等待街道审定，%(until)s前办结。")
 APPROVAL_LATE = N_("已经入选，决议公开期满，等待街道审定。应在%(until)s前办结，已经逾期。")
