@@ -276,7 +276,7 @@ def test_members_and_requirements_over_http(council: Council, people: People) ->
     post("admin", f"{base}/new", **new, **term)
     page = get("", base)
     assert all(word in page for word in ("第30席：商户", "辖区单位推荐", "尚未申报", "22人"))
-    get("resident09", f"{base}/interests")
+    assert "查出要回避的，会公开是哪一项、为什么" in get("resident09", f"{base}/interests")
     post("resident09", f"{base}/interests", 422, kind="employer", text="")
     post("resident09", f"{base}/interests", kind="employer", text="开便利店")
     for kind, typed in (("employer", "kin_name"), ("other", "relation"), ("none", "organisation")):
