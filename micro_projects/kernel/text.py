@@ -48,6 +48,18 @@ def prose(typed: str) -> str:
     return re.sub(r"\n{3,}", "\n\n", "\n".join(lines)).strip("\n")
 
 
+_NOTHING = frozenset({"", "无", "暂无", "没有", "不涉及", "不适用", "no", "none", "na"})  # zh only
+
+
+def adds_nothing(typed: str | None, *alike: str) -> bool:
+    """Whether it is what people write in a field that does not apply, or one of `alike`; signs do not count."""
+    return _bare(typed or "") in _NOTHING.union(map(_bare, alike))
+
+
+def _bare(typed: str) -> str:
+    return "".join(c for c in line(narrowed(typed)).casefold() if c.isalnum())
+
+
 def _visible(typed: str) -> str:
     """`typed` without what hides or reorders other characters; white space stays."""
     kept: list[str] = []

@@ -282,6 +282,9 @@ def test_members_and_requirements_over_http(council: Council, people: People) ->
     for kind, typed in (("employer", "kin_name"), ("other", "relation"), ("none", "organisation")):
         page = post("resident09", f"{base}/interests", 422, kind=kind, text="有来往", **{typed: "写下的"})
         assert ("下面填了" in page, "写下的" in page) == (True, True)
+    unused = {"organisation": "无", "credit_code": "／", "relation": "本人", "kin_name": "没有。"}
+    post("resident09", f"{base}/interests", kind="other", text="爱下棋", **unused)
+    assert "爱下棋，无" not in get("", f"{base}/register")
     assert "开便利店" in get("", f"{base}/register")
     at = post("resident09", f"{base}/interests", kind="property").partition("href=")[2].split('"')[1]
     get("resident09", at)

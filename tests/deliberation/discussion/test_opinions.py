@@ -296,6 +296,8 @@ def test_pages(story: Story, client: Client) -> None:
     )
     others = {"favourable": "yes", "capacity": "officer", "given_by": "某律师事务所"}
     assert "写了别人的姓名或单位" in client.post(f"{here}/legality", data=others).text
+    own = others | {"favourable": "", "given_by": "本人"}
+    assert "写了别人的姓名或单位" not in client.post(f"{here}/legality", data=own).text
     given = client.post(
         f"{here}/price",
         data={

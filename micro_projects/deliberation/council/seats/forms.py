@@ -21,7 +21,12 @@ from micro_projects.deliberation.council.committee import rules as committee_rul
 from micro_projects.deliberation.council.recusals import interest_rules
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
+from micro_projects.kernel.text import adds_nothing
 from micro_projects.web.forms import Form, ValidationError, at_most, narrow, required
+
+
+def _named(typed: str | None) -> str | None:
+    return "" if adds_nothing(typed) else typed
 
 
 class Ticks(SelectMultipleField):  # type: ignore[misc]
@@ -126,12 +131,12 @@ class DeclareInterest(Form):
         ),
         render_kw={"rows": 2},
     )
-    organisation = StringField(_l("单位名称（会公开）"), [Optional(), at_most(80)])
+    organisation = StringField(_l("单位名称（会公开）"), [Optional(), at_most(80)], filters=[_named])
     credit_code = StringField(
         _l("单位的统一社会信用代码"),
         [Optional(), at_most(18)],
         description=_l("填了以后，这家单位承接的项目由程序提醒您回避。"),
-        filters=[narrow],
+        filters=[narrow, _named],
     )
     relation = StringField(
         _l("亲属关系（会公开）"), [Optional(), at_most(20)], description=_l("例如：父亲、妹妹、女婿。")
@@ -148,7 +153,8 @@ class DeclareInterest(Form):
 
     def validate_kind(self, field: SelectField) -> None:
         """Whoever is named is declared."""
-        if field.data != "kin" and (self.relation.data or self.kin_name.data or self.kin_code.data):
+        kin = (self.relation, self.kin_name, self.kin_code)
+        if field.data != "kin" and not all(adds_nothing(one.data, "本人") for one in kin):  # zh only
             raise ValidationError(_l("下面填了亲属，这里请选“亲属”；不是申报亲属的，请清空亲属的三栏。"))
         if field.data == "none" and (self.organisation.data or self.credit_code.data):
             raise ValidationError(_l("下面填了单位，这里请选是哪一类；确实没有的，请清空单位的两栏。"))

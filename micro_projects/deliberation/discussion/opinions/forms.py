@@ -15,6 +15,7 @@ from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.price_rows import PRICES, Item, read_prices
 from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal.forms import yes_no
 from micro_projects.tables.workbook import pasted
 from micro_projects.web import tables
@@ -68,7 +69,8 @@ class GivenForm(Form):
 
     def validate_given_by(self, field: StringField) -> None:
         """Another's opinion is not the officer's own."""
-        if self.capacity.data == "officer" and field.data != me().name:
+        own = adds_nothing(field.data, me().name, "本人", "专员本人", "街道专员")  # zh only
+        if self.capacity.data == "officer" and not own:
             raise StopValidation(
                 _l("写了别人的姓名或单位，请在上面选是谁给的意见；专员本人给的，请清空这一栏。")
             )
