@@ -15,6 +15,7 @@ from micro_projects.deliberation.discussion.forms import AmendForm, MergeForm
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.deliberation.discussion.texts.forms import AnswerMergeForm
 from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
@@ -138,7 +139,7 @@ def merge_post(token: str) -> Any:
     def do(at: datetime) -> None:
         reason, answer = form.reason.data or "", form.agreed.data
         require(answer in ("yes", "no"), rules.UNKNOWN_CHOICE)
-        require(answer == "no" or not reason, rules.AGREED_WITH_REASON)
+        require(answer == "no" or adds_nothing(reason, *rules.ASSENT), rules.AGREED_WITH_REASON)
         text_actions.answer_merge(me(), offer, proposal, answer == "yes", at, reason=reason)
 
     return handle_form(
