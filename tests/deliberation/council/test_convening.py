@@ -198,10 +198,11 @@ def test_pages(council: Council, waiting: Waiting) -> None:
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"out-proposal.advance:X-1": "1"})
     assert "有规定的办理时限" in kept
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"why-proposal.advance:X-1": "材料没齐"})
-    assert "写了不列入的理由" in kept
+    assert "写了不列入的理由“材料没齐”" in kept
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"number-proposal.advance:X-1": "第2"})
     assert "填的“第2”不是数字" in kept
     assert 'value="第2"' in kept
+    when["why-proposal.advance:X-1"] = "无"
     post("moderator", "/c/FT-LH/sessions/new", **when, **{"number-proposal.advance:X-1": "１ "})
     at = "/sessions/FT-LH-2026-S01"
     assert "旁听席20个，还空20个" in get("", at)

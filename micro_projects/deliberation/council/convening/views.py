@@ -27,6 +27,7 @@ from micro_projects.deliberation.council.sessions.rules import FREE
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal.withheld import told_texts
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.acting import me, now
@@ -140,8 +141,9 @@ def _order() -> dict[str, int]:
 
 def _left_out() -> dict[str, str]:
     keys = [k.removeprefix(OUT) for k in request.form if k.startswith(OUT)]
-    reasoned = {k.removeprefix(WHY) for k, why in request.form.items() if k.startswith(WHY) and why.strip()}
-    require(reasoned <= set(keys), refusals.NOT_LEFT_OUT)
+    for name, why in request.form.items():
+        if name.startswith(WHY) and name.removeprefix(WHY) not in keys:
+            require(adds_nothing(why), refusals.NOT_LEFT_OUT, typed=why.strip()[:20])
     return {key: request.form.get(WHY + key, "").strip()[:200] for key in keys}
 
 
