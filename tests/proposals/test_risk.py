@@ -174,7 +174,9 @@ def test_pages(story: Story, client: Client) -> None:
     denied = {**whole, "noise-likelihood": "0", "cost-harm": "无"}
     again = client.post(f"{here}/assess", data=denied)
     assert (again.status_code, "下面写了风险" in again.text, "白天施工" in again.text) == (422, True, True)
-    assert client.post(f"{here}/assess", data=whole).status_code == 303
+    assert "下面写了风险" in client.post(f"{here}/assess", data=denied | {"noise-severity": "0"}).text
+    remarks = {"cost-affected": "无。", "cost-harm": "不用电，没有后续费用", "cost-measure": "N/A"}
+    assert client.post(f"{here}/assess", data=whole | remarks).status_code == 303
     page = client.get(here).text
     assert "高风险" in page
     assert "白天施工" in page

@@ -11,12 +11,9 @@ from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.disclosure.redactions.telling import or_blank
-from micro_projects.kernel.text import line
+from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.conditions.rules import ASPECTS, LIKELIHOODS, PARTIES, SEVERITIES, Aspect
 from micro_projects.web.forms import Form, MoneyField, StopValidation, at_most, chosen, public, required
-
-NOTHING = frozenset({"", "无", "没有", "不涉及", "/", "-"})  # zh only
-"""What people write in a field that does not apply."""
 
 
 class AspectForm(Form):
@@ -53,11 +50,12 @@ class AspectForm(Form):
     """What the form began with: those words may be left standing."""
 
     def validate_likelihood(self, field: SelectField) -> None:
-        """A risk that was just described applies."""
+        """A risk that was just described, with its weight or in full, applies; a remark on why not is none."""
         old = self.earlier
         standing = (old.affected, old.harm, old.measure) if old else ()
-        typed = {one.data or "" for one in (self.affected, self.harm, self.measure)}
-        if field.data == "0" and typed.difference(NOTHING, map(line, standing)):
+        new = [not adds_nothing(one.data, *standing) for one in (self.affected, self.harm, self.measure)]
+        weighed = self.severity.data in map(str, SEVERITIES)
+        if field.data == "0" and (any(new) if weighed else all(new)):
             raise StopValidation(_l("下面写了风险，请选会不会出事；确实不涉及的，请清空下面写的话。"))
 
     def aspect(self, name: str) -> Aspect:
