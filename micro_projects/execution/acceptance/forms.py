@@ -15,7 +15,7 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.execution.acceptance import rules
 from micro_projects.execution.project.models import CheckItem
-from micro_projects.web.forms import Form, ValidationError, at_most, chosen, narrow, public, required
+from micro_projects.web.forms import Form, at_most, chosen, narrow, public, required
 
 TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l("不合格（下一步写明，并拍照）")}
 
@@ -48,9 +48,9 @@ def asking_for_photo(form: Any, item: CheckItem) -> Any:
     return form
 
 
-def _days() -> IntegerField:
+def _days(label: Any = None) -> IntegerField:
     return IntegerField(
-        _l("几个工作日内改好"),
+        label or _l("几个工作日内改好"),
         [Optional(), NumberRange(1, 60, _l("请填写1到60之间的整数。"))],
         description=_l("不填就按规则包的整改时限。"),
     )
@@ -91,12 +91,7 @@ class AgainForm(Form):
     text = TextAreaField(_l("说明"), [at_most(500), public], description=_l("还不合格的必须写明，会公开。"))
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
-    days = _days()
-
-    def validate_days(self, field: IntegerField) -> None:
-        """What still needs days to be mended does not pass."""
-        if field.data and self.passed.data == "yes":
-            raise ValidationError(_l("还要改的，请在上面选“还是不合格”；已经改好的，请清空天数。"))
+    days = _days(_l("还不合格的，再给几个工作日"))
 
 
 class ImpressionForm(Form):

@@ -64,9 +64,8 @@ def test_a_list_with_one_fault(works: Works, client: Client) -> None:
     assert "扶手松动" in page
     people.get(f"{base}/items/1/mend")
     people.post(f"{base}/items/1/mend", photo=True, text="已加固")
-    people.as_(SUPERVISOR).get(f"{base}/items/1/again")
-    assert "请清空天数" in people.post(f"{base}/items/1/again", 422, passed="yes", days="3")
-    people.post(f"{base}/items/1/again", passed="yes")
+    assert "还不合格的，再给几个工作日" in people.as_(SUPERVISOR).get(f"{base}/items/1/again")
+    people.post(f"{base}/items/1/again", passed="yes", days="3")
     assert works.project.state == "acceptance"
     page = people.as_("resident10").get(base)
     assert page.count("<figure") >= 2
