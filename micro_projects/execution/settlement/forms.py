@@ -68,18 +68,15 @@ class Decide(Form):
     how = RadioField(
         _l("怎么了结的"), [chosen()], choices=[SelectChoice(k, _l(v)) for k, v in rules.DECIDED.items()]
     )
-    met_on = DateField(_l("会面日期"), [Optional()], description=_l("当面商定的才填。"))
+    met_on = DateField(
+        _l("会面日期"),
+        [Optional()],
+        description=_l("当面商定的才填；裁定的不记这个日期，会面的经过请写在理由里。"),
+    )
     text = TextAreaField(
         _l("结果和理由"), [required(), at_most(1000)], description=_l("逐条写明谁对、怎么办。会公开。")
     )
     penalty = MoneyField(_l("还要扣的违约金"), [Optional()], description=LEFT)
-
-    def validate_met_on(self, field: DateField) -> None:
-        """Only what was agreed at a meeting has its day."""
-        if field.data and self.how.data == "decision":
-            raise ValidationError(
-                _l("填了会面日期，请在上面选“三方当面商定”；是裁定的，请清空日期，会面的经过可以写在理由里。")
-            )
 
 
 class Waive(Form):

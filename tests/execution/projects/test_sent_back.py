@@ -103,8 +103,7 @@ def test_a_meeting_held_before_still_ends_the_disagreement(works: Works, pages: 
     sent_back(works, "procedure")
     works.accepted().pass_days(14)
     letters = pages.letters("district")
-    typed = {"how": "decision", "met_on": met.isoformat(), "text": "照旧"}
-    assert "填了会面日期" in pages.press("district", "/account/decide", 422, **typed)
+    assert "裁定的不记这个日期" in pages.read("district", "/account/decide")
     pages.press("district", "/account/decide", how="meeting", met_on=met.isoformat(), text="照旧")
     assert pages.waits() == ["settle"]
     assert "请您在" in letters  # the second officer took part by upholding the objection
