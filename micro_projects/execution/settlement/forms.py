@@ -10,7 +10,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.execution.settlement import rules
-from micro_projects.web.forms import Form, MoneyField, ValidationError, at_most, chosen, required
+from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
 
 PUBLIC = _l("会公开。")
 LEFT = _l("违约金有变的才填，只能比现在少；全部免除填0，不变的不填。")
@@ -126,16 +126,11 @@ class DecideReplacement(Form):
             SelectChoice("no", _l("不更换：合同继续")),
         ],
     )
-    reason = TextAreaField(_l("理由"), [at_most(1000)], description=_l("不更换的要写明，会公开。"))
-
-    def validate_reason(self, field: TextAreaField) -> None:
-        """A firm is replaced for the reason that it was heard on."""
-        if field.data and self.replace.data == "yes":
-            raise ValidationError(
-                _l(
-                    "更换的，公开的是街道专员提请的理由，这里写的不会记下。要更换，请清空；不更换，请在上面改选。"
-                )
-            )
+    reason = TextAreaField(
+        _l("理由"),
+        [at_most(1000)],
+        description=_l("不更换的要写明，会公开。更换的不用写：记下和公开的是街道专员提请的理由。"),
+    )
 
 
 class Side(Form):

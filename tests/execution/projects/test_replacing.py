@@ -47,9 +47,8 @@ def test_a_second_replacement_leaves_the_first_firm_its_money(works: Works, page
     pages.next_firm("contractor2", 11_000)
     pages.press("officer", "/replace", reason="又停工了", fault="nobody")
     pages.press("contractor2", "/termination/side", text="我们有困难")
-    typed = {"replace": "yes", "reason": "预付款要先退回"}
-    assert "这里写的不会记下" in pages.press("finance", "/replace/decision", 422, **typed)
-    pages.press("finance", "/replace/decision", replace="yes")
+    assert "更换的不用写" in pages.read("finance", "/replace/decision")
+    pages.press("finance", "/replace/decision", replace="yes", reason="情况属实，同意更换")
     balances = ledger.balances(works.project.id)
     assert (balances["contracted"], balances["committed"]) == (Money.yuan(4_200), Money.yuan(11_000))
     pages.press("contractor1", "/payments/new", what="milestone:1", amount="3000", number="A1")
