@@ -148,7 +148,9 @@ class DeclareInterest(Form):
         description=_l("在本社区名册上的，可以到服务窗口查编号；他提的提案，程序会提醒您回避。"),
         filters=[narrow],
     )
-    since_on = DateField(_l("从什么时候起"), [Optional()])
+    since_on = DateField(
+        _l("从什么时候起"), [Optional()], description=_l("不填，或者填了以后的日子，都从今天算起。")
+    )
     submit = SubmitField(_l("申报并公开"))
 
     def validate_kind(self, field: SelectField) -> None:
