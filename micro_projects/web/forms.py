@@ -264,5 +264,7 @@ def pasted_rows() -> RowsField:
     return RowsField(
         _l("粘贴表格里的行"),
         [at_most(200_000)],
-        description=_l("在表格软件里连同列名一起选中、复制，再粘贴到这里。另外选了文件的，只读文件，不读这里。"),
+        description=_l(
+            "在表格软件里连同列名一起选中、复制，再粘贴到这里。另外选了文件的，只读文件，不读这里。"
+        ),
     )

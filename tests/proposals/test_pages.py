@@ -108,8 +108,6 @@ def test_a_resident_proposes_and_neighbours_second(story: Story, client: Client)
     bad = client.post("/proposals/FT-LH-2026-001/screening", data={"passed": "no", "reason": "理由文字"})
     assert bad.status_code == 422
     assert "理由文字" in bad.text
-    both = {"passed": "yes", "ground": "illegal", "reason": "理由"}
-    assert "请在上面选“不通过”" in client.post("/proposals/FT-LH-2026-001/screening", data=both).text
     good = client.post(
         "/proposals/FT-LH-2026-001/screening", data={"passed": "no", "ground": "illegal", "reason": "理由"}
     )
@@ -120,6 +118,12 @@ def test_a_resident_proposes_and_neighbours_second(story: Story, client: Client)
     assert client.get("/proposals/FT-LH-2026-001/appeal").status_code == 200
     assert client.post("/proposals/FT-LH-2026-001/appeal", data={"text": "请再议"}).status_code == 303
     assert client.post("/proposals/FT-LH-2026-001/appeal", data={"text": "请再议"}).status_code == 409
+
+
+def test_nothing_passes_with_a_ground_against_it(story: Story, client: Client) -> None:
+    code, both = story.seconded().code, {"passed": "yes", "ground": "illegal", "reason": "理由"}
+    sign_in(client, "officer")
+    assert "请在上面选“不通过”" in client.post(f"/proposals/{code}/screening", data=both).text
 
 
 def test_a_worker_enters_for_a_resident(story: Story, client: Client) -> None:

@@ -60,7 +60,7 @@ AGREED_WITH_REASON = Refusal(
     N_("有条件或者不同意的，请按“不同意”；同意的，请清空理由再按。"),
     422,
 )
-ASSENT = ("同意", "我同意", "同意合并", "好", "好的", "可以", "没意见", "没有意见", "无意见", "ok", "yes")  # zh only
+ASSENT = ("同意", "我同意", "同意合并", "好", "好的", "可以", "没意见", "没有意见", "OK")  # zh only
 """Words beside an agreement that are no condition."""
 MERGE_ANSWERED = replace(MERGE_CLOSED, why=N_("这件提案已经答复过这个合并建议，或者与它无关。"))
 MERGE_OPEN = Refusal(

@@ -162,6 +162,15 @@ def test_residents_require_a_session(council: Council, waiting: Waiting) -> None
 # -- pages --------------------------------------------------------------------------------------------
 
 
+def test_a_reason_for_leaving_out_needs_its_tick(council: Council, waiting: Waiting) -> None:
+    browser, new = council.app.test_client(), "/c/FT-LH/sessions/new"
+    browser.post("/sign-in", data={"login": "moderator", "password": PASSWORD, "next": ""})
+    when, why = {"starts_at": "2026-03-07T19:00", "venue": "二楼会议室"}, "why-proposal.advance:X-1"
+    kept = browser.post(new, data=when | {why: "材料没齐"})
+    assert (kept.status_code, "写了不列入的理由“材料没齐”" in kept.text) == (422, True)
+    assert browser.post(new, data=when | {why: "无"}).status_code == 303
+
+
 def test_pages(council: Council, waiting: Waiting) -> None:
     browsers: dict[str, Any] = {}
 
@@ -197,12 +206,9 @@ def test_pages(council: Council, waiting: Waiting) -> None:
     when = {"starts_at": "2026-03-07T19:00", "venue": "二楼会议室", "topics": "楼道堆物怎么办"}
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"out-proposal.advance:X-1": "1"})
     assert "有规定的办理时限" in kept
-    kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"why-proposal.advance:X-1": "材料没齐"})
-    assert "写了不列入的理由“材料没齐”" in kept
     kept = post("moderator", "/c/FT-LH/sessions/new", 422, **when, **{"number-proposal.advance:X-1": "第2"})
     assert "填的“第2”不是数字" in kept
     assert 'value="第2"' in kept
-    when["why-proposal.advance:X-1"] = "无"
     post("moderator", "/c/FT-LH/sessions/new", **when, **{"number-proposal.advance:X-1": "１ "})
     at = "/sessions/FT-LH-2026-S01"
     assert "旁听席20个，还空20个" in get("", at)

@@ -73,7 +73,9 @@ def test_the_whole_talk(story: Story, client: Client) -> None:
     assert offered.status_code == 303
     sign_in(client, "resident02")
     assert "同意合并" in client.get(offered.location).text
-    agreed = client.post(offered.location, data={"proposal": second.code, "agreed": "yes", "reason": "同意。"})
+    agreed = client.post(
+        offered.location, data={"proposal": second.code, "agreed": "yes", "reason": "同意。"}
+    )
     assert agreed.status_code == 303
     assert client.post(offered.location, data={"proposal": second.code, "agreed": "yes"}).status_code == 409
     assert first.code in client.get(f"/proposals/{second.code}").text
