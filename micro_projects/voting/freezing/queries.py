@@ -25,7 +25,7 @@ from micro_projects.statements import another, built_once
 from micro_projects.voting.freezing.facts import most_for_one
 from micro_projects.voting.groups.queries import place_taken
 from micro_projects.voting.rounds import queries
-from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.rules import ROLL_DAYS, RUNNING, UNDER_REVIEW, WAITING, Standing, repeat_by
 from micro_projects.web.show import ZONE
 
@@ -197,6 +197,13 @@ def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
 def never_rewritten(proposal_ids: Sequence[int]) -> set[int]:
     """Of which an upheld objection asked a new version that did not come: they cannot be approved."""
     query = select(Rerun.proposal_id).where(Rerun.proposal_id.in_(proposal_ids), Rerun.settled_at.is_(None))
+    return set(db.session.scalars(query))
+
+
+def in_standing_round(proposal_ids: Sequence[int]) -> set[int | None]:
+    """Those of these proposals that are on the ballot of a round that is not void."""
+    query = select(RoundProject.proposal_id).join(Round, Round.id == RoundProject.round_id)
+    query = query.where(RoundProject.proposal_id.in_(proposal_ids), Round.state != "void")
     return set(db.session.scalars(query))
 
 

@@ -25,7 +25,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import disclose_not_voted_again, take_each
-from micro_projects.voting.freezing.queries import lacks_money, never_rewritten, roll_until
+from micro_projects.voting.freezing.queries import in_standing_round, lacks_money, never_rewritten, roll_until
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -233,7 +233,7 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Propos
 
 def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> None:
     """An objection was upheld against these texts on the ballot: those that wait for the next round end."""
-    frozen = queries.in_standing_round([one.id for one in proposals])
+    frozen = in_standing_round([one.id for one in proposals])
     if waiting := [one for one in proposals if one.id not in frozen]:
         _end(by, waiting, now)
         disclose_not_voted_again(waiting, now)

@@ -178,13 +178,6 @@ def proposals_of(round_id: int) -> Sequence[Proposal]:
     ).all()
 
 
-def in_standing_round(proposal_ids: Sequence[int]) -> set[int | None]:
-    """Those of these proposals that are on the ballot of a round that is not void."""
-    query = select(RoundProject.proposal_id).join(Round, Round.id == RoundProject.round_id)
-    query = query.where(RoundProject.proposal_id.in_(proposal_ids), Round.state != "void")
-    return set(db.session.scalars(query))
-
-
 def marks_for_root(round_id: int) -> Sequence[tuple[str, str, bytes]]:
     """Each mark: the entry's random code, channel, salt."""
     query = select(RollEntry.code, RollMark.channel, RollMark.salt)
