@@ -211,6 +211,12 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
 
 def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
     """As `now`, why it is not voted on again, or not yet."""
+    if proposal.state == "on_ballot" and (until := roll_until(round_)) and acting.now() < until:
+        return {
+            "now": _(
+                "上一轮因名册有错作废；%(until)s前改正名册，之后重新交付表决。", until=last_minute(until)
+            )
+        }
     if proposal.state == "on_ballot" and (until := review_until(round_, acting.now())):
         return {"now": _("上一轮作废，%(why)s", why=pages.waits_for_review(until))}
     if proposal.state != "not_funded":
@@ -232,12 +238,6 @@ def _to_vote(round_: Round) -> dict[str, str]:
     if round_.resolve_by == "residents" and round_.state == "open":
         closes = last_minute(round_.closes_at)
         return {"now": _("已列入居民投票，现在可以投，到%(closes)s截止。", closes=closes)}
-    if (until := roll_until(round_)) and acting.now() < until:
-        return {
-            "now": _(
-                "上一轮因名册有错作废；%(until)s前改正名册，之后重新交付表决。", until=last_minute(until)
-            )
-        }
     return {}
 
 

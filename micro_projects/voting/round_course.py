@@ -11,9 +11,10 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import Select, and_, exists, select
 
+from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
 from micro_projects.statements import built_once
-from micro_projects.voting.freezing.queries import lacks_money
+from micro_projects.voting.freezing.queries import lacks_money, roll_until
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.opening import progress
 from micro_projects.voting.paper.models import PaperFinish
@@ -83,6 +84,12 @@ def after_void(round_: Round) -> tuple[list[str], bool]:
     every = queries.proposals_of(round_.id)
     stay = [one.title for one in every if one.state == "approved" and one.state_since <= round_.state_since]
     return stay, any(one.state == "on_ballot" for one in every) and not lacks_money(round_)
+
+
+def roll_awaited(round_: Round) -> datetime | None:
+    """Until when the next round waits for the roll to be put right; none follows in a cycle that has ended."""
+    until = roll_until(round_)
+    return until if until and db.session.get_one(Cycle, round_.cycle_id).state == "open" else None
 
 
 def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: datetime) -> list[Step]:

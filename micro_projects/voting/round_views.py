@@ -12,7 +12,7 @@ from micro_projects.voting import round_course, round_panels
 from micro_projects.voting.ballots import map as ballot_map
 from micro_projects.voting.ballots.forms import VoidForm
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.freezing.queries import review_until, roll_until
+from micro_projects.voting.freezing.queries import review_until
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.paper import specimen as printing
 from micro_projects.voting.reconciliation import pages as reconcile_pages
@@ -76,7 +76,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         lines=lines,
         map=ballot_map.on_page(lines),
         held=waiting.held,
-        roll_until=roll_until(round_),
+        roll_until=round_course.roll_awaited(round_),
         review_until=review_until(round_, now()) if round_.state == "void" else None,
         staying=staying,
         again=again,

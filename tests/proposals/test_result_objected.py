@@ -328,6 +328,8 @@ def test_nor_when_the_objection_is_upheld_before_the_next_round_is_frozen(year: 
     if not void:  # a ballot that is frozen stays as it is
         assert (proposal.state, stage(year, faulty)) == ("on_ballot", "on_ballot")
         return
+    assert "这个文本不能审定" in visits.sees("", f"/proposals/{faulty}")
+    assert "之后重新交付表决" in visits.sees("", f"/proposals/{other}")
     year.to(roll_until(year.round))
     assert (year.round.number, year.codes, proposal.state) == (2, [other], "not_funded")
     assert stage(year, faulty) == "not_funded"
@@ -335,6 +337,20 @@ def test_nor_when_the_objection_is_upheld_before_the_next_round_is_frozen(year: 
     theirs = select(Letter.msgid).where(Letter.person_id == proposal.author_id)
     assert sum("不参加重新表决" in one for one in db.session.scalars(theirs)) == 1
     assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
+
+
+def test_no_page_promises_a_round_when_the_last_text_that_waited_for_it_has_ended(year: Story) -> None:
+    visits, d2 = frozen_with_one_withdrawn(year)
+    voids.void(year, "roll")
+    visits.decides(visits.takes_up(visits.letter(d2, "procedure")), "substance")
+    year.pass_days(1)
+    assert year.clock.now() < roll_until(year.round)
+    assert "这个周期已经结束，没有立项，账也结清了" in visits.sees("", "/c/FT-LH/2026")
+    page = visits.sees("", f"/rounds/{year.round.code}")
+    assert ("重新投票" in page, "下一轮" in page) == (False, False)
+    for code in year.codes:
+        assert "重新交付表决" not in visits.sees("", f"/proposals/{code}")
+        assert stage(year, code) == "not_funded"
 
 
 def test_no_round_follows_a_void_one_of_which_no_text_can_be_approved(year: Story) -> None:
