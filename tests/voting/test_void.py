@@ -10,6 +10,7 @@ from micro_projects.community.delivery import paper_queries as slips
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.disclosure.open_data import producing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.machine import MACHINE
@@ -90,6 +91,9 @@ def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, s
     assert (story.round.number, story.codes, proposals.by_code(b).state) == (2, [c], ends)
     assert "“夜间照明”不参加重新表决" in sees("resident01", "/letters")
     assert "和它互斥的提案已经立项" in sees("resident01", f"/proposals/{b}")
+    told = producing.dataset(story.founded.place(), 2026).of("proposal.moved")
+    was = "advanced" if step == "advance" else "on_ballot"
+    assert [(one.facts["was"], one.facts["became"]) for one in told if one.about == b][-1:] == [(was, ends)]
 
 
 def test_voters_are_told_of_a_void_and_never_that_their_ballot_counts(voting: Story, client, sees) -> None:

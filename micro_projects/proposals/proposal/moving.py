@@ -67,6 +67,7 @@ MINUTED_ELSEWHERE = {
 }
 """Told all the same where the session, and so its minutes, belong to another cycle."""
 NOT_VOTED_AGAIN = N_("提案%(code)s《%(title)s》不再表决：异议成立以后文本没有修改，不能审定。")
+PLACE_TAKEN = N_("提案%(code)s《%(title)s》不再表决：和它互斥的提案已经立项，或者还可能经复议立项。")
 
 
 def take(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
@@ -104,11 +105,11 @@ def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetim
             take_all(alike, act, by=by, at=at, **facts)
 
 
-def disclose_not_voted_again(proposals: Sequence[Proposal], at: datetime) -> None:
-    """They end after a void round, for their text cannot be approved: no count tells that."""
+def disclose_not_voted_again(proposals: Sequence[Proposal], at: datetime, *, excluded: bool = False) -> None:
+    """They end after a void round, for their text cannot be approved or they are `excluded`: no count tells that."""
     with many(), together(), followers_of([one.id for one in proposals]):
         for proposal in proposals:
-            _disclose(proposal, NOT_VOTED_AGAIN, "on_ballot", at)
+            _disclose(proposal, PLACE_TAKEN if excluded else NOT_VOTED_AGAIN, "on_ballot", at)
 
 
 def _disclose(proposal: Proposal, words: str, before: str, at: datetime) -> None:

@@ -24,7 +24,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.proposals.proposal.moving import take_all, take_each
+from micro_projects.proposals.proposal.moving import disclose_not_voted_again, take_all, take_each
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, budget_of, frozen
 from micro_projects.voting.freezing.queries import Candidate
@@ -163,6 +163,8 @@ def _leave_off(by: Actor, others: Sequence[Candidate], now: datetime) -> None:
         take_each(out, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in out:
             letters.excluded(proposal, now)
+    if out:
+        disclose_not_voted_again(out, now, excluded=True)
 
 
 def _line(
