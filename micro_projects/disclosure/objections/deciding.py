@@ -193,8 +193,8 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
         )
         return
     journal.move(objection, rules.MACHINE, "lapse", by=by, at=now)
-    handling.disclose_step(objection, notice, "objection.settled", LAPSED, now, due=due)
     objection.due_at = None
+    handling.disclose_step(objection, notice, "objection.settled", LAPSED, now, due=due)
 
 
 def holds(by: Actor, objection: Objection, notice: Notice) -> bool:

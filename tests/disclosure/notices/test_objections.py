@@ -20,6 +20,8 @@ from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
+from micro_projects.disclosure.open_data import producing
+from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
@@ -479,6 +481,8 @@ def test_a_rejection_holds_until_the_appeals_time_has_run(d1, heard):
     assert again(one).state == "settled"
     refused("appeal_late", d1.do, objections.appeal, "resident01", again(one), "不服")
     assert kinds()[-1] == "objection.settled"
+    [row] = tables.rows(producing.dataset(d1.founded.place(), 2026), "objections")
+    assert (row["state"], row["due_at"]) == ("settled", None)
 
 
 def test_after_forty_days_down_the_rejection_lapses_and_then_the_gate_opens(d1, heard):
