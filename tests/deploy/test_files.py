@@ -54,11 +54,12 @@ def test_a_back_up_by_hand_does_not_take_the_place_of_the_nights() -> None:
         (range(10), range(7)),
         ([0, *range(9, 16)], [0, *range(9, 15)]),  # the first after eight nights that failed
         ([0] * 7 + [6, 7], [0] * 7 + [6]),  # many by hand
+        ([0, *range(31, 38)], [0, 31, 32, 33]),  # none is 35 days old by the next night
     ],
 )
 def test_a_back_up_goes_when_it_is_a_week_old_and_seven_are_newer(tmp_path: Path, ages, left) -> None:
     unit = (DEPLOY / "etc" / "systemd" / "system" / "micro-projects-backup.service").read_text()
-    line = next(one for one in unit.splitlines() if " rm " in one).removeprefix("ExecStart=")
+    line = " && ".join(one.removeprefix("ExecStart=") for one in unit.splitlines() if " rm " in one)
     line = (
         line.replace("$$", "$").replace("%%", "%").replace("/var/lib/micro-projects-backups", str(tmp_path))
     )
