@@ -24,16 +24,16 @@ def check_start(shared: str, home: Path) -> None:
     keys, own = Path(shared or home, "keys"), home / "keys"
     if keys.is_dir():
         return
-    if shared and any(own.glob("*")):
-        raise OSError(
-            errno.EIO,
-            f"MICRO_PROJECTS_SHARED has no folder keys; move {own} into {shared}, and withheld.jsonl if there is one",
-        )
     for mark in sorted(home.glob("shared_seen_*")):
         raise OSError(
             errno.EIO,
             f"there is no folder {keys}: give MICRO_PROJECTS_SHARED as it was, and mount it. "
             f"If the keys are lost for good, remove {mark}",
+        )
+    if shared and any(own.glob("*")):
+        raise OSError(
+            errno.EIO,
+            f"MICRO_PROJECTS_SHARED has no folder keys; move {own} into {shared}, and withheld.jsonl if there is one",
         )
 
 

@@ -99,6 +99,15 @@ def test_keys_that_still_lie_in_home_are_moved_first(init, settings: Settings, t
     assert init(shared, settings.home).exit_code == 0
 
 
+def test_keys_left_over_in_home_are_not_asked_into_a_folder_that_is_away(init, settings, tmp_path) -> None:
+    shared = tmp_path / "shared"
+    shutil.copytree(settings.keys, shared / "keys")
+    assert init(shared, settings.home).exit_code == 0
+    with unmounted(shared):
+        (line,) = init(shared, settings.home).output.splitlines()
+    assert ("mount it" in line, str(settings.keys) in line) == (True, False)
+
+
 @pytest.mark.parametrize("typed", ["sahred", ""])
 def test_a_setting_that_is_mistyped_or_left_out_makes_no_keys(init, tmp_path: Path, typed: str) -> None:
     assert init(tmp_path / "shared").exit_code == 0
