@@ -50,6 +50,10 @@ DESTROYING = (
     "round.destroy_key",
 )
 """These remove or replace files on the database's word, so they wait while it is another's or an older copy."""
+WAITS = (
+    "%s is due and waits: the database has no district, or its log is not known to go on from what was signed; "
+    "see micro-projects doctor"
+)
 LEAPT = (
     "the machine's clock leapt by %s seconds. Nothing is done, by people or by the clock, until it is right again, "
     "or somebody who compared it says that it is right now: micro-projects clock --right"
@@ -214,15 +218,26 @@ def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
     for job in awake():
         try:
             found = due_of(job, at)
-            if found and job.name in DESTROYING and not succession.is_own(going.app.extensions["settings"]):
-                continue
-            every += [(due, job) for due in found]
+            if found and not _must_wait(job):
+                every += [(due, job) for due in found]
         except Exception as error:
             if job.name in RELIED_ON:
                 raise
             db.session.rollback()
             going.unasked[job.name] = error
     return sorted(every, key=lambda pair: pair[0].due_at)
+
+
+def _must_wait(job: Job) -> bool:
+    """Whether it would destroy on the word of a database that may be another's; the output says so once."""
+    said: set[str] = current_app.extensions.setdefault("waits_for_log", set())
+    if job.name not in DESTROYING or succession.is_own(current_app.extensions["settings"]):
+        said.discard(job.name)
+        return False
+    if job.name not in said:
+        log.warning(WAITS, job.name)
+        said.add(job.name)
+    return True
 
 
 def due_of(job: Job, at: datetime) -> list[Due]:

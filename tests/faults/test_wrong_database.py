@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
@@ -54,6 +55,13 @@ def started(settings: Settings, clock: ManualClock) -> Iterator[Flask]:
             db.engine.dispose()
 
 
+def sign_another(app: Flask) -> None:
+    with app.app_context(), act() as now:
+        place, facts = places.place("QH"), {"cycle": "FT-LH-2026", "year": 2026}
+        disclose("cycle.ended", say("又一条"), place_id=place.id, path=place.path, at=now, facts=facts)
+    assert sign_due(app)
+
+
 @pytest.mark.parametrize("signer", [True, False])
 def test_a_district_that_is_founded_before_the_restore_destroys_nothing(
     held, settings, databases, clock, signer
@@ -66,22 +74,28 @@ def test_a_district_that_is_founded_before_the_restore_destroys_nothing(
 
 
 def test_an_older_copy_destroys_nothing_until_the_district_goes_on_from_it(
-    held, inside, settings, clock, tmp_path
+    held, inside, settings, clock, tmp_path, caplog
 ):
     keeping.back_up(inside, tmp_path / "copy")
-    place = places.place("QH")
-    with act() as now:
-        facts = {"cycle": "FT-LH-2026", "year": 2026}
-        disclose("cycle.ended", say("又一条"), place_id=place.id, path=place.path, at=now, facts=facts)
-    assert sign_due(inside)
+    sign_another(inside)
     older = replace(settings, database_url=f"sqlite:///{tmp_path / 'copy' / keeping.SQLITE}")
     with started(older, clock) as app:
         tick(app)
+        tick(app)
         assert [path.exists() for path in held] == [True] * 3
+        said = sorted(line.split()[0] for line in caplog.messages if "micro-projects doctor" in line)
+        assert said == ["files.sweep", "procurement.key", "secret_vote.key"], "each once"
         succession.after_restore(settings.keys, settings.base_url)
     with started(older, clock) as app:
         tick(app)
     assert [path.exists() for path in held] == [False] * 3
+
+
+def test_what_is_signed_while_the_clock_looks_makes_no_older_copy_of_the_database(inside, settings):
+    places.place("QH")  # the clock has begun to read
+    with ThreadPoolExecutor() as other:
+        other.submit(sign_another, inside).result()
+    assert succession.is_own(settings)
 
 
 def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings, tmp_path):

@@ -33,7 +33,8 @@ def is_own(settings: Settings) -> bool:
     if head.code not in log_keys.remembered(folder):
         return not beginning.why_not(head, folder)
     last = signing.memory(head, folder)
-    return last is not None and signing.lost(head, last) is None
+    db.session.rollback()  # read after the memory, the log holds all that was signed meanwhile
+    return last is not None and signing.lost(log_queries.head() or head, last) is None
 
 
 def after_restore(folder: Path, base_url: str) -> Log | None:
