@@ -129,7 +129,8 @@ def _begin(settings: Settings) -> Path:
     if log_keys.files(settings.keys) and not (mark.exists() or (settings.home / moving.STANDS).exists()):
         raise WrongSetting(
             f"{settings.keys} holds a district's keys, which the demo would replace; "
-            "give it a MICRO_PROJECTS_HOME of its own, and no MICRO_PROJECTS_SHARED"
+            "give it a MICRO_PROJECTS_HOME of its own, and no MICRO_PROJECTS_SHARED. "
+            "If they are only an earlier demo's, move that folder away"
         )
     mark.touch()
     log_keys.set_aside(settings.keys)

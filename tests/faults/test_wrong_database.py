@@ -107,3 +107,4 @@ def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings,
         stopped = CliRunner().invoke(cli, ["demo"], env=there)
         assert {path: path.read_bytes() for path in settings.keys.iterdir() if path.is_file()} == before
         assert (stopped.exit_code, "MICRO_PROJECTS_HOME" in stopped.output) == (2, True)
+        assert "earlier demo's, move that folder away" in stopped.output, "the first release's left no mark"
