@@ -117,6 +117,7 @@ def serve() -> None:
             _fill_demo(app)
         else:
             starting.migrate()
+            starting.note_served()
         starting.check_storage(app)
         starting.check_key()
         _invite(app)

@@ -13,6 +13,9 @@ from micro_projects import schema
 from micro_projects.extensions import db
 from micro_projects.settings import WrongSetting
 
+SERVED = "district_served"
+"""A file in HOME: something other than the demo was served from here, so the demo leaves its keys alone."""
+
 
 def migrate() -> None:
     """Bring the database up to this release, if it is not, or if that was broken off."""
@@ -54,6 +57,12 @@ def _is_renewed() -> bool:
 def _derived() -> Path:
     """A file in HOME: the newest migration of the release that derived here last."""
     return _underived().with_name("derived")
+
+
+def note_served() -> None:
+    """Leave `SERVED`. Whoever may not write to HOME serves all the same."""
+    with suppress(OSError):
+        _underived().with_name(SERVED).touch()
 
 
 def check_database() -> None:

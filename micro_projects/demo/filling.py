@@ -20,6 +20,7 @@ from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import Clock, KeptClock, ManualClock
 from micro_projects.settings import Settings, WrongSetting
+from micro_projects.starting import SERVED
 from micro_projects.web.acting import act
 
 if TYPE_CHECKING:
@@ -126,7 +127,9 @@ fill = play
 def _begin(settings: Settings) -> Path:
     """Mark the filling as begun, and put aside what signed the log of a demo that was founded before."""
     mark: Path = settings.home / BEGUN
-    if log_keys.files(settings.keys) and not (mark.exists() or (settings.home / moving.STANDS).exists()):
+    in_use = settings.shared or (settings.home / SERVED).exists()
+    is_demos = mark.exists() or (settings.home / moving.STANDS).exists()
+    if in_use and not is_demos and log_keys.files(settings.keys):
         raise WrongSetting(
             f"{settings.keys} holds a district's keys, which the demo would replace; "
             "give it a MICRO_PROJECTS_HOME of its own, and no MICRO_PROJECTS_SHARED. "

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from flask import Flask
 
 from config import Settings
-from micro_projects import keeping
+from micro_projects import keeping, starting
 from micro_projects.app import create_app
 from micro_projects.clockwork import tick
 from micro_projects.commands import cli
@@ -98,8 +98,10 @@ def test_what_is_signed_while_the_clock_looks_makes_no_older_copy_of_the_databas
     assert succession.is_own(settings)
 
 
-def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings, tmp_path):
+def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings, clock, tmp_path):
     """As when the district's database is another one, and its settings were not given."""
+    with started(settings, clock):
+        starting.note_served()
     before = {path: path.read_bytes() for path in settings.keys.iterdir()}
     told = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1"}
     there = environment | {f"MICRO_PROJECTS_{name}": value for name, value in told.items()}
@@ -107,4 +109,14 @@ def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings,
         stopped = CliRunner().invoke(cli, ["demo"], env=there)
         assert {path: path.read_bytes() for path in settings.keys.iterdir() if path.is_file()} == before
         assert (stopped.exit_code, "MICRO_PROJECTS_HOME" in stopped.output) == (2, True)
-        assert "earlier demo's, move that folder away" in stopped.output, "the first release's left no mark"
+
+
+def test_a_demo_of_the_first_release_begins_anew_once_its_database_is_deleted(
+    environment, settings, tmp_path
+):
+    """It left keys of its log, and no mark."""
+    assert list(settings.keys.glob("log-*.key"))
+    told = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1", "CLOCK": ""}
+    there = environment | {f"MICRO_PROJECTS_{name}": value for name, value in told.items()}
+    assert CliRunner().invoke(cli, ["demo"], env=there).exit_code == 0
+    assert list(settings.keys.glob("aside-1/log-*.key"))
