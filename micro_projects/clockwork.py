@@ -19,8 +19,9 @@ from threading import Event
 from typing import Any
 
 from flask import Flask, current_app
-from sqlalchemy import Exists, TextClause, exists, select, text
+from sqlalchemy import Exists, Select, TextClause, exists, select, text
 from sqlalchemy.exc import IntegrityError
+from sqlalchemy.sql import visitors
 
 from micro_projects import packages
 from micro_projects.community.journal import waiting
@@ -264,13 +265,22 @@ def awake() -> list[Job]:
 @cache
 def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
     """The states are written into the statement: so SQLite takes a tenth of the time, and its partial indexes."""
-    told = [job for job in jobs() if job.among is not None]
-    conditions = [job.among() if callable(job.among) else job.among for job in told]
-    there = (one if isinstance(one, Exists) else exists().where(one) for one in conditions)
-    question = select(*(one.label(f"j{n}") for n, one in enumerate(there)))
+    asked = [(job, _there(job)) for job in jobs() if job.among is not None]
+    asked.sort(key=lambda pair: not _asks_within(pair[1]))
+    question = select(*(one.label(f"j{n}") for n, (_, one) in enumerate(asked)))
     said = text(str(question.compile(db.engine, compile_kwargs={"literal_binds": True})))
     names = [*said.compile().params]
-    return told, said.bindparams(*map(waiting.parameter, names)), names
+    return [job for job, _ in asked], said.bindparams(*map(waiting.parameter, names)), names
+
+
+def _there(job: Job) -> Exists:
+    condition = job.among() if callable(job.among) else job.among
+    return condition if isinstance(condition, Exists) else exists().where(condition)
+
+
+def _asks_within(there: Exists) -> bool:
+    """Such are put first: SQLite opens an inner question's tables for each row, and then goes through all open ones."""
+    return len({one for one in visitors.iterate(there) if isinstance(one, Select)}) > 1
 
 
 def _do(job: Job, due: Due) -> bool:

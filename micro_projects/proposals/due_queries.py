@@ -66,7 +66,7 @@ def select_short_of_seconds(now: Moment) -> Select[Cycle, datetime | None]:
     return (
         select(Cycle, Phase.ends_at)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
-        .where(Phase.ends_at <= now, _some(Cycle.id, ("submitted",)))
+        .where(Phase.ends_at <= now, Phase.cycle_id.in_(_cycles_with("submitted")))
     )
 
 
@@ -81,6 +81,11 @@ def _some(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnEl
     """That a cycle has submitted proposals in one of `states`."""
     count = ProposalCount
     return exists().where(count.cycle_id == cycle_id, count.in_state.in_(states), count.proposals > 0)
+
+
+def _cycles_with(state: str) -> Select[int]:
+    """Cycles that have submitted proposals in a state: `_some` would be asked of each cycle that there ever was."""
+    return select(ProposalCount.cycle_id).where(ProposalCount.in_state == state, ProposalCount.proposals > 0)
 
 
 def in_state(state: str) -> list[Waiting]:
@@ -237,7 +242,7 @@ def owing() -> list[Rerun]:
 def select_not_begun(now: Moment) -> Select[Phase]:
     """Phases of deliberating that have come while proposals of their cycle are still only screened in."""
     come = select(Phase).where(Phase.name == "deliberating", Phase.starts_at <= now)
-    return come.where(_some(Phase.cycle_id, ("screened_in",)))
+    return come.where(Phase.cycle_id.in_(_cycles_with("screened_in")))
 
 
 def may_begin(now: datetime) -> list[tuple[int, datetime]]:

@@ -45,6 +45,17 @@ def test_nothing_is_read_whole_for_each_row_of_something_else(inside: Flask) -> 
     assert [step for step in each if ALL_OF_A_SORT.search(step)] == []
 
 
+def test_what_is_asked_for_each_row_is_asked_while_few_tables_are_open(inside: Flask) -> None:
+    steps = [step for *_ids, step in plan()]
+    last = max(n for n, step in enumerate(steps) if step.startswith("CORRELATED"))
+    assert sum(step.startswith(("SCAN", "SEARCH")) for step in steps[last:]) > 80
+
+
+def test_announcements_that_were_told_are_passed_by(inside: Flask) -> None:
+    read = [step for *_ids, step in plan() if step.split()[:2] == ["SCAN", "announcement"]]
+    assert read == ["SCAN announcement USING INDEX ix_announcement_open"]
+
+
 def test_the_subjects_of_notices_without_a_period_are_passed_by(inside: Flask) -> None:
     unreleased = {step.partition(" USING ")[2] for *_ids, step in plan() if "released_at=?" in step}
     assert unreleased == {"INDEX ix_notice_subject_waiting (released_at=? AND gated=?)"}

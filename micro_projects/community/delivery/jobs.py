@@ -5,22 +5,23 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from sqlalchemy import select
+from sqlalchemy import select, text
 
 from micro_projects.community.delivery import actions, queries, rules
 from micro_projects.community.delivery.models import Announcement
+from micro_projects.community.journal.waiting import any_of
 from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
 from micro_projects.kernel.due import Due, Job
 
 AT_ONCE = 500
-_OPEN = Announcement.done.is_(False)
+_OPEN = select(Announcement).where(text("NOT done"))  # in the words of its index, or SQLite passes that by
 _WAITING = Letter.tell_at.is_not(None)
 
 
 def open_announcements(now: datetime) -> Iterator[Due]:
     """Those that somebody was not told yet."""
-    for one in db.session.scalars(select(Announcement).where(_OPEN).order_by(Announcement.id).limit(AT_ONCE)):
+    for one in db.session.scalars(_OPEN.order_by(Announcement.id).limit(AT_ONCE)):
         yield Due(f"{one.id}:{one.after}", one.at)
 
 
@@ -42,6 +43,6 @@ def send_on(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("delivery.tell", open_announcements, tell, among=_OPEN),
+    Job("delivery.tell", open_announcements, tell, among=any_of(_OPEN)),
     Job("delivery.send_on", letters, send_on, among=_WAITING),
 )

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from micro_projects.community.journal.queries import newest_act
+from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.extensions import db
@@ -91,5 +92,5 @@ JOBS = (
     Job("oversight.lot_overdue", late_lots, disclose_late_lot, among=Supervision.lot_due_at.is_not(None)),
     Job("oversight.finding_overdue", late_findings, disclose_late_finding, among=Finding.state != "closed"),
     Job("oversight.discharge", over, discharge, among=Supervisor.state == "serving", turns_on=newest_act),
-    Job("oversight.report", reports, ask_report, among=Supervisor.reminded_at.is_(None)),
+    Job("oversight.report", reports, ask_report, among=any_of(report_queries.select_owing(NOW))),
 )

@@ -7,6 +7,7 @@ import re
 import pytest
 
 from makers.oversight import Watched
+from micro_projects import clockwork
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log import queries as notices
@@ -71,6 +72,7 @@ def test_reading_is_confirmed_once_and_shown(works: Watched, client) -> None:
     assert signed_in(client, works.standing_by()[0]).post(here).status_code == 403
 
 
+@pytest.mark.each_database
 def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(works: Watched, client) -> None:
     works.drawn()
     first, second = works.seated()
@@ -84,6 +86,7 @@ def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(work
     for _ in range(3):
         works.pass_days(rules.REPORT_DAYS)
     assert letters.unread(works.person(first)) == before + 2
+    assert "oversight.report" not in [job.name for job in clockwork.awake()]
     assert "没有写" in text(client.get(here))
     assert [one.name for one in report_queries.told(works.project.id)] == [name(works, first)]
     with pytest.raises(Refused) as caught, act() as now:

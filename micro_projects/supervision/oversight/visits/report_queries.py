@@ -6,8 +6,9 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, func, or_, select
+from sqlalchemy import ColumnElement, Executable, Select, func, or_, select
 
+from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people.models import Person
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -58,6 +59,18 @@ def to_remind(now: datetime) -> Sequence[Supervisor]:
     asked = Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS)
     query = select(Supervisor).where(asked, Supervisor.reminded_at.is_(None), _nothing_written())
     return db.session.scalars(query.order_by(Supervisor.id)).all()
+
+
+def select_owing(now: Moment) -> Select[int]:
+    """Everybody of `to_ask` and of `to_remind`, in one walk through the seats."""
+    over = select(Project.id).where(Project.id == Supervisor.project_id, _over()).correlate(Supervisor)
+    waited = Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS)
+    return (
+        select(Supervisor.id)
+        .outerjoin(SupervisorReport, SupervisorReport.supervisor_id == Supervisor.id)
+        .where(_served(), Supervisor.reminded_at.is_(None), SupervisorReport.supervisor_id.is_(None))
+        .where(waited | (Supervisor.asked_at.is_(None) & over.exists()))
+    )
 
 
 def _nothing_written() -> ColumnElement[bool]:
