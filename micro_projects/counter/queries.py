@@ -26,6 +26,8 @@ from micro_projects.web.show import ZONE
 
 MOST = 12
 """Of each kind so many stand open on a page for somebody who waits; the rest is folded."""
+LISTED = 100
+"""Of each kind so many are on the page at all; one more is read, to know whether to say so."""
 
 
 class Year(NamedTuple):
@@ -53,31 +55,25 @@ def _open_year(place_id: int, now: datetime) -> Select[Cycle, Phase]:
     )
 
 
-class Open(NamedTuple):
-    """A proposal that still seeks seconds, or one of the resident's own."""
-
-    proposal: Proposal
-    seconded: bool
-
-
-def proposals(entry: RollEntry) -> list[Open]:
+def proposals(entry: RollEntry) -> Sequence[Proposal]:
     """This resident's drafts, this year's own and what lapsed; then those to second, the nearest to enough first."""
-    own = Proposal.author_id == entry.person_id
+    own, seconded = Proposal.author_id == entry.person_id, proposal_queries.seconded_by(entry.id)
     this_year = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     query = (
-        select(Proposal, proposal_queries.seconded_by(entry.id))
+        select(Proposal)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .where(SubjectRow.place_id == entry.place_id, SubjectRow.kind == Proposal.KIND)
         .where(
             or_(
-                Proposal.state == "submitted",
+                and_(Proposal.state == "submitted", or_(own, ~seconded)),
                 and_(own, Proposal.state == "draft"),
                 and_(own, Proposal.number.is_not(None), or_(this_year, Proposal.state == "lapsed")),
             )
         )
         .order_by(case((own, 0), else_=1), Proposal.seconds.desc(), Proposal.id)
+        .limit(LISTED + 1)
     )
-    return [Open(row[0], bool(row[1])) for row in db.session.execute(query)]
+    return db.session.scalars(query).all()
 
 
 def seeking_seconds(place_id: int) -> Sequence[Proposal]:
@@ -97,7 +93,7 @@ def offices(person_id: int, now: datetime) -> tuple[str, ...]:
 def notices(paths: Sequence[str], now: datetime) -> Sequence[Notice]:
     """Notices of a community and of what lies above it to which one may still object, the first to end first."""
     query = select(Notice).where(Notice.path.in_(paths), Notice.ends_at > now, Notice.posted_at <= now)
-    return db.session.scalars(query.order_by(Notice.ends_at, Notice.id)).all()
+    return db.session.scalars(query.order_by(Notice.ends_at, Notice.id).limit(LISTED + 1)).all()
 
 
 def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:

@@ -47,6 +47,8 @@ class Group:
     title: str
     ways: Sequence[Way]
     none: str = ""
+    cut: bool = False
+    """There are more than the page lists."""
 
 
 def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
@@ -69,11 +71,13 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
                     url_for("notices.enter_form", code=one.code, resident=who.entry.code),
                     until=one.ends_at,
                 )
-                for one in running
+                for one in running[: queries.LISTED]
             ],
             _("现在没有在公示的事项。"),
+            cut=len(running) > queries.LISTED,
         )
     )
+    projects = matters.reportable(place.id, queries.LISTED + 1)
     found.append(
         Group(
             _("反映问题"),
@@ -84,9 +88,10 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
                 ),
                 *(
                     Way(one.title, url_for("neighbourhood.report", about=one.code, resident=who.entry.code))
-                    for one in matters.reportable(place.id)
+                    for one in projects[: queries.LISTED]
                 ),
             ],
+            cut=len(projects) > queries.LISTED,
         )
     )
     return [*found, *_account(place, who, now)]
@@ -119,13 +124,13 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
     cycle, window = year
     there = queries.proposals(who.entry)
     drafts = [
-        Way(_("继续写：%(title)s", title=one.proposal.title), f"/proposals/{one.proposal.code}/edit")
+        Way(_("继续写：%(title)s", title=one.title), f"/proposals/{one.code}/edit")
         for one in there
-        if one.proposal.state == "draft"
+        if one.state == "draft"
     ]
     own = [
         Way(one.title, f"/proposals/{one.code}", f"{one.code} · {_(PROPOSAL_STATES[one.state])}")
-        for one, _seconded in there
+        for one in there
         if one.author_id == who.entry.person_id and one.state != "draft"
     ]
     if own:
@@ -138,14 +143,15 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
         _("附议"),
         [
             Way(
-                _("附议：%(title)s", title=one.proposal.title),
+                _("附议：%(title)s", title=one.title),
                 url_for("counter.second", place=place.code, code=who.entry.code),
-                fields={"proposal": one.proposal.code, SHOWN: mark(one.proposal.version)},
+                fields={"proposal": one.code, SHOWN: mark(one.version)},
             )
-            for one in there
-            if one.proposal.author_id != who.entry.person_id and not one.seconded
+            for one in there[: queries.LISTED]
+            if one.author_id != who.entry.person_id
         ],
         _("没有还能附议的提案，或者都附议过了。"),
+        cut=len(there) > queries.LISTED,
     )
 
 

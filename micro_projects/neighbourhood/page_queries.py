@@ -25,7 +25,7 @@ SHOWN = {
 }
 """Parts of a list; anything else shows all."""
 
-PROJECTS = 20
+PROJECTS = 100
 """How many are offered to choose from; older ones have their own pages."""
 
 
@@ -44,10 +44,10 @@ class Figures(NamedTuple):
     """With words that nobody has looked at yet, so that not everybody reads them."""
 
 
-def reportable(place_id: int) -> Sequence[Project]:
+def reportable(place_id: int, limit: int = PROJECTS) -> Sequence[Project]:
     """A community's newest projects, to choose the one something is wrong with: one statement."""
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
-    query = query.where(SubjectRow.place_id == place_id).order_by(Project.id.desc()).limit(PROJECTS)
+    query = query.where(SubjectRow.place_id == place_id).order_by(Project.id.desc()).limit(limit)
     return db.session.scalars(query).all()
 
 

@@ -48,8 +48,10 @@ def of_place(place: str) -> Any:
     page = paging.page(rows, key=lambda line: line.matter.id)
     here = url_for("neighbourhood.of_place", place=place)
     shown = list_page(page, part, here, place=community, figures=figures, total=page_queries.total(figures))
+    most = page_queries.PROJECTS
+    projects = page_queries.reportable(community.id, most + 1)
     return render_template(
-        "neighbourhood/place.html", projects=page_queries.reportable(community.id), **shown
+        "neighbourhood/place.html", projects=projects[:most], more_projects=len(projects) > most, **shown
     )
 
 

@@ -17,12 +17,14 @@ from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.resident_actions import Details, mend_resident
-from micro_projects.counter import rules
+from micro_projects.counter import queries, rules
 from micro_projects.counter.rules import Scanned
 from micro_projects.disclosure.checking import printed
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
+from micro_projects.neighbourhood import page_queries
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
@@ -307,3 +309,33 @@ def test_every_proposal_that_seeks_seconds_is_offered(client, story):
     at_once, _, folded = page.partition("还有 2 项")
     assert [code for code in codes if f'value="{code}"' not in at_once] == codes[-2:]
     assert all(f'value="{code}"' in folded for code in codes[-2:])
+
+
+def test_beyond_what_is_listed_the_page_leads_to_the_search(client, story, monkeypatch):
+    first, last = (story.submitted(who=who).code for who in ("resident02", "resident03"))
+    sign_in(client)
+    at = f"{COUNTER}/{of(200)[0].code}"
+    assert "没有列出全部" not in client.get(at).text
+    monkeypatch.setattr(queries, "LISTED", 2)
+    page = client.get(at).text
+    assert ("没有列出全部" in page, f'value="{first}"' in page, last in page) == (True, True, False)
+    tick(story.app)
+    assert f'href="/proposals/{last}"' in client.get(f"/search?q={last}").text
+    with act() as now:
+        proposal_actions.second(story.as_("worker1"), proposals.by_code(first), now, entry=of(200)[0])
+    page = client.get(at).text
+    assert (f'value="{first}"' in page, f'value="{last}"' in page) == (False, True)
+
+
+def test_where_not_every_project_is_offered_for_a_report_it_is_said(inside, clock, founded, monkeypatch):
+    works = Works(inside, clock, founded)
+    works.begin()
+    old, new = works.born().code, works.born(who="resident02", title="夜间照明").code
+    visits, pages = Visits(inside, clock), (f"{COUNTER}/{of(200)[0].code}", "/c/FT-LH/matters")
+    assert not any("没有列出全部" in visits.sees("worker1", at) for at in pages)
+    monkeypatch.setattr(queries, "LISTED", 1)
+    monkeypatch.setattr(page_queries, "PROJECTS", 1)
+    for at in pages:
+        page = visits.opens("worker1", at)
+        offered = " ".join(link for link in page.links if "about=" in link)
+        assert ("没有列出全部" in page.text, new in offered, old in offered) == (True, True, False)
