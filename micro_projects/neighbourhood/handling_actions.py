@@ -19,7 +19,7 @@ from micro_projects.kernel.refusal import found, require
 from micro_projects.neighbourhood import disclosing, letters, queries, rules
 from micro_projects.neighbourhood.actions import fit
 from micro_projects.neighbourhood.dispatching import apart, assign, handles, note, require_somebody_left
-from micro_projects.neighbourhood.joining_queries import is_like
+from micro_projects.neighbourhood.joining_queries import is_joinable, is_like
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.rules import MACHINE
 from micro_projects.neighbourhood.troubles import signals
@@ -87,7 +87,7 @@ def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
     permit(by, "matter.join", matter.place_id, matter.path)
     _require_open(by, matter)
     require(is_like(matter, other), rules.NOT_SAME)
-    require(other.code in dict(queries.others_open(matter)), rules.JOINED_LATER)
+    require(is_joinable(matter, other), rules.JOINED_LATER)
     told = queries.reporters(matter)
     names = queries.holders(matter.path, None, now).names
     require_somebody_left(other, apart(matter, names, told), now)

@@ -22,6 +22,11 @@ def joinable(matter: Matter) -> Select[Matter, str]:
     return _like(matter).where(_keeps_limit_of(matter))
 
 
+def is_joinable(matter: Matter, other: Matter) -> bool:
+    """Whether one may be joined to the other."""
+    return db.session.scalar(joinable(matter).where(Matter.id == other.id)) is not None
+
+
 def is_like(matter: Matter, other: Matter) -> bool:
     """Whether one could be joined to the other, were it not for its limit."""
     return db.session.scalar(_like(matter).where(Matter.id == other.id)) is not None

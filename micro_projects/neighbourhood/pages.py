@@ -99,7 +99,7 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     unseen = any(turn.shown_at is None for turn in rows)
     look = looks(matter, unseen)
     course = _course(matter, rows, look)
-    others = queries.others_open(matter) if look.handles else ()
+    others = queries.others_open(matter, queries.MOST_ALIKE) if look.handles else ()
     neighbours, in_cycle = page_queries.around(matter) if matter.about_id is None else (0, False)
     offers = handling.offers(matter, me_or_none(), rows, handles=look.handles, in_cycle=in_cycle)
     if look.handles:
@@ -134,6 +134,7 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         "resident": helped(request.values.get("resident")) if look.helper else None,
         "joined": queries.by_id(matter.joined_id).code if matter.joined_id else "",
         "others": others,
+        "others_cut": len(others) >= queries.MOST_ALIKE,
         "unseen": unseen,
         "code": visiting.code_of(look.reporter.id) if _by_code(look) and look.reporter else "",
         "offers": offers | {name: form for name, form in sent.items() if name in offers},

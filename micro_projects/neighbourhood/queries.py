@@ -27,6 +27,8 @@ from micro_projects.neighbourhood.rules import HOLDING, MACHINE, NO_MATTER, OFFI
 from micro_projects.statements import another, built_once, starts_with
 
 OPEN = Matter.state.not_in(MACHINE.finals)
+MOST_ALIKE = 500
+"""How many a matter's page offers to join it to."""
 
 
 def matter(code: str) -> Matter:
@@ -151,9 +153,9 @@ def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = Fa
     return Holders(found, {h.person_id: h.name for h in rows})
 
 
-def others_open(matter: Matter) -> Sequence[tuple[str, str]]:
+def others_open(matter: Matter, limit: int = MOST_ALIKE) -> Sequence[tuple[str, str]]:
     """The matters that one may be joined to, newest first: code and first words."""
-    query = joinable(matter).order_by(Matter.id.desc())
+    query = joinable(matter).order_by(Matter.id.desc()).limit(limit)
     return [(row[0].code, row[1]) for row in db.session.execute(query)]
 
 

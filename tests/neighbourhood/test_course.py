@@ -7,6 +7,7 @@ from contextlib import contextmanager
 import pytest
 
 from makers.matters import Reported
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries as people
 from micro_projects.execution.ending import retention_actions
@@ -363,3 +364,13 @@ def test_the_oldest_of_many_can_be_joined_too(in_use: Reported) -> None:
     assert old.code in dict(queries.others_open(in_use.read(new)))
     with act() as now:
         handling_actions.join(in_use.as_("worker1"), in_use.read(new), in_use.read(old), now)
+
+
+def test_a_page_says_when_it_offers_the_newest_alike_only(
+    in_use: Reported, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    *_, new = [in_use.report("other", f"第{n}处松了", who=f"resident{5 + n:02d}") for n in range(3)]
+    visits = Visits(in_use.app, in_use.clock)
+    assert "只列出最新的" not in visits.sees("worker1", f"/matters/{new.code}")
+    monkeypatch.setattr(queries, "MOST_ALIKE", 1)
+    assert "只列出最新的1件" in visits.sees("worker1", f"/matters/{new.code}")
