@@ -28,9 +28,8 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
     made = []
     for year in queries.holidays_missing(now) if top == f"{code}/" else ():  # the calendar is the district's
         made.append(DeskItem(HOLIDAYS, "founding.holidays", {}, None, {"year": str(year)}))
-    waiting = [one for one in activation.officials(top, now) if one.slip_until is None]
-    if waiting:
-        made.append(DeskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(len(waiting))}))
+    if waiting := activation.officials_without_code(top, now):
+        made.append(DeskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(waiting)}))
     begun = queries.begun(top)
     made += _of(ROLL, "people.import_roll", (one for one in begun if not one.roll))
     made += _of(CYCLE, "front.community", (one for one in begun if one.roll and not one.cycle))

@@ -24,6 +24,7 @@ from micro_projects.community.people.account_file import RoleLine
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.activation import printing
 from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.activation.rules import AT_ONCE
 from micro_projects.community.people.roll import comparing, renewal_actions, renewing
 from micro_projects.community.people.roll import file as roll_file
 from micro_projects.community.people.roll.chain import Chain
@@ -38,6 +39,8 @@ from micro_projects.web.acting import act, now
 from micro_projects.web.tables import TOLD, note, told_in
 from micro_projects.web.tables import fault as said
 
+MOST_SLIPS = 2_000
+"""In the file of ``people slips``, which is typeset in memory."""
 _FILE = click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 
 
@@ -184,6 +187,11 @@ def print_slips(place: str, to: Path) -> None:
     if not waiting:
         click.echo(f"everybody in office in {where.code} has an account", err=True)
         sys.exit(1)
+    if len(waiting) > MOST_SLIPS:
+        raise click.ClickException(
+            f"{len(waiting)} in office in {where.code} have no account, and a file takes {MOST_SLIPS}: "
+            f"name a place below it, or print them at /people/{where.code}/slips"
+        )
     _print_slips(where, waiting, to)
 
 
@@ -194,8 +202,10 @@ def _print_slips(place: Place, person_ids: list[int], to: Path) -> None:
     to.unlink(missing_ok=True)
     with os.fdopen(os.open(to, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
         file.write(made)
-    with act() as at:
-        activating.put_in_force(CLOCK_ACTOR, place.id, drawn, at)
+    codes_of = list(drawn.items())
+    for start in range(0, len(codes_of), AT_ONCE):
+        with act() as at:
+            activating.put_in_force(CLOCK_ACTOR, place.id, dict(codes_of[start : start + AT_ONCE]), at)
     click.echo(f"{len(drawn)} slips in {to}: print them, hand them out, delete the file", err=True)
 
 

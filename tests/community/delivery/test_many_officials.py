@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
+from click.testing import CliRunner
 from flask import Flask
 
 from makers import counter
 from makers.visits import Visits
-from micro_projects.community.people import actions
+from micro_projects.community.people import actions, commands
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import Founded
@@ -36,8 +39,30 @@ def officials(visits: Visits, founded: Founded) -> list[int]:
 def test_the_last_is_counted_and_sent_a_code(visits: Visits, officials: list[int]) -> None:
     page = visits.opens("admin", "/people/FT-LH/slips")
     assert f"把开通码发给 {MANY} 人" in page.text
+    every = codes.officials(places.place("FT-LH").path, visits.clock.now())
+    assert f"共{len(every)}人，只列出前500人" in page.text
+    assert page.text.count("周一") <= 500
     seen = codes.newest(places.place("FT-LH").id)
     answer = visits.browser("admin").post("/people/FT-LH/codes", data={"who": "office", "seen": seen})
     assert answer.location.endswith(f"sent={MANY}")
     counter.fresh()
     assert codes.last_code(officials[-1])
+    assert codes.officials_without_code(places.place("FT-LH").path, visits.clock.now()) == len(every) - MANY
+
+
+def test_the_command_prints_for_the_last_too(officials: list[int], tmp_path: Path) -> None:
+    answer = CliRunner().invoke(commands.print_slips, ["FT-LH", str(tmp_path / "slips.pdf")])
+    assert answer.exit_code == 0, answer.output
+    counter.fresh()
+    assert codes.last_code(officials[0])
+    assert codes.last_code(officials[-1])
+
+
+def test_the_command_refuses_more_than_a_file_takes(
+    officials: list[int], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(commands, "MOST_SLIPS", MANY - 1)
+    answer = CliRunner().invoke(commands.print_slips, ["FT-LH", str(tmp_path / "slips.pdf")])
+    assert (answer.exit_code, "name a place below it" in answer.output) == (1, True)
+    assert not (tmp_path / "slips.pdf").exists()
+    assert codes.last_code(officials[0]) is None

@@ -83,6 +83,19 @@ def officials(
     return list(each.values())
 
 
+def officials_without_code(path: str, now: datetime) -> int:
+    """How many of `officials` have no code in force."""
+    query = (
+        select(func.count(RoleHolding.person_id.distinct()))
+        .join(Place, Place.id == RoleHolding.place_id)
+        .outerjoin(Account, Account.person_id == RoleHolding.person_id)
+        .outerjoin(Activation, _slip(now, RoleHolding.person_id))
+        .where(Place.path.startswith(path, autoescape=True), without_account())
+        .where(_not_over(now), Activation.id.is_(None))
+    )
+    return db.session.scalar(query) or 0
+
+
 def residents(
     place_id: int,
     now: datetime,

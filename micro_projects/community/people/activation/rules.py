@@ -30,6 +30,8 @@ AT_ONCE = 100
 """Codes sent in one act, which holds the write lock for some 30 ms."""
 MOST = 200
 """Slips in one file: what can be cut and handed out in a morning, and printed again when it jams."""
+NAMED = 500
+"""People in office that a page lists by name; its buttons serve all."""
 
 MISTYPED = Refusal(
     "activation_mistyped",

@@ -121,6 +121,7 @@ def _page(place: Place, extra: Sequence[str] = ()) -> str:
         "community/people/activation/slips.html",
         place=place,
         officials=officials,
+        named=code_rules.NAMED,
         reachable=len(codes.reached_by(waiting)),
         sent=request.args.get("sent", 0, int),
         residents=codes.resident_count(place.id, now()),
