@@ -84,3 +84,16 @@ def test_a_household_too_large_to_list_is_said_to_be(inside, clock, founded):
     assert "只列出前50位" in worker.post(f"{at}/letters/find", data={"household": "集体户"}).text
     few = people.roll(founded.community)[200].household
     assert "只列出前" not in worker.post(f"{at}/paper/hand-in", data={"who": few}).text
+
+
+def test_a_batch_can_be_printed_again_after_hundreds_of_single_letters(inside, clock, voting):
+    *batch, single = people.roll(voting.founded.community)[200:203]
+    by = voting.actor("worker1")
+    for entries in (batch, *[[single]] * 201):
+        with act() as now:
+            code_actions.issue(
+                by, voting.round, {one.id: base32.drawn(18) for one in entries}, now, again=True
+            )
+    page = Visits(inside, clock).browser("worker1").get(f"/rounds/{voting.round.code}/letters").text
+    assert "/letters/1/again" in page
+    assert ("第2批" in page, "第3批" in page, "较早的批次" in page) == (False, True, True)

@@ -39,6 +39,7 @@ from micro_projects.voting.rounds.models import Round, RoundVoter
 
 MOST_FOUND = 50
 """Of one household."""
+NEWEST_RUNS = 200
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
 
 
@@ -203,7 +204,7 @@ class Run(NamedTuple):
 
 
 def runs(round_id: int) -> list[Run]:
-    """Newest first, one statement."""
+    """The newest, and of older ones each of several letters with a code in force: newest first, one statement."""
     live = (
         select(func.count())
         .where(VotingCode.run_id == CodeRun.id, VotingCode.cancelled_at.is_(None))
@@ -211,7 +212,9 @@ def runs(round_id: int) -> list[Run]:
         .scalar_subquery()
     )
     query = select(CodeRun, Person.public_name, live).join(Person, Person.id == CodeRun.by_id)
-    query = query.where(CodeRun.round_id == round_id).order_by(CodeRun.number.desc()).limit(200)
+    last = select(func.max(CodeRun.number)).where(CodeRun.round_id == round_id).correlate(None)
+    listed = or_(CodeRun.number > last.scalar_subquery() - NEWEST_RUNS, and_(CodeRun.letters > 1, live > 0))
+    query = query.where(CodeRun.round_id == round_id, listed).order_by(CodeRun.number.desc())
     return [Run(*row) for row in db.session.execute(query)]
 
 
