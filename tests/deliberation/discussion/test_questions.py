@@ -230,3 +230,16 @@ def test_a_question_that_was_late_before_it_was_hidden_stays_late(story: Story) 
     until(story, question.due_at + timedelta(hours=1))
     hidden_and_shown_again(story, question)
     assert queries.of_proposal(proposal.id, None)[0].late(story.now) == 2
+
+
+def test_a_proposal_with_more_questions_than_its_page_lists_leads_to_all(
+    story: Story, client: Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    proposal = story.deliberating()
+    monkeypatch.setattr(queries, "MOST", 1)
+    at = f"/proposals/{proposal.code}/discussion"
+    asked(story, proposal)
+    assert "看本周期的全部提问" not in client.get(at).text
+    last = asked(story, proposal, who="resident06").token
+    page = client.get(at).text
+    assert ("看本周期的全部提问" in page, "show=all" in page, last in page) == (True, True, False)

@@ -98,12 +98,14 @@ def discussion_page(code: str, form: SayingForm, extra: Any = ()) -> str:
     chosen = request.args.get("stance", "")
     stance = "" if chosen == NO_STANCE else chosen if chosen in own_rules.STANCES and chosen else None
     rows = queries.threads(p.id, paging.after_id(), paging.SIZE + 1, viewer, stance)
-    asked = question_queries.of_proposal(p.id, viewer)
+    read = question_queries.of_proposal(p.id, viewer, question_queries.MOST + 1)
+    asked = read[: question_queries.MOST]
     return render_template(
         "deliberation/discussion/comments/discussion.html",
         **_around(sheet, actor, rows, [row.question.id for row in asked]),
         comments=paging.page(rows, lambda row: row.comment.id),
         questions=asked,
+        more_questions=len(read) > len(asked),
         may_answer={r for r in question_rules.ROLES_ASKED if actor and may_answer(actor, r, p)},
         form=form,
         extra=list(extra),

@@ -29,6 +29,9 @@ from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once, starts_with
 
+MOST = 100
+"""On a proposal's page; its cycle's list has all."""
+
 
 @dataclass(frozen=True, slots=True)
 class Asked:
@@ -54,7 +57,7 @@ class Asked:
         return days_late(self.question.answer_by, self.answer.at if self.answer else now)
 
 
-def of_proposal(proposal_id: int, viewer: int | None, limit: int = 100) -> list[Asked]:
+def of_proposal(proposal_id: int, viewer: int | None, limit: int = MOST) -> list[Asked]:
     """A proposal's questions, unanswered first, oldest first: two statements."""
     query = _asked().where(Question.proposal_id == proposal_id)
     rows = db.session.execute(query.order_by(Answer.at.is_not(None), Question.id).limit(limit))
