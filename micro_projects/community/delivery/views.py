@@ -73,10 +73,12 @@ def log() -> Any:
     """What left the program in the last month where one is in office, and what did not arrive."""
     since, held = now() - LOOK_BACK, me().paths("admin", "district")
     paths = None if any(path.count("/") == 1 for path in held) else held  # the top has those on no roll too
+    given_up = queries.given_up(since, MOST + 1, paths)
     return render_template(
         "community/delivery/log.html",
         counts=queries.counts(since, paths),
-        given_up=queries.given_up(since, MOST, paths),
+        given_up=given_up[:MOST],
+        more=len(given_up) > MOST,
         channels=rules.CHANNELS | {rules.ROBOT: rules.GROUP, rules.PAPER: rules.SLIP},
         states=rules.STATES,
         open=queries.channels(),

@@ -14,7 +14,7 @@ from aiosmtpd.controller import Controller
 from makers import counter
 from makers.visits import Visits
 from micro_projects.clockwork import tick
-from micro_projects.community.delivery import actions, adapters, checks, queries, sending
+from micro_projects.community.delivery import actions, adapters, checks, queries, sending, views
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
@@ -172,3 +172,11 @@ def test_doctor_names_a_robot_of_no_community(inside, founded):
     said = [one.what for check in checks.CHECKS for one in check()]
     assert [re.search(r"names (\S+),", one)[1] for one in said] == ["FT", "FT-HL"]
     assert "secret" not in "".join(said)
+
+
+def test_the_list_of_what_did_not_arrive_says_when_it_is_cut(visits, provider, monkeypatch):
+    monkeypatch.setattr(views, "MOST", 1)
+    for login, cut in (("resident02", False), ("resident03", True)):
+        written(visits, login, "mail", "gone@example.cn")
+        assert set(sent(visits)) == {"given_up"}
+        assert ("只列出最新的1条。" in visits.sees("admin", "/delivery")) == cut
