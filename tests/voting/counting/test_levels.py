@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import tracemalloc
 from dataclasses import replace
 from fractions import Fraction
 from random import Random
 
+import numpy as np
 import pytest
 from hypothesis import given, settings
 
@@ -17,6 +19,7 @@ from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.numpy import Shares
 from micro_projects.voting.counting.scores import scores, votes
 from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.why.backing import Backing
 from micro_projects.voting.counting.why.counterfactuals_money import Supporters
 from micro_projects.voting.counting.why.levels import Levels, changed
 from support.counted_again import Case, rounds
@@ -38,7 +41,8 @@ def check(case: Case, costs: int, voters: int) -> None:
     """Every project at other costs, and with more supporters."""
     counted = count(*case)
     standing = counted.standing
-    levels = Levels(standing, Supporters(case[0]), counted.winners)
+    who = Supporters(case[0])
+    levels = Levels(Backing(standing, who), who, counted.winners)
     for project in standing.data.projects:
         if project.withdrawn:
             continue
@@ -137,3 +141,38 @@ def test_starts_that_go_on_from_known_purchases_buy_the_same_within_their_errors
             assert (buys.projects, buys.short) == (tuple(course.projects), bool(course.short))
             for price, error, exact in zip(buys.prices, buys.errors, course.bought, strict=True):
                 assert abs(Fraction(price) - exact.price) <= error < 1e-6
+
+
+def test_many_starts_at_once_keep_no_more_than_one_float_for_each_project_and_ballot() -> None:
+    chance, names = Random(1), [str(n) for n in range(100)]
+    ballots = distinct(Ballot(tuple(sorted(chance.sample(names, 3)))) for _ in range(4_000))
+    shares = shares_of(RoundData(tuple(Project(name, 130) for name in names), ballots, 4_000), Rule("mes"))
+    assert isinstance(shares, Shares)
+    tracemalloc.start()
+    try:
+        Lanes(shares, range(len(names))).bought([Fraction(1)])
+        _, most = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert most < 12 * len(names) * len(ballots)
+
+
+@pytest.mark.parametrize("times", [1, 2**53])
+def test_further_supporters_buy_what_the_changed_ballots_buy(times: int) -> None:
+    """Ballots that support the same are taken whole, in part or not at all; also more voters than floats count."""
+    lines = tuple(Project(name, cost * times) for name, cost in zip("abc", (9, 14, 17), strict=True))
+
+    def a_round_of(**cast: int) -> RoundData:
+        ballots = tuple((Ballot(tuple(names)), n * times) for names, n in cast.items())
+        return RoundData(lines, ballots, 30 * times)
+
+    data, rule = a_round_of(ab=3, ba=2, a=1, b=4, c=2), Rule("mes")
+    backing = Backing(count(data, rule, Ties("cost")).standing, Supporters(data))
+    quick = backing.also_chosen("c", np.array([0, 2, 3]), np.array([3, 1, 1]) * times)
+    read = shares_of(a_round_of(abc=3, ba=2, ac=1, b=3, bc=1, c=2), rule)
+    assert [quick.votes(place) for place in range(3)] == [6 * times, 9 * times, 7 * times]
+    for start in map(Fraction, range(1, 7)):
+        one, other = quick.run(start, range(3)), read.run(start, range(3))
+        assert one is not None
+        assert other is not None
+        assert [(b.project, b.price) for b in one.bought] == [(b.project, b.price) for b in other.bought]

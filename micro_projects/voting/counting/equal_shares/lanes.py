@@ -90,17 +90,10 @@ class Lanes:
         self.costs = np.array([float(electorate.costs[project]) for project in self.open])
         self.dearer = np.array([project == dearer[0] for project in self.open], dtype=np.bool_)
         self.more = dearer[1]
-        supports = np.zeros((len(shares.weights), len(self.open) + 1), dtype=np.bool_)  # a byte at least
-        for line, project in enumerate(self.open):
-            supports[shares.backers[project], line] = True
-        packed = np.packbits(supports, axis=1)
-        ballots = packed.view(f"V{packed.shape[1]}").reshape(-1)
-        _, kinds, which = np.unique(ballots, return_index=True, return_inverse=True)
-        self.weights = np.bincount(which, shares.weights, len(kinds))
-        supports = np.ascontiguousarray(supports[kinds, :-1].T)
-        self.backers = [line.nonzero()[0] for line in supports]
-        self.supports = supports.astype(np.float64)
-        self.table = self.supports * self.weights
+        self.weights, self.backers = shares.weights, [shares.backers[project] for project in self.open]
+        self.supports = np.zeros((len(self.open), len(self.weights)), dtype=np.bool_)
+        for line, rows in zip(self.supports, self.backers, strict=True):
+            line[rows] = True
         self.out = np.eye(len(self.open), dtype=np.bool_)
         """Once a project is bought, it and the others of its exclusive groups are out."""
         for group in {name for names in electorate.groups.values() for name in names}:
@@ -136,18 +129,19 @@ class Lanes:
         taken[lines, columns] = 1
         errors = np.array([sum(one.errors) for one in begun]) / self.unit
         slip = errors / NEAR + (2 + 8 * many) * ULP * (starts + errors)
-        money = starts - self.supports.T @ prices
+        paid = taken.any(axis=1)
+        money = starts - self.supports[paid].astype(np.float64).T @ prices[paid]
         money = np.maximum(money, LEAST) * (money >= -slip)
         left = self.out @ taken == 0
         with np.errstate(divide="ignore"):
-            low = np.where(left, NEAR / (self.table @ (money > 0).astype(np.float64)), np.inf)
+            low = np.where(left, NEAR / (self.supports @ ((money > 0) * self.weights[:, None])), np.inf)
         rounding, unsure = 2 * ULP * float(starts.max()), np.zeros(len(starts), dtype=np.bool_)
         return _Table(money, slip, rounding, money.any(axis=1), left, low, unsure, bought)
 
     def _drop_too_dear(self, table: _Table) -> None:
         """Out goes, at each start, what its supporters cannot afford."""
         lines = np.flatnonzero(np.isfinite(table.low).any(axis=1))
-        voters = self.table[lines]
+        voters = self.supports[lines] * self.weights
         most = voters @ table.money + voters.sum(axis=1)[:, None] * table.slip
         most *= 1 + 4 * (len(self.weights) + 2) * ULP
         table.low[lines] = np.where(most < self.costs[lines, None], np.inf, table.low[lines])

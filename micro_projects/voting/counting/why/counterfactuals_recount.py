@@ -19,17 +19,17 @@ from fractions import Fraction
 from functools import cached_property
 from math import ceil
 
-from micro_projects.voting.counting.equal_shares.engine import shares_of
+from micro_projects.voting.counting.equal_shares.engine import Shares
 from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.trace import Completion, Purchase, Trace
 from micro_projects.voting.counting.purse import Purse, Terms, spend
-from micro_projects.voting.counting.round_data import Ballot, Form, Number, Project, RoundData
+from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.rules import Count
-from micro_projects.voting.counting.scores import points_given, scores, votes
 from micro_projects.voting.counting.standing import Standing
 from micro_projects.voting.counting.ties import Ties
+from micro_projects.voting.counting.why.backing import Backing
 from micro_projects.voting.counting.why.counterfactuals import WhatIf
-from micro_projects.voting.counting.why.counterfactuals_money import Money, Rows, Supporters
+from micro_projects.voting.counting.why.counterfactuals_money import Money, Supporters
 from micro_projects.voting.counting.why.counterfactuals_shares import SharesWhatIf
 from micro_projects.voting.counting.why.levels import Levels, changed, purchase
 
@@ -72,7 +72,8 @@ class SharesCount:
         self.standing = counted.standing
         self.rising, self.completed = trace.step is not None, trace.completion is not None
         self._bought = {purchase.project for purchase in trace.purchases}
-        self._levels = Levels(self.standing, who, counted.winners, trace.raises)
+        self._backing = Backing(self.standing, who)
+        self._levels = Levels(self._backing, who, counted.winners, trace.raises)
         self._between = between
 
     def without(self, project: Project, start: Fraction | None = None) -> Run:
@@ -80,8 +81,8 @@ class SharesCount:
         begin = self.trace.start if start is None else start
         if begin == self.trace.start and project.id not in self._bought:
             return self._as_it_was
-        standing = changed(self.standing, project, replace(project, withdrawn=True))
-        shares = shares_of(standing.data, standing.rule)
+        standing = changed(self._backing.standing, project, replace(project, withdrawn=True))
+        shares = self._backing.shares(standing)
         unit, rank = shares.electorate.unit, Method(standing, shares, self.rising, self.completed).ranks()
         course = shares.run(begin / unit, rank)
         assert course is not None
@@ -118,24 +119,23 @@ class SharesCount:
     def at_cost(self, project: Project, cost: Number) -> Recount:
         """Everything counted again with it at `cost`."""
         instead = replace(project, cost=cost)
-        return self._again(changed(self.standing, project, instead), instead)
+        standing = changed(self._backing.standing, project, instead)
+        return self._again(standing, self._backing.shares(standing), instead)
 
     def with_voters(self, project: Project, run: Run, moment: int, voters: int) -> Recount:
-        """Everything counted again after as many of the best placed at `moment` had also chosen it."""
+        """Everything counted again after as many of the best placed at `moment` had also chosen it, with one point."""
         free = run.money.who.free(project.id)
         falling = run.purchases.falling[moment]
         rows, times = run.money.richest(moment, falling[free[falling]], voters)
-        data = _also_chosen(self.standing.data, project.id, rows, times)
-        old = self.standing
-        if data.form == "approval":  # nothing else has changed
-            named = {**old.votes, project.id: old.votes[project.id] + voters}
-            scored = dict[str, Number](named)
-        else:
-            named, scored = votes(data), scores(data)
-        standing = Standing(data, old.rule, old.ties, named, scored, old.places)
-        return self._again(standing, project, voters)
+        old = self._backing.standing
+        standing = replace(
+            old,
+            votes={**old.votes, project.id: old.votes[project.id] + voters},
+            scores={**old.scores, project.id: old.scores[project.id] + voters},
+        )
+        return self._again(standing, self._backing.also_chosen(project.id, rows, times), project, voters)
 
-    def _again(self, standing: Standing, project: Project, more: int = 0) -> Recount:
+    def _again(self, standing: Standing, shares: Shares, project: Project, more: int = 0) -> Recount:
         self._between()
         ties = standing.ties
         if ties.rule == "lot" and project.id not in ties.lot:  # it loses a lot nobody drew
@@ -145,7 +145,6 @@ class SharesCount:
             )
             order = [*drawn, *names, project.id]
             standing = replace(standing, ties=Ties("lot", {name: rank for rank, name in enumerate(order)}))
-        shares = shares_of(standing.data, standing.rule)
         method = Method(standing, shares, self.rising, self.completed)
         if not self.rising:
             return Recount(project.id in method.outcome(method.ranks()).winners, self.trace.start, 0)
@@ -267,22 +266,3 @@ def _halved(holds: Callable[[int], bool], low: int, high: int) -> int:
         middle = (low + high) // 2
         low, high = (middle, high) if holds(middle) else (low, middle)
     return low
-
-
-def _also_chosen(data: RoundData, project: str, rows: Rows, times: Rows) -> RoundData:
-    """The data when so many voters of these ballots had chosen `project` too, and given it one point.
-
-    Ranks become the points they stand for, so that nobody else's change.
-    """
-    ballots = list(data.ballots)
-    if data.form == "ranked":
-        ballots = [(Ballot(ballot.projects, points_given(data, ballot)), n) for ballot, n in ballots]
-    form: Form = "approval" if data.form == "approval" else "points"
-    added: list[tuple[Ballot, int]] = []
-    for row, voters in zip(rows.tolist(), times.tolist(), strict=True):
-        ballot, n = ballots[row]
-        points = (*ballot.points, 1) if form == "points" else ()
-        added.append((Ballot((*ballot.projects, project), points), voters))
-        ballots[row] = (ballot, n - voters)
-    left = tuple((ballot, n) for ballot, n in ballots if n)
-    return RoundData(data.projects, (*left, *added), data.budget, form)

@@ -18,7 +18,6 @@ from itertools import count, groupby, islice
 import numpy as np
 
 from micro_projects.voting.counting.equal_shares.course import Bought
-from micro_projects.voting.counting.equal_shares.engine import shares_of
 from micro_projects.voting.counting.equal_shares.lanes import Buys, Lanes
 from micro_projects.voting.counting.equal_shares.levels import climb
 from micro_projects.voting.counting.equal_shares.method import Method
@@ -26,6 +25,7 @@ from micro_projects.voting.counting.equal_shares.numpy import Floats, Shares
 from micro_projects.voting.counting.equal_shares.trace import Purchase
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.why.backing import Backing
 from micro_projects.voting.counting.why.counterfactuals_money import NEAR, Money, Supporters
 from micro_projects.voting.counting.why.counterfactuals_shares import SharesWhatIf
 
@@ -76,12 +76,11 @@ class Known:
 class Levels:
     """The levels of a count by `mes_add1`, found as far as somebody asks. `raises`: where that count ended."""
 
-    def __init__(
-        self, standing: Standing, who: Supporters, winners: Collection[str], raises: int = 0
-    ) -> None:
-        self._standing, self._who, self._winners, self._raises = standing, who, winners, raises
-        self._open = [p for p in standing.data.projects if not p.withdrawn]
-        self._all = Kept(replace(known, shared=True) for known in _climbed(standing, 0, raises))
+    def __init__(self, backing: Backing, who: Supporters, winners: Collection[str], raises: int = 0) -> None:
+        self._backing, self._who, self._winners, self._raises = backing, who, winners, raises
+        self._standing = backing.standing
+        self._open = [p for p in self._standing.data.projects if not p.withdrawn]
+        self._all = Kept(replace(known, shared=True) for known in self._climbed(self._standing, 0))
         self._others: dict[str, Kept] = {}
         self._ended: dict[str, int] = {}
         self._known: dict[str, tuple[Number | None, dict[int, Buys]]] = {}
@@ -136,9 +135,13 @@ class Levels:
             if place in known.buys[0].projects:
                 own = self._standing.data.projects[place]  # at another cost the round may have another unit
                 gone = replace(own, withdrawn=True)
-                yield from _climbed(changed(self._standing, project, gone), known.first, self._raises)
+                yield from self._climbed(changed(self._standing, project, gone), known.first)
                 return
             yield known
+
+    def _climbed(self, standing: Standing, since: int) -> Iterator[Known]:
+        method = Method(standing, self._backing.shares(standing), rising=True, completed=False)
+        yield from Starts(method).levels(since, self._raises)
 
     def _moment(self, known: Known, project: Project, more: int) -> int | None:
         """How many purchases come before it at every start of the level, at least; None when it is bought at none."""
@@ -195,10 +198,8 @@ class Starts:
     def _bought(self, begun: Mapping[int, Buys]) -> Iterator[Buys]:
         """After each number of raises, given what is bought first."""
         asked = [n for n in begun if n not in self.known]
-        for n in begun:
-            if (
-                asked and n == asked[0] and self._lanes
-            ):  # not sooner: a count may end at a start that is known
+        for n in begun:  # not all at first: a count may end at a start that is known
+            if asked and n == asked[0] and self._lanes:
                 found = self._lanes.bought([self._start(n) for n in asked], [begun[n] for n in asked])
                 self.known |= {n: bought for n, bought in zip(asked, found, strict=True) if bought}
             yield self.known.get(n) or self._exactly(n)
@@ -262,11 +263,6 @@ class Kept:
                 self._found.append(known)
                 self.buys += known.buys
             yield self._found[at]
-
-
-def _climbed(standing: Standing, since: int, likely: int) -> Iterator[Known]:
-    method = Method(standing, shares_of(standing.data, standing.rule), rising=True, completed=False)
-    return Starts(method).levels(since, likely)
 
 
 def changed(old: Standing, project: Project, instead: Project) -> Standing:

@@ -1,0 +1,62 @@
+"""The electorates of changed rounds, made from that of the round itself without reading its ballots again."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from micro_projects.voting.counting.equal_shares import numpy as equal_shares_numpy
+from micro_projects.voting.counting.equal_shares import plain as equal_shares_plain
+from micro_projects.voting.counting.equal_shares.electorate import Electorate
+from micro_projects.voting.counting.equal_shares.engine import MOST_VOTERS, Shares
+from micro_projects.voting.counting.round_data import Ballot
+from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.why.counterfactuals_money import Rows, Supporters
+
+
+class Backing:
+    """Who supports what. Ballots that support the same are one kind: their voters always have the same money.
+
+    `standing`: the round with its votes and scores, and as many blank ballots as were cast. It is quick to change,
+    and is counted with the shares from here.
+    """
+
+    def __init__(self, standing: Standing, who: Supporters) -> None:
+        data = standing.data
+        blank = ((Ballot(()), data.cast),) if data.cast else ()
+        self.standing = replace(standing, data=replace(data, ballots=blank))
+        supporters = [who.of[project.id] for project in data.projects]
+        bits = np.zeros((len(who.weights), len(supporters) // 8 + 1), dtype=np.uint8)
+        for place, rows in enumerate(supporters):
+            bits[rows, place // 8] |= 1 << place % 8
+        kinds, self._kinds = np.unique(bits.view(f"V{bits.shape[1]}").reshape(-1), return_inverse=True)
+        self._weights = np.zeros(len(kinds), dtype=np.int64)
+        np.add.at(self._weights, self._kinds, who.weights)
+        self._backers = [np.unique(self._kinds[rows]) for rows in supporters]
+
+    def shares(self, standing: Standing) -> Shares:
+        """Of the round with these projects, and the same voters."""
+        return _shares(standing, self._weights, self._backers)
+
+    def also_chosen(self, project: str, rows: Rows, times: Rows) -> Shares:
+        """When so many voters of these ballots had chosen it too. A kind of which only some had becomes two."""
+        taken = np.zeros_like(self._weights)
+        np.add.at(taken, self._kinds[rows], times)
+        parted = (taken > 0) & (taken < self._weights)
+        others = len(taken) - 1 + np.cumsum(parted)
+        weights = np.concatenate([np.where(parted, taken, self._weights), (self._weights - taken)[parted]])
+        backers = [np.concatenate([kinds, others[kinds[parted[kinds]]]]) for kinds in self._backers]
+        place = self.standing.places[project]
+        backers[place] = np.union1d(backers[place], np.flatnonzero(taken))
+        return _shares(self.standing, weights, backers)
+
+
+def _shares(standing: Standing, weights: Rows, backers: Sequence[Rows]) -> Shares:
+    electorate = Electorate.of(standing.data, standing.rule)
+    if electorate.voters > MOST_VOTERS:
+        listed = tuple(tuple(kinds.tolist()) for kinds in backers)
+        return equal_shares_plain.Shares(electorate, tuple(weights.tolist()), listed)
+    voters = tuple(int(weights[kinds].sum()) for kinds in backers)
+    return equal_shares_numpy.Shares(electorate, weights.astype(np.float64), tuple(backers), voters)
