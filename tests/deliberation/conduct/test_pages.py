@@ -13,6 +13,7 @@ import sqlalchemy as sa
 
 from makers.pressing import Person
 from makers.proposals import Story
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import Contribution, WordsReview
 from micro_projects.deliberation.discussion import council_actions
@@ -260,6 +261,19 @@ def test_an_auditor_without_an_audit_is_not_offered_hidden_words(story: Story, c
         review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话。", now)
     sign_in(client, "auditor")
     assert "查看并记下" not in client.get(f"/words/reviews/{review.token}").text
+
+
+def test_who_reported_is_named_to_an_auditor_only_on_record(story: Story, client: Client) -> None:
+    token = said(story, story.deliberating())
+    sign_in(client, "resident08")
+    client.post(f"/words/{token}/report", data={"ground": "personal", "text": "有电话"})
+    number = db.session.scalars(sa.select(JournalEntry.id).filter_by(act="conduct.report")).one()
+    sign_in(client, "auditor")
+    for address in ("/audit/journal?act=conduct.", f"/audit/journal/{number}"):
+        page = client.get(address).text
+        assert "举报发言" in page
+        assert story.as_("resident08").name not in page
+    assert "查看办理人实名" in page
 
 
 def test_who_decided_reads_the_reports_only_while_in_office(story: Story, client: Client) -> None:

@@ -142,6 +142,24 @@ def test_log_letters_and_journal_do_not_tell(case):
     assert [s for s in hidden for text in told if s in text] == []
 
 
+@pytest.mark.each_database
+def test_the_auditors_journal_names_no_shielded_objector_and_unmasks_none(case, client):
+    first = handler(case)
+    case.do(deciding.acknowledge, first, case.made)
+    case.do(objections.withdraw, "resident01", case.made)
+    case.do(objections.file_objection, "resident02", case.notice(case.code), Said(None, WORDS))
+    visit(client, "auditor")
+    page = client.get("/audit/journal?act=objection.").text
+    named = [case.actor(login).name in page for login in ("resident01", "resident02", first)]
+    assert (named, "时钟" in page) == ([False, True, True], False)
+    theirs = select(JournalEntry.id).filter_by(subject_kind="objection", person_id=case.made.person_id)
+    received, withdrawn = db.session.scalars(theirs).all()
+    for number in (received, withdrawn):
+        page = client.get(f"/audit/journal/{number}").text
+        assert (case.actor("resident01").name in page, "查看办理人实名" in page) == (False, False)
+        assert client.post(f"/audit/journal/{number}", data={"reason": "核对"}).status_code == 404
+
+
 def test_no_message_to_the_objector_says_that_they_objected(case):
     first = handler(case)
     case.do(deciding.acknowledge, first, case.made)

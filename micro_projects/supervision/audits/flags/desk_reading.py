@@ -6,23 +6,26 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, exists, func, or_, select
+from sqlalchemy import ColumnElement, and_, exists, func, or_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import N_, found
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.scope import overlapping, within
 from micro_projects.supervision.audits.models import Audit, Unmasking
 
 FEW = 1000
 """Subjects: a community has fewer in a year."""
+OF_OBJECTORS = ("objection.receive", "objection.withdraw", "objection.accept", "objection.appeal")
+REPORT = "conduct.report"
 
 
 def audited(by: Actor) -> list[str]:
@@ -56,7 +59,10 @@ def place_of(line: Line, by: Actor) -> Place:
 
 
 class Line(NamedTuple):
-    """One act as the auditor reads it."""
+    """One act as the auditor reads it.
+
+    Who reported words has no name here, but can be unmasked; a shielded objector is for the handler alone.
+    """
 
     id: int
     at: datetime
@@ -68,6 +74,15 @@ class Line(NamedTuple):
     code: str | None
     place_id: int | None
     facts: Any
+
+    @property
+    def unnamed(self) -> str:
+        """What is said of who acted where there is no name."""
+        if self.act == "ballot.cast_by_code":
+            return N_("持码的居民")
+        if self.act == REPORT or self.act in OF_OBJECTORS:
+            return N_("不公开")
+        return N_("不记是谁") if self.act.startswith(("mediation.", "legal.")) else N_("时钟")
 
 
 def journal(
@@ -113,12 +128,18 @@ def line(paths: Sequence[str], number: int) -> Line:
 
 
 def _lines(paths: Sequence[str]) -> Any:
+    shielded = exists().where(
+        Objection.id == JournalEntry.subject_id,
+        Objection.person_id == JournalEntry.person_id,
+        Objection.shielded,
+    )
     query = (
         select(
             JournalEntry,
             Person.public_name,
             SubjectRow.code,
             func.coalesce(SubjectRow.place_id, JournalEntry.place_id),
+            and_(JournalEntry.act.in_(OF_OBJECTORS), shielded),
         )
         .outerjoin(Person, Person.id == JournalEntry.person_id)
         .outerjoin(SubjectRow, SubjectRow.id == JournalEntry.about_id)
@@ -130,13 +151,13 @@ def _lines(paths: Sequence[str]) -> Any:
 
 
 def _line(row: Any) -> Line:
-    entry, name, code, place_id = row
+    entry, name, code, place_id, shielded = row
     return Line(
         entry.id,
         entry.at,
         entry.act,
-        entry.person_id,
-        name,
+        None if shielded else entry.person_id,
+        None if shielded or entry.act == REPORT else name,
         entry.on_behalf_of,
         entry.subject_kind,
         code,
