@@ -19,6 +19,8 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account
 from micro_projects.cycles.rules import MACHINE as CYCLE
+from micro_projects.deliberation.council.convening import actions as convening
+from micro_projects.deliberation.council.convening import moving
 from micro_projects.deliberation.discussion.texts import actions as texts
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.deliberation.forums import draw_actions, part_actions
@@ -66,6 +68,26 @@ def test_a_worker_is_led_to_an_author_who_may_appeal_and_on_to_the_appeal(story,
         assert letter.url == f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
         assert proposal.code in visits.sees("worker1", letter.url)
         assert "申诉" in visits.sees("worker1", f"/proposals/{proposal.code}")
+
+
+def test_the_workers_hear_when_and_where_an_appeal_is_heard(story, inside, clock):
+    proposal, visits = story.seconded(), Visits(inside, clock)
+    with act() as now:
+        screening.screen(story.as_("officer"), proposal, False, "manager_duty", "应由物业办理。", now)
+        screening.appeal(story.as_("worker1"), proposal, "物业已经撤场。", now)
+    never_signs_in(proposal)
+    chair, starts = story.as_("moderator"), story.now + timedelta(days=4)
+    with act() as now:
+        session = convening.convene(chair, story.founded.place(), starts, "二楼会议室", now)
+    with act() as now:
+        moving.move(chair, session, starts, "一楼大厅", "", "会议室漏水", now)
+    with act() as now:
+        convening.cancel(chair, session, "台风", now)
+    at_counter = f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
+    assert [one.url for one in asked()] == [at_counter] * 3
+    page = visits.sees("worker1", "/letters")
+    for words in ("在二楼会议室由议事会审议", "在一楼大厅由议事会审议", "这次不用到会"):
+        assert words in page
 
 
 def test_the_counter_lists_an_authors_proposal_and_offers_no_second_of_it(story, inside, clock):

@@ -14,3 +14,9 @@ REQUIRED_BY_RESIDENTS = N_("居民联名要求议事会开会，请在%(until)s�
 SUPPLEMENTED = N_("议事会会议%(session)s补充了议题，请查看补充的材料。")
 ON_AGENDA = N_("您的提案已列入议事会会议%(session)s的议程，会议定于%(at)s在%(venue)s召开，您可以到会说明。")
 OBSERVER_SEAT = N_("议事会会议%(session)s有人退出旁听，您排到了旁听席，请按时到场。")
+TELL_OF_SESSION = N_(
+    "提案《%(title)s》的申诉定于%(at)s在%(venue)s由议事会审议，提案人收不到来信。请告诉本人：可以到会说明。"
+)
+TELL_OF_CANCELLING = N_(
+    "审议提案《%(title)s》申诉的议事会会议取消了，提案人收不到来信。请告诉本人：这次不用到会。"
+)

@@ -34,12 +34,15 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
+from micro_projects.proposals.proposal import letters as proposal_letters
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import AgendaDue, Sentence, say
 from micro_projects.web.show import ZONE
 
 CALLED = N_("居民议事会会议%(session)s定于%(at)s在%(venue)s召开，议程共%(items)d项，居民可以旁听。")
 CANCELLED = N_("居民议事会会议%(session)s取消：%(reason)s")
+APPEAL = "proposal.readmit"
 
 
 class DueMotion(NamedTuple):
@@ -209,6 +212,7 @@ def add_items(
     db.session.add_all(items)
     db.session.flush()
     _tell_authors(session, due, now)
+    pass_on_to_appellants(session, items, letters.TELL_OF_SESSION, now)
     return items
 
 
@@ -218,6 +222,15 @@ def _tell_authors(session: CouncilSession, due: Sequence[DueMotion], now: dateti
     starts = {"moment": session.starts_at.isoformat()}
     told = Sentence(letters.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue})
     inbox.send(sorted(authors), told, url(session), now)
+
+
+def pass_on_to_appellants(
+    session: CouncilSession, items: Sequence[AgendaItem], msgid: str, now: datetime
+) -> None:
+    """Who appealed is promised word of the session: where no letter reaches them, the workers bring it."""
+    if ids := [item.subject_id for item in items if item.purpose == APPEAL]:
+        appealed = db.session.scalars(select(Proposal).where(Proposal.id.in_(ids))).all()
+        proposal_letters.pass_on(appealed, msgid, now, at=session.starts_at, venue=session.venue)
 
 
 def _urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
@@ -312,4 +325,6 @@ def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> 
     inbox.send(
         concerned(session), say(letters.CANCELLED, **told, instead=True), url(session), now, at_once=True
     )
+    items = db.session.scalars(select(AgendaItem).filter_by(session_id=session.id, state="waiting")).all()
+    pass_on_to_appellants(session, items, letters.TELL_OF_CANCELLING, now)
     disclose_about(session, "session.cancelled", say(CANCELLED, **told), now, {"reason": said(reason)})

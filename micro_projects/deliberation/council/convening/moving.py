@@ -10,7 +10,11 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.apologies import actions as apology_actions
 from micro_projects.deliberation.council.committee import limits as committee_limits
-from micro_projects.deliberation.council.convening.actions import called_facts, concerned
+from micro_projects.deliberation.council.convening.actions import (
+    called_facts,
+    concerned,
+    pass_on_to_appellants,
+)
 from micro_projects.deliberation.council.convening.supplement import items_of
 from micro_projects.deliberation.council.live.now import in_session
 from micro_projects.deliberation.council.seats import member_queries
@@ -60,5 +64,7 @@ def move(
     }
     members = member_queries.members_of(session)
     inbox.send(concerned(session), Sentence(letters.MOVED, told | {"instead": True}), url(session), now)
-    facts = called_facts(session, items_of(session), len(members))
+    items = items_of(session)
+    pass_on_to_appellants(session, items, letters.TELL_OF_SESSION, now)
+    facts = called_facts(session, items, len(members))
     disclose_about(session, "session.called", Sentence(MOVED, told), now, facts)
