@@ -103,7 +103,7 @@ class Why(Form):
 
     def __init__(self, *args: Any, public: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, prefix="no-", **kwargs)
-        self.text.description = _l("会公开。") if public else _l("只有这位居民看得到。")
+        self.text.description = _l("会公开。") if public else _l("只有这位居民和社区工作人员看得到。")
 
 
 class Rating(Form):

@@ -216,7 +216,9 @@ def test_what_nobody_looks_at_is_told_to_the_committee_and_may_be_turned_down(vi
     at = need(visits)
     visits.days(7)
     assert "逾期没有看" in " ".join(db.session.scalars(db.select(Letter.msgid)))
+    assert "只有这位居民和社区工作人员看得到" in visits.sees("committee", at)
     visits.sends("committee", f"{at}/decline", **{"no-text": "理发店已经可以上门，电话在服务清单里"})
+    assert "电话在服务清单里" in visits.sees("worker1", at)
     assert "电话在服务清单里" in visits.sees("resident05", at)
     visits.sees("", at, 404)
     for _ in range(5):
