@@ -64,13 +64,15 @@ def test_evidence_is_gathered_and_handed_in_together(works: Works, client: Clien
     assert [row.lon for row, _ in gathered] == [114_100_000, None, None, None]
     people.post(f"{base}/files/{gathered[2].file.token}/withdraw")
     page = people.get(f"{base}/deliver")
-    assert "已经添加3个" in page
+    assert "已经添加3个。提交以前不公开，只有您和社区、街道、区里的工作人员看得到" in page
     assert "扶手：现场" in page
     assert "多余的" not in page
     assert "扶手：现场" not in people.as_("contractor2").get(f"{base}/deliver", 403)
     assert "扶手：现场" not in people.post(f"{base}/deliver", 403)
     assert "扶手：现场" not in people.nobody().get(base)
     assert client.get(f"/files/{gathered[0].file.token}/480").status_code == 404
+    people.as_("moderator")
+    assert client.get(f"/files/{gathered[0].file.token}/480").status_code == 200
     people.as_("contractor1").post(f"{base}/deliver", text="做完了")
     page = people.nobody().get(base)
     assert "照片记录的时间：" in page
