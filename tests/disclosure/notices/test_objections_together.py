@@ -90,6 +90,7 @@ def test_one_answer_to_many_each_its_own_record_and_what_follows_once(d1, heard,
     assert len(decided) == 3
 
 
+@pytest.mark.each_database
 @pytest.mark.parametrize("shielded", [(True, False), (False, True)])
 def test_a_named_objection_does_not_tell_whose_a_shielded_one_is(d1, client, shielded):
     made = [
