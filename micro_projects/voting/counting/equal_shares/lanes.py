@@ -113,7 +113,8 @@ class Lanes:
             self._buy(table)
             turn += 1
         found: list[Buys | None] = []
-        for bought, short, unsure in zip(table.bought, table.left.any(axis=0), table.unsure, strict=True):
+        left = np.asarray(table.left.any(axis=0))
+        for bought, short, unsure in zip(table.bought, left, table.unsure, strict=True):
             projects, prices, errors = list(zip(*bought, strict=True)) or [(), (), ()]
             found.append(None if unsure else Buys(projects, bool(short), prices, errors))
         return found
@@ -136,7 +137,7 @@ class Lanes:
         with np.errstate(divide="ignore"):
             low = np.where(left, NEAR / (self.supports @ ((money > 0) * self.weights[:, None])), np.inf)
         rounding, unsure = 2 * ULP * float(starts.max()), np.zeros(len(starts), dtype=np.bool_)
-        return _Table(money, slip, rounding, money.any(axis=1), left, low, unsure, bought)
+        return _Table(money, slip, rounding, np.asarray(money.any(axis=1)), left, low, unsure, bought)
 
     def _drop_too_dear(self, table: _Table) -> None:
         """Out goes, at each start, what its supporters cannot afford."""
