@@ -123,6 +123,11 @@ def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Matter
     return db.session.scalars(*_at_counter(person_id, place_id, worker_id)).all()
 
 
+def knows_reporter(worker_id: int, matter: Matter) -> bool:
+    """Whether a worker may know who reported an open matter."""
+    return matter in at_counter(matter.reporter_id, matter.place_id, worker_id)
+
+
 @built_once
 def _at_counter(person_id: int, place_id: int, worker_id: int) -> Select[Matter]:
     own = another(Matter, "own")

@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.neighbourhood import queries
+from micro_projects.neighbourhood import page_queries, queries
 from micro_projects.neighbourhood.dispatching import answers_as
 from micro_projects.neighbourhood.exchange.queries import time_to_propose
 from micro_projects.neighbourhood.forms import Reason
@@ -50,7 +50,14 @@ def offers(
         found["urgent"] = Urgent(formdata=None, prefix="urgent-")
     if helps(who, matter, turns):
         found["part"] = Part(formdata=None, prefix="part-")
-    if matter.state == "costly" and may(who, "matter.propose", matter.place_id, matter.path):
+    if matter.state == "costly" and _proposes(who, matter):
         in_time = db.session.scalar(select(time_to_propose(matter.place_id, now())))
         found["propose" if in_time else "propose_later"] = True
     return found
+
+
+def _proposes(who: Actor, matter: Matter) -> bool:
+    """Somebody on the roll for themselves; a worker for a reporter whom they may know."""
+    if not may(who, "matter.propose", matter.place_id, matter.path):
+        return False
+    return who.roll_entry(matter.place_id) is not None or page_queries.knows_reporter(who.id, matter)

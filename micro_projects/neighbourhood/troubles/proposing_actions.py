@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import found, require
-from micro_projects.neighbourhood import disclosing, letters, queries
+from micro_projects.neighbourhood import disclosing, letters, page_queries, queries
 from micro_projects.neighbourhood import rules as matter_rules
 from micro_projects.neighbourhood.actions import fit
 from micro_projects.neighbourhood.dispatching import assign, handles, note
@@ -53,7 +53,7 @@ def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
 def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
     """One press: a draft with the matter's words and history, for whoever presses to go on with.
 
-    A worker presses for the reporter, when that is somebody of the roll.
+    A worker presses for the reporter, when that is somebody of the roll whom they may know: the draft tells who.
     """
     permit(by, "matter.propose", matter.place_id, matter.path)
     MACHINE.target(matter.state, "propose")
@@ -61,6 +61,7 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
     proposal_actions.require_time_left(cycle, now)
     entry = None
     if by.roll_entry(matter.place_id) is None and is_worker(by, matter.home):
+        require(page_queries.knows_reporter(by.id, matter), rules.NOT_AT_COUNTER)
         entry = found(proposal_queries.entry_of(matter.reporter_id, matter.place_id), rules.NOT_LISTED)
     made = proposal_actions.draft(by, cycle, words(matter), now, entry=entry)
     made.copied_from_id = matter.id

@@ -65,6 +65,12 @@ NOT_LISTED = Refusal(
     N_("名册上的任何一位居民都可以登录以后，在这里把它提成提案。"),
     409,
 )
+NOT_AT_COUNTER = Refusal(
+    "matter_not_from_counter",
+    N_("反映人是谁不公开，这件事不能由您替反映人提成提案。"),
+    N_("名册上的任何一位居民都可以登录以后，在这里把它提成提案。"),
+    409,
+)
 NOT_URGENT = Refusal(
     "matter_not_urgent",
     N_("项目的问题不按应急立项。"),

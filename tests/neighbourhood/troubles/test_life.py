@@ -8,6 +8,7 @@ import pytest
 from neighbourhood.test_pages import newest, signed_in, text
 
 from makers.troubles import Neighbourhood
+from micro_projects.community.people.queries import entry_of
 from micro_projects.cycles.pack import Pack
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import ContentPart
@@ -69,6 +70,22 @@ def test_a_reporter_who_begins_the_draft_is_not_named_on_the_page(here: Neighbou
     page = text(client.get(at))
     assert "提成提案" in page
     assert here.as_("resident05").name not in page
+
+
+@pytest.mark.parametrize("at_counter", [False, True])
+def test_a_worker_drafts_only_for_a_reporter_who_came_to_the_counter(
+    here: Neighbourhood, client, at_counter: bool
+) -> None:
+    here.begin()
+    entry = entry_of(here.as_("resident05").id)
+    made = here.trouble(who="worker2", resident=entry) if at_counter else here.trouble()
+    at = f"/matters/{made.code}"
+    assert signed_in(client, "officer").post(f"{at}/price", data={"price-text": "两万多"}).status_code == 303
+    offered = f"{at}/propose" in signed_in(client, "worker1").get(at).text
+    sent = client.post(f"{at}/propose")
+    theirs = "路灯不亮" in client.get(f"/c/FT-LH/counter/{entry.code}").text
+    assert (theirs, offered) == (at_counter, at_counter)
+    assert sent.status_code == (303 if at_counter else 409)
 
 
 def test_the_draft_holds_what_was_said(here: Neighbourhood, client) -> None:
