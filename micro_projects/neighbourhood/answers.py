@@ -13,7 +13,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
-from micro_projects.neighbourhood import queries, rules
+from micro_projects.neighbourhood import page_queries, queries, rules
 from micro_projects.neighbourhood.actions import open_unsolved
 from micro_projects.neighbourhood.desk import desk
 from micro_projects.neighbourhood.exchange import answers as exchange
@@ -63,6 +63,7 @@ ANSWERS = exchange.ANSWERS | {
     ("said", "matter"): queries.said,
     ("file_only_for", "matter"): queries.photo_only_for,
     ("photo_of", "matter"): queries.photo_of,
+    ("confided_to", "matter"): page_queries.confided_to,
     ("firm_defects", "contractor"): queries.firm_defects,
     ("desk", "neighbourhood"): desk,
 }

@@ -123,6 +123,12 @@ def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Matter
     return db.session.scalars(*_at_counter(person_id, place_id, worker_id)).all()
 
 
+def confided_to(turn_id: int) -> set[int | None] | None:
+    """Of words on money and honesty: the one worker who may know whose they are (call ``confided_to``)."""
+    query = select(MatterTurn.helper_id).join(Matter, Matter.id == MatterTurn.matter_id)
+    return set(db.session.scalars(query.where(MatterTurn.id == turn_id, Matter.topic == "honesty"))) or None
+
+
 def knows_reporter(worker_id: int, matter: Matter) -> bool:
     """Whether a worker may know who reported an open matter."""
     return matter in at_counter(matter.reporter_id, matter.place_id, worker_id)

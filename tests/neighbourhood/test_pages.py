@@ -8,9 +8,11 @@ from io import BytesIO
 
 import pytest
 
+from makers.counter import add
 from makers.matters import Reported
 from makers.pictures import picture
 from makers.visits import Visits
+from micro_projects.community.people.queries import entry_of
 from micro_projects.demo import neighbours
 from micro_projects.demo.filling import browser
 from micro_projects.demo.stage import Stage
@@ -311,3 +313,18 @@ def test_who_may_not_call_a_matter_too_dear_is_not_offered_to(in_use: Reported) 
     page = visits.opens("affairs", f"/matters/{in_use.report('honesty', '账目不对').code}")
     assert page.form("/answer")
     assert "/price" not in page.html
+
+
+@pytest.mark.parametrize(("topic", "told"), [("honesty", [True, False]), ("other", [True, True])])
+def test_hidden_words_on_money_lead_only_who_wrote_them_down_to_their_reporter(
+    in_use: Reported, topic: str, told: list[bool]
+) -> None:
+    visits = Visits(in_use.app, in_use.clock)
+    entry = entry_of(add(visits, phone=""))
+    matter = in_use.report(topic, "管账的都是混蛋", who="worker1", resident=entry)
+    page = visits.opens("resident06", f"/matters/{matter.code}").html
+    report = re.findall(r"/words/[\w-]+/report", page)[0]
+    visits.presses("resident06", report, "/report", ground="insult", text="骂人")
+    review = "/words/reviews/" + db.session.execute(db.text("SELECT token FROM words_review")).scalar_one()
+    visits.presses("moderator", review, "/decide", outcome="hide", ground="insult", reason="骂人")
+    assert ["发言被隐藏" in visits.sees(who, "/letters") for who in ("worker1", "worker2")] == told

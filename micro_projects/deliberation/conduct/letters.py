@@ -10,6 +10,7 @@ from micro_projects.community.letters import passing_on
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.deliberation.conduct.review_queries import Deciders
+from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.sentence import say
 
@@ -41,7 +42,12 @@ def to_author(review: WordsReview, now: datetime) -> None:
     to([review.author_id], HIDDEN, review, now)
     if entry := passing_on.unreached([review.author_id], review.place_id).get(review.author_id):
         counter = f"/c/{places.by_id(review.place_id).code}/counter/{entry}"
-        passing_on.ask_workers(review.path, [(say(TELL_HIDDEN, until=review.due_at), counter)], now)
+        told = say(TELL_HIDDEN, until=review.due_at)
+        confided = calls.knows("confided_to", review.kind)
+        if confided and (alone := calls("confided_to", review.kind, review.said_id)):
+            inbox.send(alone, told, counter, now, at_once=True)
+        else:
+            passing_on.ask_workers(review.path, [(told, counter)], now)
 
 
 def to_office(review: WordsReview, deciders: Deciders, msgid: str, now: datetime) -> None:
