@@ -160,6 +160,19 @@ def test_the_auditors_journal_names_no_shielded_objector_and_unmasks_none(case, 
         assert client.post(f"/audit/journal/{number}", data={"reason": "核对"}).status_code == 404
 
 
+def test_nor_does_the_lot_for_the_panel_that_their_objection_needs(story, heard, client):
+    [thing] = story.subjects(1)
+    heard.interested[thing.id] = {story.actor(login).id for login in ("officer", "officer2", "district")}
+    notice, said = story.notice(story.post("D1", [thing])), Said(thing, WORDS, shielded=True)
+    assert story.do(objections.file_objection, "resident01", notice, said).office == "panel"
+    number = db.session.scalars(select(JournalEntry.id).filter_by(act="lot.prepare")).one()
+    visit(client, "auditor")
+    for address in ("/audit/journal?act=lot.", f"/audit/journal/{number}"):
+        page = client.get(address).text
+        assert ("准备抽签" in page, story.actor("resident01").name in page) == (True, False)
+    assert client.post(f"/audit/journal/{number}", data={"reason": "核对"}).status_code == 404
+
+
 def test_no_message_to_the_objector_says_that_they_objected(case):
     first = handler(case)
     case.do(deciding.acknowledge, first, case.made)

@@ -80,7 +80,7 @@ class Line(NamedTuple):
         """What is said of who acted where there is no name."""
         if self.act == "ballot.cast_by_code":
             return N_("持码的居民")
-        if self.act == REPORT or self.act in OF_OBJECTORS:
+        if self.act == REPORT or self.act in OF_OBJECTORS or _for_panel(self.act, self.facts):
             return N_("不公开")
         return N_("不记是谁") if self.act.startswith(("mediation.", "legal.")) else N_("时钟")
 
@@ -150,8 +150,15 @@ def _lines(paths: Sequence[str]) -> Any:
     return query.where(or_(within(SubjectRow.path, paths), within(Place.path, paths)))
 
 
+def _for_panel(act: str, facts: Any) -> bool:
+    """A panel's lot is prepared within another act, often the objector's: that act's line says whose it was."""
+    return act == "lot.prepare" and facts.get("purpose") == "panel"
+
+
 def _line(row: Any) -> Line:
     entry, name, code, place_id, shielded = row
+    facts = canonical.load(entry.facts.encode())
+    shielded = shielded or _for_panel(entry.act, facts)
     return Line(
         entry.id,
         entry.at,
@@ -162,7 +169,7 @@ def _line(row: Any) -> Line:
         entry.subject_kind,
         code,
         place_id,
-        canonical.load(entry.facts.encode()),
+        facts,
     )
 
 
