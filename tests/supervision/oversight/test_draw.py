@@ -9,6 +9,7 @@ import pytest
 
 from makers.oversight import VOLUNTEERS, Watched
 from makers.projects import tied
+from makers.visits import Visits
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log import queries as notices
@@ -59,6 +60,13 @@ def test_two_are_drawn_the_others_stand_by_and_anyone_can_redraw(works: Watched)
     assert [member[code] for code in order] == [s.person_id for s in queries.seats(works.project.id)]
     assert {"lot.prepared", "supervision.population", "lot.drawn", "supervision.seats"} <= set(kinds(works))
     assert letters.unread(works.person(works.seated()[0])) >= 2
+
+
+def test_who_is_not_seated_hears_the_result_too(works: Watched) -> None:
+    works.drawn()
+    visits = Visits(works.app, works.clock)
+    assert "这次没有轮到您" in visits.sees(works.standing_by()[0], "/letters")
+    assert "这次没有轮到您" not in visits.sees(works.seated()[0], "/letters")
 
 
 def test_the_author_cannot_put_themselves_forward(works: Watched) -> None:

@@ -132,6 +132,8 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     with handing_over.of_answers(project.id, now):
         _fill(by, project, now)
     _disclose_seats(project, SEATED, now, lot=lot.code)
+    others = set(members) - queries.serving(project.id)
+    send(others, say(letters.NOT_SEATED, **named(project)), url(project), now)
 
 
 def leave(by: Actor, project: Project, now: datetime) -> None:
