@@ -194,6 +194,18 @@ def test_what_nobody_decides_is_not_kept(client, app, clock):
     assert "已经删除" in client.post("/activate", data={"code": code}).text
 
 
+def test_who_asked_for_a_correction_hears_that_nobody_decided(client, app, clock, resident):
+    register(client)
+    client.post("/register/password", data={"login": "zaice", "password": OWN})
+    assert client.post("/account/household", data={"household": "9-902"}).status_code == 303
+    client.post("/sign-out")
+    clock.forward(timedelta(days=60))
+    with app.app_context():
+        tick(app)
+    sign_in(client, "zaice", OWN)
+    assert "“更改住址”没有办成：六十天没有人核对" in client.get("/letters").text
+
+
 def test_many_accounts_from_one_place_are_an_auditors_flag(client, app, founded, clock):
     with app.app_context(), act() as at:
         for n in range(10):

@@ -35,6 +35,9 @@ from micro_projects.web.show import ZONE
 VISITOR = Actor(None, "没有登录的居民")  # zh only
 RENEWED = N_("您的密码刚刚凭姓名、证件号码和手机号重设过。不是您本人，请马上带身份证到社区服务窗口。")
 REFUSED = N_("您申请的“%(what)s”没有办成：%(reason)s")
+LAPSED = N_(
+    "您申请的“%(what)s”没有办成：六十天没有人核对，您填的内容已经删除。请带身份证到社区服务窗口办理。"
+)
 
 
 def get_in(
@@ -165,6 +168,9 @@ def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
     permit(by, "people.lapse_request", request.place_id, "")
     require(request.decided_at is None, request_rules.DECIDED)
     _decide(by, request, "lapsed", None, now)
+    if request.person_id:
+        said = say(LAPSED, what=say(request_rules.KINDS[request.kind]))
+        calls.emit("letter", "person", [request.person_id], said, "/roll", now)
 
 
 def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None, now: datetime) -> None:
