@@ -115,8 +115,11 @@ def test_a_resident_proposes_and_neighbours_second(story: Story, client: Client)
     sign_out(client)
     sign_in(client, "resident01")
     assert "申诉" in client.get("/proposals/FT-LH-2026-001").text
-    assert client.get("/proposals/FT-LH-2026-001/appeal").status_code == 200
+    form = client.get("/proposals/FT-LH-2026-001/appeal")
+    assert form.status_code == 200
     assert client.post("/proposals/FT-LH-2026-001/appeal", data={"text": "请再议"}).status_code == 303
+    for page in (form, client.get("/letters")):
+        assert "不足五人的，由街道代为决定" in page.text
     assert client.post("/proposals/FT-LH-2026-001/appeal", data={"text": "请再议"}).status_code == 409
 
 

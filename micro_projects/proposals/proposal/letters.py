@@ -22,7 +22,14 @@ READMITTED = N_("提案《%(title)s》的申诉成立，恢复为通过初审，
 NOT_READMITTED = N_("提案《%(title)s》的申诉没有成立，初审结果维持。")
 BEGUN = N_("提案《%(title)s》开始商议，请留意居民的提问，尽快答复。")
 AMEND = N_("对提案《%(title)s》的异议成立，请修改文本；修改后会补充公示。")
-APPEALED = N_("您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。")
+APPEALED = N_(
+    "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
+    "扣除回避后议事会应到不足五人的，由街道代为决定。"
+)
+APPEALED_BEFORE = N_(
+    "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
+)
+"""As letters of earlier versions say it; they are read in English too."""
 APPEAL_COMES = N_("提案《%(title)s》的提案人对初审提出申诉，议事会应在%(until)s前决定，请列入下一次会议。")
 APPEAL_WAITS = N_("对提案《%(title)s》初审的申诉还没有决定，期限到%(until)s为止，请尽快召集会议。")
 APPEAL_LATE = N_("对提案《%(title)s》初审的申诉逾期没有决定（期限%(until)s），已经公开。")
