@@ -65,7 +65,8 @@ def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
 def test_a_reporter_who_begins_the_draft_is_not_named_on_the_page(here: Neighbourhood, client) -> None:
     here.begin()
     at = f"/matters/{priced(here, client).code}"
-    assert signed_in(client, "resident05").post(f"{at}/propose").status_code == 303
+    assert "提案人会和这些话一起公开" in signed_in(client, "resident05").get(at).text
+    assert client.post(f"{at}/propose").status_code == 303
     client.post("/sign-out")
     page = text(client.get(at))
     assert "提成提案" in page
