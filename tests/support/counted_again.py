@@ -16,6 +16,15 @@ FORMS: tuple[Form, ...] = ("approval", "ranked", "points")
 TIE_RULES: tuple[TieRule, ...] = ("file", "cost", "id", "lot")
 Case = tuple[RoundData, Rule, Ties]
 
+TIED_TWICE = RoundData(
+    (Project("a", 2), Project("b", 2), Project("c", 2), Project("d", 2)),
+    ((Ballot(("b", "a")), 2), (Ballot(("c", "d")), 1), (Ballot(()), 1)),
+    4,
+    "ranked",
+    2,
+)
+"""Equal shares buy a or b. After a, the completion funds b; after b, it has a and c with equal points."""
+
 
 @st.composite
 def rounds(draw: st.DrawFn, rules: tuple[str, ...]) -> Case:

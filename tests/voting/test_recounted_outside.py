@@ -12,7 +12,7 @@ from micro_projects.verification.verifying.recount import ballots_of, count_agai
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.results import files as round_files
-from micro_projects.voting.rounds import actions
+from micro_projects.voting.rounds import actions, queries
 from micro_projects.web.acting import act
 from support.voting import Story
 
@@ -55,6 +55,27 @@ def test_records_and_frozen_terms_give_the_result(story: Story, pack: dict[str, 
     assert found.votes == dict(ours.votes)
     assert found.scores == dict(ours.scores)
     assert found.spent == ours.spent
+
+
+def test_a_lot_is_prepared_that_matters_only_through_purchase_and_completion_together(story: Story) -> None:
+    caps = {"service": 200_000_00, "goods": 200_000_00, "works": 200_000_00}
+    story.open_cycle(pool=300_000_00, caps=caps, ballot_form="ranked", rule="mes+greedy", ballot_choices=2)
+    story.advance(dict.fromkeys(("长者饭堂", "夜间照明", "健身角", "遮雨棚"), 110_000))
+    story.freeze()
+    story.to(story.round.opens_at)
+    a, b, c, d = sorted(story.codes)
+    ballots = [Ballot((b, a))] * 16 + [Ballot((c,))] * 8 + [Ballot((d,))] * 6
+    for n, one in enumerate(ballots, start=1):
+        by, round_ = story.actor(f"resident{n:02d}"), story.round
+        with act(shared=True) as now:
+            actions.cast(by, round_, one, "", now)
+    round_ = story.close()
+    assert round_.state == "reconciled"
+    assert queries.tie_lot(round_.id) is not None
+    frozen = json.loads(round_.frozen_json)
+    assert count_again(frozen, ballots, {b: 1, c: 2, a: 3, d: 4}).winners == [b, c]
+    published_without = count_again(frozen, ballots, None)
+    assert (published_without.winners, published_without.needs_lot) == ([a, b], False)
 
 
 def test_records_that_break_the_ballots_rules_are_named() -> None:

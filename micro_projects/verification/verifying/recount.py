@@ -97,7 +97,7 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
         COUNTED_AS[terms.form],
         borda_top(terms.form, terms.most),
     )
-    found = count(data, rule, Ties("lot", lot or {}))
+    found = count(data, rule, Ties("lot", lot or {}, joint=False))
     return Result(
         data.cast,
         list(found.order),

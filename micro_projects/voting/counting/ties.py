@@ -26,11 +26,14 @@ class Ties:
 
     `reported`: whether to find out which ties mattered. Under equal shares that means counting again in other orders,
     up to sixty times; where only the winners are asked for it is left out, and no tie is reported.
+    `joint`: also a lot that matters only through a purchase and the completion together. Left out where a result is
+    counted again that was published without a lot: it stands as it was disclosed.
     """
 
     rule: TieRule = "file"
     lot: Mapping[str, int] = field(default_factory=dict)
     reported: bool = True
+    joint: bool = True
 
     def __post_init__(self) -> None:
         if len(set(self.lot.values())) != len(self.lot):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
@@ -43,7 +44,7 @@ def uncounted() -> list[tuple[int, datetime]]:
 def counted(round_: Round) -> Count:
     """Count the round's cast-vote records."""
     data, rule, ties = what_is_counted(round_)
-    return count(data, rule, ties)
+    return count(data, rule, replace(ties, joint=round_.state == "reconciled" or bool(ties.lot)))
 
 
 def could_change(round_: Round, missing: int, surplus: int) -> Verdict:

@@ -7,13 +7,13 @@ from fractions import Fraction
 from itertools import permutations
 
 import pytest
-from hypothesis import assume, given, settings
+from hypothesis import assume, example, given, settings
 from hypothesis import strategies as st
 
 from micro_projects.voting.counting import Ballot, Count, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.equal_shares import numpy as floats
 from micro_projects.voting.counting.equal_shares.flows import flows, stands
-from support.counted_again import Case, one_by_one, rounds
+from support.counted_again import TIED_TWICE, Case, one_by_one, rounds
 from support.plain_shares import RULES, close_round, plainly, supported
 
 MANY = settings(max_examples=120, deadline=None)
@@ -188,6 +188,8 @@ def check_stands(counted: Count, project: Project, start: Fraction, paid: tuple[
 
 @settings(max_examples=150, deadline=None)
 @given(rounds(RULES))
+@example((TIED_TWICE, Rule("mes+greedy"), Ties()))
+@example((TIED_TWICE, Rule("mes_add1+greedy", step=2), Ties()))
 def test_a_lot_is_asked_for_when_and_only_when_some_draw_would_fund_others(case: Case) -> None:
     """Against every draw of the lot."""
     data, rule, _ = case
@@ -204,6 +206,7 @@ def test_a_lot_is_asked_for_when_and_only_when_some_draw_would_fund_others(case:
 
 @MANY
 @given(rounds(RULES))
+@example((TIED_TWICE, Rule("mes+greedy"), Ties()))
 def test_a_report_tells_the_truth_about_both_orders(case: Case) -> None:
     """Counted with the other order, the funded are those told."""
     data, rule, _ = case

@@ -10,18 +10,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from fractions import Fraction
-from itertools import groupby
 from math import floor
 
 from micro_projects.voting.counting.equal_shares.course import Bought, Course
 from micro_projects.voting.counting.equal_shares.engine import Shares, shares_of
 from micro_projects.voting.counting.equal_shares.levels import Raised, Runs, raised
-from micro_projects.voting.counting.equal_shares.ties import decided_ties
+from micro_projects.voting.counting.equal_shares.ties import completion_ties, decided_ties
 from micro_projects.voting.counting.equal_shares.trace import Completion, Purchase, Trace
 from micro_projects.voting.counting.purse import Purse, Terms, Turn, spend
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.standing import Allocation, Standing
-from micro_projects.voting.counting.tied import ties_that_mattered
 from micro_projects.voting.counting.ties import Tie
 
 
@@ -195,7 +193,7 @@ def allocate(standing: Standing, *, rising: bool, completed: bool) -> Allocation
     if standing.ties.reported:
         ties = decided_ties(standing, outcome, rank, method.outcome, method.related)
     if standing.ties.reported and outcome.completion is not None:
-        ties += _completion_ties(standing, outcome.completion)
+        ties += completion_ties(standing, outcome.completion)
     costs = {project.id: project.cost for project in standing.data.projects}
     return Allocation(
         winners=outcome.winners,
@@ -210,17 +208,6 @@ def winners(standing: Standing, *, rising: bool, completed: bool) -> tuple[str, 
     """Only who is funded: nothing is looked at twice for ties. For asking often."""
     method = Method(standing, shares_of(standing.data, standing.rule), rising, completed)
     return method.outcome(method.ranks()).winners
-
-
-def _completion_ties(standing: Standing, completion: Completion) -> list[Tie]:
-    """As in a greedy count."""
-    found: list[Tie] = []
-    at = 0
-    for _, equal in groupby(completion.contest, key=lambda p: standing.scores[p.id]):
-        group = list(equal)
-        found += ties_that_mattered(standing, completion.purses[at], completion.terms, group)
-        at += len(group)
-    return found
 
 
 def _trace(method: Method, outcome: Outcome) -> Trace:

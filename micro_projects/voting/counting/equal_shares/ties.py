@@ -7,6 +7,7 @@ and is passed over, when the project shares no supporter and no group with those
 other's ρ alone, and all of them are bought before any other (`Run` leaves out more such choices by itself).
 
 In a round lower cost comes before the lot, so the lot decides only among equal costs; these are tried first.
+An order that buys others leaves others to the completion, among whom the lot may decide too.
 """
 
 from __future__ import annotations
@@ -14,11 +15,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
+from itertools import groupby
 from typing import Protocol
 
 from micro_projects.voting.counting.equal_shares.course import Choice
 from micro_projects.voting.counting.equal_shares.levels import Raised
+from micro_projects.voting.counting.equal_shares.trace import Completion
 from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.tied import ties_that_mattered
 from micro_projects.voting.counting.ties import Tie, TieRule
 
 MOST_TRIALS = 60
@@ -34,6 +38,9 @@ class Outcome(Protocol):
     @property
     def winners(self) -> tuple[str, ...]: ...
 
+    @property
+    def completion(self) -> Completion | None: ...
+
 
 @dataclass(frozen=True, slots=True)
 class Trial:
@@ -46,7 +53,10 @@ class Trial:
 
 @dataclass(slots=True)
 class Trials:
-    """Counts again in other orders. `rank`: the order used. `among`: whether a choice between two is to be tried."""
+    """Counts again in other orders. `rank`: the order used. `among`: whether a choice between two is to be tried.
+
+    `completing`: the choices with which the completion of an outcome funds others, if there are such.
+    """
 
     rank: Sequence[int]
     used: frozenset[str]
@@ -55,6 +65,7 @@ class Trials:
     among: Callable[[int, int], bool]
     cautious: bool
     left: int = MOST_TRIALS
+    completing: Callable[[Outcome], Sequence[Choice]] = lambda outcome: ()
 
     def differing(
         self, choice: Choice, kept: Sequence[Choice], made: tuple[Choice, ...] = ()
@@ -77,6 +88,9 @@ class Trials:
                 if found := self.differing(later, ahead, (*made, now)):
                     return found
                 ahead.append(later)
+            if last := self.completing(outcome):
+                rank = self._order([*ahead, *last]) or rank  # else a lot, needless at worst
+                return Trial(rank, (*made, now, *last), self.count(rank))
         return None
 
     def _worth_trying(self, choice: Choice) -> Iterator[int]:
@@ -123,12 +137,36 @@ def decided_ties(
     found: list[Tie] = []
     for kind, among in kinds:
         trials = Trials(rank, used, count, related, among, cautious=kind == "lot")
+        if kind == "lot" and standing.ties.joint:
+            trials.completing = lambda other: _completing(standing, outcome, other)
         kept: list[Choice] = []
         for choice in outcome.found.ties:
             if other := trials.differing(choice, kept):
                 found.append(_report(standing, kind, outcome, rank, other))
             kept.append(choice)
     return found
+
+
+def completion_ties(standing: Standing, completion: Completion) -> list[Tie]:
+    """As in a greedy count."""
+    found: list[Tie] = []
+    at = 0
+    for _, equal in groupby(completion.contest, key=lambda p: standing.scores[p.id]):
+        group = list(equal)
+        found += ties_that_mattered(standing, completion.purses[at], completion.terms, group)
+        at += len(group)
+    return found
+
+
+def _completing(standing: Standing, used: Outcome, other: Outcome) -> list[Choice]:
+    """A draw with which the completion of `other` funds others. That of the purchases `used` has its own reports."""
+    if other.completion is None or set(other.found.course.projects) == set(used.found.course.projects):
+        return []
+    for tie in completion_ties(standing, other.completion):
+        if tie.decided_by == "lot":
+            order = [standing.places[name] for name in tie.other_order]
+            return [Choice(first, tuple(order[at:])) for at, first in enumerate(order[:-1], start=1)]
+    return []
 
 
 def _report(standing: Standing, kind: TieRule, outcome: Outcome, rank: Sequence[int], other: Trial) -> Tie:
