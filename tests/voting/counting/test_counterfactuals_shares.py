@@ -6,11 +6,12 @@ from dataclasses import replace
 from fractions import Fraction
 from itertools import combinations, islice
 
+import pytest
 from hypothesis import example, given, settings
 
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct, explain
 from micro_projects.voting.counting.scores import points_given
-from support.counted_again import Case, at_cost, plain, rounds
+from support.counted_again import TIED_TWICE, Case, at_cost, plain, rounds
 
 FEW = settings(max_examples=80, deadline=None)
 EXACT = ("mes", "mes+greedy")
@@ -119,6 +120,12 @@ def test_raised_starts_are_true_at_the_value_and_false_one_step_short(case: Case
             assert any(with_voters(case, project, some) for some in tries)
             tries = islice(combinations(voters, why.more_votes - 1), 500)
             assert not all(with_voters(case, project, some) for some in tries)
+
+
+@pytest.mark.parametrize("reported", [True, False])
+def test_what_is_funded_until_the_lot_is_drawn_is_sure_one_step_cheaper(reported: bool) -> None:
+    why = explain(count(TIED_TWICE, Rule("mes+greedy"), Ties("lot", reported=reported)))["a"]
+    assert (why.funded, why.cost, why.highest_cost) == (True, 2, 1)
 
 
 def test_whoever_waits_has_a_turn_within_each_project_too() -> None:

@@ -52,6 +52,16 @@ def run(*arguments: object) -> Result:
     return CliRunner().invoke(tally_command, [str(a) for a in arguments])
 
 
+@pytest.mark.parametrize("rule", ["greedy", "mes+greedy"])
+def test_a_count_whose_lot_nobody_drew_is_explained_for_every_draw(tmp_path: Path, rule: str) -> None:
+    """A round that needed no lot by its own rule and budget may need one by others."""
+    terms = 'comment;Counting terms as JSON: {"rule":"greedy","ties":"lot"}'
+    file = write(tmp_path, terms, budget="200")
+    assert run(file, "--rule", rule, "--budget", 100).exit_code == 0
+    why = tally(file, rule, budget=100)["explanations"]["a"]
+    assert (why["funded"], why["tie_open"], why["highest_cost"]) == (True, True, 60)
+
+
 def test_the_result_has_exactly_the_promised_form(file: Path) -> None:
     result = tally(file)
     explanations = result.pop("explanations")

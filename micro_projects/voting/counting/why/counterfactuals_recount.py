@@ -169,12 +169,20 @@ def counterfactuals(asked: SharesCount, project: Project, funded: bool) -> tuple
     if asked.rising:
         highest = _confirmed_cost(asked, project, highest, funded)
     if funded:
-        if (highest or 0) < project.cost:
+        if (highest or 0) < _surely_funded_at(asked.counted, project):
             raise RuntimeError(f"{project.id}: funded at a cost at which it would not have been")
         return None, highest
     if asked.rising:
         return _confirmed_more(asked, project, run), highest
     return _fewest(run, project), highest
+
+
+def _surely_funded_at(counted: Count, project: Project) -> Number:
+    """Its cost; one step less while it may owe its place to a lot that nobody drew, which a supposed project loses."""
+    ties = counted.standing.ties
+    undrawn = ties.rule == "lot" and project.id not in ties.lot
+    provisional = undrawn and (counted.needs_lot or not ties.reported)
+    return project.cost - counted.data.step if provisional else project.cost
 
 
 def _highest(run: Run, project: Project) -> Number | None:
