@@ -204,13 +204,22 @@ def test_a_lot_is_asked_for_when_and_only_when_some_draw_would_fund_others(case:
     assert bool(count(data, rule, Ties("lot")).needs_lot) == differ
 
 
+PASSED = RoundData(
+    (Project("c", 1), Project("d", 4), Project("e", 4), Project("f", 4)),
+    distinct(Ballot(tuple(chosen)) for chosen in ("", "ce", "f", "c", "d", "fde")),
+    9,
+)
+"""d and f are equal at one start, and e too at a higher: e is funded by e, f, d, and not by f, e, d."""
+
+
 @MANY
 @given(rounds(RULES))
 @example((TIED_TWICE, Rule("mes+greedy"), Ties()))
+@example((PASSED, Rule("mes_add1"), Ties()))
 def test_a_report_tells_the_truth_about_both_orders(case: Case) -> None:
     """Counted with the other order, the funded are those told."""
     data, rule, _ = case
-    names = sorted(project.id for project in data.projects)
+    names = [project.id for project in sorted(data.projects, key=lambda p: (p.cost, p.id))]
     ties = Ties("lot", {name: rank for rank, name in enumerate(names)})
     counted = count(data, rule, ties)
     for tie in counted.ties:

@@ -12,6 +12,7 @@ An order that buys others leaves others to the completion, among whom the lot ma
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
@@ -142,7 +143,10 @@ def decided_ties(
         kept: list[Choice] = []
         for choice in outcome.found.ties:
             if other := trials.differing(choice, kept):
-                found.append(_report(standing, kind, outcome, rank, other))
+                places = _equals(standing, kind, other)
+                if kind == "lot":
+                    places |= _passed(standing, trials, other, places)
+                found.append(_report(standing, kind, outcome, rank, other, places))
             kept.append(choice)
     return found
 
@@ -169,15 +173,41 @@ def _completing(standing: Standing, used: Outcome, other: Outcome) -> list[Choic
     return []
 
 
-def _report(standing: Standing, kind: TieRule, outcome: Outcome, rank: Sequence[int], other: Trial) -> Tie:
-    """Both orders of the equals, and who of them, or of others whose fate it changes, is funded in either."""
+def _equals(standing: Standing, kind: TieRule, other: Trial) -> set[int]:
+    """Among whom the choices were made; the lot's only among equal costs."""
+    projects = standing.data.projects
+    costs = {projects[choice.first].cost for choice in other.choices}
+    tied = {place for choice in other.choices for place in (choice.first, *choice.rest)}
+    return {place for place in tied if kind != "lot" or projects[place].cost in costs}
+
+
+def _passed(standing: Standing, trials: Trials, other: Trial, equals: set[int]) -> set[int]:
+    """Who else must change places for the outcome of `other`, where it is not enough that `equals` change theirs."""
+    winners = frozenset(other.outcome.winners)
+    tied = equals | _tied(standing, other.outcome)
+    used, instead = sorted(tied, key=trials.rank.__getitem__), sorted(tied, key=other.rank.__getitem__)
+    moved = {one for one, two in zip(used, instead, strict=True) if one != two}
+    if moved <= equals or winners == trials.used:
+        return set()
+    ranks = sorted(trials.rank[place] for place in equals)
+    changed = dict(zip(sorted(equals, key=other.rank.__getitem__), ranks, strict=True))
+    alone = trials.count([changed.get(place, rank) for place, rank in enumerate(trials.rank)])
+    return set() if frozenset(alone.winners) == winners else moved
+
+
+def _tied(standing: Standing, outcome: Outcome) -> set[int]:
+    """All who are equal to another on the way to `outcome`: in a purchase, or in score and cost in the completion."""
+    found = {place for choice in outcome.found.ties for place in (choice.first, *choice.rest)}
+    contest = outcome.completion.contest if outcome.completion else ()
+    alike = Counter((standing.scores[p.id], p.cost) for p in contest)
+    return found | {standing.places[p.id] for p in contest if alike[standing.scores[p.id], p.cost] > 1}
+
+
+def _report(
+    standing: Standing, kind: TieRule, outcome: Outcome, rank: Sequence[int], other: Trial, places: set[int]
+) -> Tie:
+    """Both orders of `places`, and who of them, or of others whose fate it changes, is funded in either."""
     projects, lot = standing.data.projects, standing.ties.lot
-    places: dict[int, None] = {}
-    for choice in other.choices:
-        places |= dict.fromkeys((choice.first, *choice.rest))
-    if kind == "lot":
-        costs = [projects[choice.first].cost for choice in other.choices]
-        places = dict.fromkeys(place for place in places if projects[place].cost in costs)
     names = {projects[place].id for place in places}
     told = names | (set(outcome.winners) ^ set(other.outcome.winners))
     rho = other.choices[0].rho
