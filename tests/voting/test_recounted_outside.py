@@ -8,6 +8,8 @@ from typing import Any
 
 import pytest
 
+from micro_projects.disclosure.log import lots
+from micro_projects.kernel.lot import draw
 from micro_projects.verification.verifying.recount import ballots_of, count_again
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.opening import queries as count_queries
@@ -57,25 +59,62 @@ def test_records_and_frozen_terms_give_the_result(story: Story, pack: dict[str, 
     assert found.spent == ours.spent
 
 
-def test_a_lot_is_prepared_that_matters_only_through_purchase_and_completion_together(story: Story) -> None:
+def ranked(story: Story, **said: int) -> list[Ballot]:
+    """Two of a, b, c, d can be funded, by equal shares and a completion; `said`: how many rank them so."""
     caps = {"service": 200_000_00, "goods": 200_000_00, "works": 200_000_00}
     story.open_cycle(pool=300_000_00, caps=caps, ballot_form="ranked", rule="mes+greedy", ballot_choices=2)
     story.advance(dict.fromkeys(("长者饭堂", "夜间照明", "健身角", "遮雨棚"), 110_000))
     story.freeze()
     story.to(story.round.opens_at)
-    a, b, c, d = sorted(story.codes)
-    ballots = [Ballot((b, a))] * 16 + [Ballot((c,))] * 8 + [Ballot((d,))] * 6
+    codes = dict(zip("abcd", sorted(story.codes), strict=True))
+    ballots = [Ballot(tuple(codes[one] for one in order)) for order, n in said.items() for _ in range(n)]
     for n, one in enumerate(ballots, start=1):
         by, round_ = story.actor(f"resident{n:02d}"), story.round
         with act(shared=True) as now:
             actions.cast(by, round_, one, "", now)
-    round_ = story.close()
+    story.close()
+    return ballots
+
+
+def drawn_as(story: Story, order: str) -> None:
+    """The lot between equals is drawn, with a public number that puts a, b, c, d in this order."""
+    lot = queries.tie_lot(story.round.id)
+    codes = {place.member_id: place.code for place in count_queries.lot_places(lot.id)}
+    lines = sorted(queries.projects(story.round.id), key=lambda line: line.code)
+    wanted = [codes[lines["abcd".index(one)].id] for one in order]
+    numbers = (f"{n:03d}" for n in range(1000))
+    number = next(one for one in numbers if list(draw(wanted, lot.log_root, one).order) == wanted)
+    story.to(lot.number_due_at)
+    for login in ("moderator", "affairs"):
+        by = story.actor(login)
+        with act() as now:
+            lots.enter_number(by, queries.tie_lot(story.round.id), number, now)
+    story.to(story.clock.now())
+
+
+def test_a_lot_is_prepared_that_matters_only_through_purchase_and_completion_together(story: Story) -> None:
+    ballots, round_ = ranked(story, ba=16, c=8, d=6), story.round
+    a, b, c, d = sorted(story.codes)
     assert round_.state == "reconciled"
     assert queries.tie_lot(round_.id) is not None
     frozen = json.loads(round_.frozen_json)
     assert count_again(frozen, ballots, {b: 1, c: 2, a: 3, d: 4}).winners == [b, c]
     published_without = count_again(frozen, ballots, None)
     assert (published_without.winners, published_without.needs_lot) == ([a, b], False)
+
+
+def test_the_files_of_a_result_with_a_lot_keep_their_bytes(story: Story) -> None:
+    """In this order only purchase and completion together show a tie: no published file has a comment on that."""
+    ranked(story, ba=16, c=8, d=6)
+    drawn_as(story, "abcd")
+    assert "how ties were decided" not in round_files.records_pb(story.round)
+
+
+def test_such_a_lot_makes_a_difference_matter_only_until_the_result_is_adopted(story: Story) -> None:
+    """Without the ballot for a alone it would be needed. The doctor asks this of every adopted difference."""
+    ranked(story, ba=16, a=1, c=8, d=5)
+    assert count_queries.could_change(story.round, 0, 1).witness.undecided
+    assert not count_queries.could_change(story.adopt(), 0, 1).could
 
 
 def test_records_that_break_the_ballots_rules_are_named() -> None:

@@ -26,8 +26,8 @@ class Ties:
 
     `reported`: whether to find out which ties mattered. Under equal shares that means counting again in other orders,
     up to sixty times; where only the winners are asked for it is left out, and no tie is reported.
-    `joint`: also a lot that matters only through a purchase and the completion together. Left out where a result is
-    counted again that was published without a lot: it stands as it was disclosed.
+    `joint`: also a lot that matters only through a purchase and the completion together. Left out where a published
+    result is counted again: it stands as it was disclosed.
     """
 
     rule: TieRule = "file"

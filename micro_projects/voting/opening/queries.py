@@ -44,12 +44,13 @@ def uncounted() -> list[tuple[int, datetime]]:
 def counted(round_: Round) -> Count:
     """Count the round's cast-vote records."""
     data, rule, ties = what_is_counted(round_)
-    return count(data, rule, replace(ties, joint=round_.state == "reconciled" or bool(ties.lot)))
+    return count(data, rule, replace(ties, joint=round_.state == "reconciled"))
 
 
 def could_change(round_: Round, missing: int, surplus: int) -> Verdict:
     """Whether so many ballots more or less, whatever they say, could fund others than the count of the records."""
     data, rule, ties = what_is_counted(round_)
+    ties = replace(ties, joint=round_.state != "adopted")
     allowed = Allowed(round_.most, round_.points, round_.form == "budgeted")
     least = partial(_frozen_least, round_)  # it moves with the number of ballots
     return judge(data, rule, ties, allowed, missing=missing, surplus=surplus, least=least, between=pause)
