@@ -3,13 +3,21 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 from random import Random
 from typing import Any
+from zipfile import ZipFile
 
 import pytest
+from verification.verifying.bench import with_manifest, zipped
+from verification.verifying.conftest import asked
+from verification.verifying.conftest import found as faults
+from voting.test_reconcile import doctor
 
 from micro_projects.disclosure.log import lots
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.lot import draw
+from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.recount import ballots_of, count_again
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.opening import queries as count_queries
@@ -108,6 +116,24 @@ def test_the_files_of_a_result_with_a_lot_keep_their_bytes(story: Story) -> None
     ranked(story, ba=16, c=8, d=6)
     drawn_as(story, "abcd")
     assert "how ties were decided" not in round_files.records_pb(story.round)
+
+
+def test_a_bundle_without_the_draw_of_such_a_lot_is_not_called_wrong(story: Story, tmp_path: Path) -> None:
+    ranked(story, ba=16, c=8, d=6)
+    drawn_as(story, "bcad")
+    round_ = story.adopt()
+    assert doctor(story) == []
+    whole = tmp_path / "whole.zip"
+    whole.write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    report = asked(whole)[1]
+    assert faults(report) == set()
+    assert "tally" not in {check for check, _ in faults(report, "cannot")}
+    [drawn] = [one.index for one in notices.entries_of(round_.ref) if one.kind == "lot.drawn"]
+    with ZipFile(whole) as read:
+        kept = {path: read.read(path) for path in read.namelist() if not path.endswith(f"/{drawn}.json")}
+    report = asked(zipped(with_manifest(kept), tmp_path / "part.zip"))[1]
+    assert ("tally", "tally_other") not in faults(report)
+    assert ("tally", "tie_not_drawn") in faults(report, "cannot")
 
 
 def test_such_a_lot_makes_a_difference_matter_only_until_the_result_is_adopted(story: Story) -> None:

@@ -78,7 +78,10 @@ def _may(terms: Terms, ballot: Ballot) -> bool:
 
 
 def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, int] | None) -> Result:
-    """Count by the frozen rule. Refused or ValueError where what is frozen contradicts itself."""
+    """Count by the frozen rule. Refused or ValueError where what is frozen contradicts itself.
+
+    `lot`: None where none was prepared; empty where one was, and its order is not known.
+    """
     lines = shape.listed(frozen, "projects")
     if len(lines) > MOST_PROJECTS:
         raise shape.Malformed("projects")
@@ -97,7 +100,7 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
         COUNTED_AS[terms.form],
         borda_top(terms.form, terms.most),
     )
-    found = count(data, rule, Ties("lot", lot or {}, joint=False))
+    found = count(data, rule, Ties("lot", lot or {}, joint=lot == {}))
     return Result(
         data.cast,
         list(found.order),

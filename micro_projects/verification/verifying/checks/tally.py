@@ -106,12 +106,10 @@ def _recount(code: str, found: _Round) -> Iterator[Line]:
 
 
 def _ties(found: _Round) -> dict[str, int] | None:
-    """Project → rank by the lot between equals, where there was one."""
+    """Project → rank by the lot between equals, where there was one; empty without its draw."""
     if found.tie is None:
         return None
-    order = found.lots.get("\n".join(sorted(found.tie)))
-    if order is None:
-        return None
+    order = found.lots.get("\n".join(sorted(found.tie)), [])
     return {shape.text(found.tie, drawn): rank for rank, drawn in enumerate(order, 1)}
 
 
