@@ -54,6 +54,7 @@ def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: dat
 
 def officials_in_turns(by: Actor, place: Place, now: datetime) -> list[list[int]]:
     """`in_turns`, of those in office whom `by` may help."""
+    permit(by, "people.print_slips", place.id, place.path)
     return _turns(list(queries.reached_by(_unsent(queries.own_officials(by, place.path, now)))))
 
 
