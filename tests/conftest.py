@@ -62,6 +62,7 @@ hypothesis_settings.register_profile(
     "ours",
     deadline=None,  # two busy cores are no reason to fail
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.function_scoped_fixture],
+    derandomize=not os.environ.get("NEW_CASES"),
     print_blob=True,
 )
 hypothesis_settings.load_profile("ours")
