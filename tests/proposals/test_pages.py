@@ -113,6 +113,10 @@ def test_a_resident_proposes_and_neighbours_second(story: Story, client: Client)
     )
     assert good.status_code == 303
     sign_out(client)
+    appeals_once(client)
+
+
+def appeals_once(client: Client) -> None:
     sign_in(client, "resident01")
     assert "申诉" in client.get("/proposals/FT-LH-2026-001").text
     form = client.get("/proposals/FT-LH-2026-001/appeal")
