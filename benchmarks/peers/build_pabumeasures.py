@@ -1,7 +1,7 @@
 """Builds `pabumeasures` (MIT) from its source package, without the one measure that needs OR-tools' own C++ library.
 
     .venv/bin/python benchmarks/peers/build_pabumeasures.py pabumeasures-0.2.2.tar.gz FOLDER
-    PYTHONPATH=FOLDER .venv/bin/python benchmarks/counting.py
+    PYTHONPATH=FOLDER:$PWD:$PWD/tests .venv/bin/python benchmarks/counting.py
 
 The source package comes from the package index (`pip download --no-deps --no-binary :all: pabumeasures`), unpacked or
 not. `pybind11` and a C++20 compiler (`CXX`, else g++) do the rest. Left out: `pessimist_add` of the two kinds of equal
