@@ -141,10 +141,9 @@ def _terms() -> dict[int, list[_Term]]:
 def one_person_each() -> Iterator[Finding]:
     """Nobody is registered twice: they could have two ballots, or sign twice for one payment."""
     for same in joining.doubles():
-        tokens = " ".join(person.token for person in queries.persons(same))
-        yield Finding(
-            "one person", f"one human is registered {len(same)} times: micro-projects people join {tokens}"
-        )
+        kept, *doubles = (person.token for person in queries.persons(same))
+        to_run = "; ".join(f"micro-projects people join {kept} {double}" for double in doubles)
+        yield Finding("one person", f"one human is registered {len(same)} times: {to_run}")
 
 
 def own_key() -> Iterator[Finding]:

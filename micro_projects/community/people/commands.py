@@ -163,7 +163,7 @@ def _take_up(lines: Sequence[RoleLine], there: Container[RoleLine], *, with_pass
     everybody: list[int] = []
     heading = ["login,password"]
     for turn in account_file.in_turns(lines):
-        passwords = {line.login: secrets.token_urlsafe(12) for line in turn if line.login and with_passwords}
+        passwords = {line.login: _password() for line in turn if line.login and with_passwords}
         hashes = {login: actions.hash_password(password) for login, password in passwords.items()}
         with act() as at:
             everybody += account_file_actions.take_up(CLOCK_ACTOR, turn, hashes, at, there)
@@ -209,7 +209,8 @@ def _print_slips(place: Place, person_ids: list[int], to: Path) -> None:
     click.echo(f"{len(drawn)} slips in {to}: print them, hand them out, delete the file", err=True)
 
 
-@people.command("join")
+# A person's code may begin with a hyphen, and hold an "h" after it.
+@people.command("join", context_settings={"ignore_unknown_options": True, "help_option_names": ["--help"]})
 @click.argument("kept")
 @click.argument("double")
 def join_people(kept: str, double: str) -> None:
@@ -236,11 +237,18 @@ def reset(login: str) -> None:
     if account is None or not where:
         click.echo(f"no open account {login} with a role or on a roll", err=True)
         sys.exit(2)
-    password = secrets.token_urlsafe(12)
+    password = _password()
     new_hash = actions.hash_password(password)
     with act() as at:
         actions.set_anew(CLOCK_ACTOR, db.session.get_one(Place, where[0]), account, new_hash, at)
     click.echo(f"login,password\n{account.login},{password}")
+
+
+def _password() -> str:
+    """A random one, without the leading hyphen that makes it a formula where the printed list is opened."""
+    while (password := secrets.token_urlsafe(12)).startswith("-"):
+        pass
+    return password
 
 
 def _read(file: Path) -> bytes:

@@ -210,6 +210,10 @@ def test_who_operates_the_machine_lets_the_only_administrator_in_again(app, foun
         assert office_queries.password_set_by_others(person, clock.now() - timedelta(days=1)) is not None
 
 
+def test_no_printed_password_is_a_formula_to_a_spreadsheet():
+    assert all(commands._password()[0] not in "=+-@" for _ in range(2000))
+
+
 def test_calendar(app, founded, tmp_path):
     from micro_projects.community.places import queries
 

@@ -83,3 +83,21 @@ def test_who_was_registered_twice_is_named_and_joined(inside, founded, clock):
     assert queries.entry_of(listed.id) is None
     assert queries.entry_of(official.id).household == "9-901"
     assert list(checks.holders()) == []
+
+
+@pytest.mark.parametrize("code", ["-Ex0a9Qk2mT_c7Zb", "-hx0a9Qk2mT-c7Zb", "--x0a9Qk2mT_c7Zb"])
+def test_what_doctor_says_of_somebody_registered_three_times_runs_as_it_stands(inside, code):
+    from click.testing import CliRunner
+
+    from micro_projects.commands import cli
+    from micro_projects.community.people import checks, commands
+
+    with act() as at:
+        for number in range(3):
+            actions.add_person(CLOCK_ACTOR, "何一", at, phone="13800000051").token = f"{code[:-1]}{number}"
+    (finding,) = checks.one_person_each()
+    for said in finding.what.split(": ")[1].split("; "):
+        words = said.removeprefix("micro-projects people ").split()
+        answer = CliRunner().invoke(commands.people, words, **cli.context_settings)
+        assert (answer.exit_code, answer.output) == (0, f"{words[2]} is {words[1]} now\n")
+    assert list(checks.one_person_each()) == []
