@@ -12,6 +12,7 @@ from makers import outages
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.people.household_queries import with_households
 from micro_projects.disclosure.log import lots, queries
 from micro_projects.disclosure.log.models import LogEntry, NoticeSubject
 from micro_projects.disclosure.notices import actions
@@ -679,7 +680,10 @@ def test_who_has_left_the_council_has_left_its_panel(with_panel):
 
 
 def test_who_has_gained_an_interest_since_the_draw_does_not_vote(with_panel, heard):
-    s, (kin, *others) = with_panel, with_panel.panel
+    s = with_panel
+    seated = {s.actor(login).id for login in s.panel}
+    # an interest is a household's, and two of the three may be drawn from one: then the third gains it
+    kin, *others = sorted(s.panel, key=lambda login: len(seated & with_households([s.actor(login).id])))
     s.do(objection_deciding.acknowledge, kin, again(s.made))
     heard.interested[s.things[0].id] = {s.actor(kin).id}
     refused("took_part", s.do, objection_deciding.vote, kin, again(s.made), "rejected", "不成立")
