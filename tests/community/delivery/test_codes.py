@@ -176,13 +176,14 @@ def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provide
         people.keep_secret(queries.account("resident01").person_id, "national_id", "110105194912310038")
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD})
     new = {"phone": "13900000077", "national_id": "110105194912310038"}
+    before = everything(app)
     page = client.post("/account/phone", data=new, follow_redirects=True)
     assert "短信里的 6 位数字" in page.text
     sent(app)
     ((phone, said),) = provider.sms
     assert phone == "13900000077"
     code = re.search(r"\d{6}", said)[0]
-    assert code not in everything(app)
+    assert everything(app).count(code) == before.count(code), "any six digits may stand there already"
     wrong = f"{(int(code) + 1) % 1_000_000:06d}"
     at = "/account/phone/code"
     assert client.post(at, data={"code": wrong}).status_code == 422
