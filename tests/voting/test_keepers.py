@@ -84,8 +84,9 @@ def test_any_two_shares_make_the_secret_and_one_word_typed_wrong_is_named() -> N
         with refused("share_word_wrong") as no:
             keeper_words.read(" ".join(str(n + 1) for n in wrong))
         assert no.value.facts["at"] == at + 1
+    at = next(n for n in range(keeper_words.LENGTH - 1) if a[n] != a[n + 1])
     with refused("share_words_wrong"):
-        keeper_words.read(spelled((a[1], a[0], *a[2:])) if a[0] != a[1] else "")
+        keeper_words.read(spelled((*a[:at], a[at + 1], a[at], *a[at + 2 :])))
     with refused("not_a_share_word") as no:
         keeper_words.read(spelled(a).replace(keeper_words.words(a)[4], "天字", 1))
     with refused("share_length"):
@@ -185,7 +186,7 @@ def test_each_keeper_has_one_share_and_only_their_own(kept: Story) -> None:
     mine = db.session.get_one(KeyShare, (kept.round.id, "moderator"))
     asked = [int(at) for at in mine.asked.split()]
     wrong = [str(share[at - 1] + 1) for at in asked]
-    wrong[1] = str(share[asked[1] - 1] % 1024 + 2)
+    wrong[1] = str((share[asked[1] - 1] + 1) % 1024 + 1)
     with refused("share_words_differ"), act() as now:
         keeper_actions.confirm(kept.actor("moderator"), kept.round, wrong, now)
     with refused("share_not_taken"), act() as now:
