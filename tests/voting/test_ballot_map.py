@@ -36,7 +36,7 @@ def test_a_dot_leads_to_its_project_in_the_list(client: Client, located: Story, 
     address = f"/rounds/{located.round.code}/vote"
     sign_in("resident01")
     numbers = set()
-    for _view in range(8):
+    for _view in range(16):  # the same number in all of them: once in 14 million
         page = client.get(address).text
         [(code, number, title)] = DOT.findall(page)
         order = re.findall(r'<li class="choice" id="p-([^"]+)"', page)
