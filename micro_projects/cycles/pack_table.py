@@ -129,8 +129,8 @@ def notice_ground(pack: Pack, kind: str) -> str:
 
 _EXACT = {
     ("quorum", 6667): N_("成员的 ⅔"),
-    ("majority", 5000): N_("到会有权表决人数的一半以上"),
-    ("majority", 6667): N_("到会有权表决人数的 ⅔ 以上"),
+    ("majority", 5000): N_("超过到会有权表决人数的一半"),
+    ("majority", 6667): N_("超过到会有权表决人数的 ⅔"),
 }
 """Shares that are said as the fraction they mean."""
 

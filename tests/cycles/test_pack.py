@@ -100,3 +100,10 @@ def test_a_pack_frozen_before_a_rule_existed_still_reads() -> None:
     kept = {"name": "shenzhen", "pool": 100, "notice_days": {"D1": 7}}
     pack = Pack.said(kept)
     assert (pack.pool, pack.penalty, pack.notice_days["D1"], pack.notice_days["E1"]) == (100, 0, 7, 3)
+
+
+@pytest.mark.parametrize("majority", [5000, 6667])
+def test_the_majority_is_said_as_more_than_its_share(app: Flask, majority: int) -> None:
+    """以上 includes the figure, and exactly that share loses."""
+    with app.test_request_context():
+        assert pack_table.shown("majority", majority).startswith("超过")
