@@ -8,9 +8,13 @@ from datetime import timedelta
 
 import pytest
 import sqlalchemy as sa
+from flask import Flask
 
 from makers.proposals import TEXT, Story
+from micro_projects.cycles.pack import Pack
+from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from support.client import Client
@@ -276,3 +280,12 @@ def test_a_selected_one_tells_its_deadline_within_the_same_statements(story: Sto
     address = f"/proposals/{story.selected().code}"
     client.get(address)
     assert _statements(client, address) <= 8
+
+
+def test_the_form_names_the_cap_of_each_kind(
+    inside: Flask, clock: ManualClock, founded: Founded, client: Client
+) -> None:
+    caps = {"service": 200_000_00, "goods": 80_000_00, "works": 400_000_00}
+    Story(inside, clock, founded).begin(Pack(caps=caps))
+    sign_in(client, "resident01")
+    assert "货物最多¥80,000" in client.get(f"{LIST}/new").text
