@@ -138,3 +138,9 @@ def test_who_left_the_roll_is_not_told_that_they_can_still_vote(visits: Visits) 
     assert "您还在名册上" in visits.sees("resident05", "/account/data")
     counter.remove(visits, counter.person_of("resident05"))
     assert "您还在名册上" not in visits.sees("resident05", "/account/data")
+
+
+def test_a_resident_is_told_who_can_ask_for_a_redaction(client: Client) -> None:
+    """Only an officer has the button on a disclosure's page."""
+    assert sign_in(client, "resident07") == 303
+    assert "由街道专员或区专员提出遮盖" in client.get("/account/data").text
