@@ -5,6 +5,8 @@ from pathlib import Path
 from types import ModuleType
 
 import pytest
+from flask import Flask, render_template_string
+from flask_babel import lazy_pgettext
 
 from support.code import ROOT
 
@@ -116,3 +118,10 @@ def test_missing_entries_can_be_pasted(translations: ModuleType, tmp_path: Path)
     assert "#: micro_projects/rules.py:4" in stanzas
     (root / "micro_projects" / "translations" / "en" / "part.po").write_text(stanzas)
     assert {line.split(":")[1].strip() for line in translations.faults(root)} == {"no English"}
+
+
+@pytest.mark.parametrize(("lang", "said"), [("zh", "核对 核对 核对"), ("en", "Checked Check Check")])
+def test_a_word_is_a_state_here_and_a_button_there(app: Flask, lang: str, said: str) -> None:
+    words = '{{ _("核对") }} {{ pgettext("button", "核对") }} {{ on_a_form }}'
+    with app.test_request_context(headers={"Accept-Language": lang}):
+        assert render_template_string(words, on_a_form=lazy_pgettext("button", "核对")) == said

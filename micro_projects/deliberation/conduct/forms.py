@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
+from flask_babel import lazy_pgettext
 from wtforms import RadioField, TextAreaField
 from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
@@ -30,7 +31,10 @@ class DecideForm(Form):
     outcome = RadioField(
         _l("怎样处理"),
         [chosen()],
-        choices=[SelectChoice("keep", _l("保留，不隐藏")), SelectChoice("hide", _l("隐藏"))],
+        choices=[
+            SelectChoice("keep", _l("保留，不隐藏")),
+            SelectChoice("hide", lazy_pgettext("button", "隐藏")),
+        ],
     )
     ground = RadioField(
         _l("隐藏的理由"), [Optional()], choices=_GROUNDS, description=_l("决定隐藏的必须选一个。")

@@ -30,7 +30,7 @@ LABELS_AT: Mapping[str, Mapping[str, str]] = ending_labels.AT | {
     "conduct.hidden": {"ground": N_("理由"), "reason": N_("说明")},
     "conduct.appeal_decided": {"reason": N_("说明")},
     "invoice": {"number": N_("发票号码")},
-    "library.lesson": {"unit": N_("单位"), "what": N_("做了什么")},
+    "library.lesson": {"unit": N_("计量单位"), "what": N_("做了什么")},
     "list.published": {"number": N_("第几版")},
     "lot.drawn": {"number": N_("公开号码"), "population": N_("签号校验值")},
     "lot.prepared": {"population": N_("签号校验值")},

@@ -28,7 +28,7 @@ class Lesson(Form):
         _l("数量"), [Optional(), NumberRange(Decimal("0.001"), 1_000_000, _l("请填写大于零的数。"))], places=3
     )
     unit = StringField(
-        _l("单位"), [Optional(), at_most(6)], description=_l("张、米、盏、人次；说不清的三项都不填。")
+        _l("计量单位"), [Optional(), at_most(6)], description=_l("张、米、盏、人次；说不清的三项都不填。")
     )
 
     def validate(self, extra_validators: object = None) -> bool:

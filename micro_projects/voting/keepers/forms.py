@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
+from flask_babel import lazy_pgettext
 from wtforms import StringField, SubmitField, TextAreaField
 
 from micro_projects.web.forms import Form, at_most, required
@@ -13,7 +14,7 @@ class ConfirmForm(Form):
 
     first = StringField(_l("第一个"), validators=[required(), at_most(20)])
     second = StringField(_l("第二个"), validators=[required(), at_most(20)])
-    submit = SubmitField(_l("核对"))
+    submit = SubmitField(lazy_pgettext("button", "核对"))
 
 
 class ReturnForm(Form):

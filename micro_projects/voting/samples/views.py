@@ -7,6 +7,7 @@ from typing import Any
 from flask import Response, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_babel import lazy_pgettext
 from wtforms import IntegerField, RadioField, SelectChoice, SubmitField
 
 from micro_projects.community.people import independence
@@ -30,7 +31,7 @@ class SampleForm(Form):
     """How many are asked."""
 
     size = IntegerField(_l("问多少人"), validators=[required()])
-    submit = SubmitField(_l("公开抽签"))
+    submit = SubmitField(lazy_pgettext("button", "公开抽签"))
 
 
 class AnswerForm(Form):
@@ -41,7 +42,7 @@ class AnswerForm(Form):
         choices=[SelectChoice(code, _l(sample_rules.ANSWERS[code])) for code in ("yes", "no")],
         validators=[chosen()],
     )
-    submit = SubmitField(_l("回答"))
+    submit = SubmitField(lazy_pgettext("button", "回答"))
 
 
 @bp.get("/rounds/<code>/samples")

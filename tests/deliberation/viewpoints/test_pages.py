@@ -265,3 +265,10 @@ def test_the_list_names_the_same_last_day_after_the_end(talk: Talk, client: Clie
     client.post("/c/FT-LH/conversations/new", data=form)
     talk.pass_time(days=30)
     assert "3月20日 周五 24:00" in client.get("/c/FT-LH/conversations").text
+
+
+def test_in_english_one_agrees_or_disagrees(talk: Talk, client: Client) -> None:
+    sign_in(client, "resident01")
+    client.post("/preferences", data={"lang": "en"})
+    page = client.get("/conversations/FT-LH-V1/answer").text
+    assert re.findall(r'name="answer" value="\w+">([^<]+)<', page) == ["Agree", "Disagree", "Cannot say"]

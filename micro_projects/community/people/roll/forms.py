@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
+from flask_babel import lazy_pgettext
 from wtforms import SelectField, StringField, SubmitField
 from wtforms.fields import SelectChoice
 
@@ -66,4 +67,4 @@ class MendResident(_Resident):
             *(SelectChoice(code, _l(why)) for code, why in WHY_NUMBER.items()),
         ],
     )
-    submit = SubmitField(_l("更正"))
+    submit = SubmitField(lazy_pgettext("button", "更正"))

@@ -6,6 +6,7 @@ from typing import Any
 
 from flask import request
 from flask_babel import gettext as _
+from flask_babel import pgettext
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.bank import queries, refusals
@@ -28,7 +29,7 @@ def refuse(whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, bac
         lambda now: actions.refuse_account(me(), whose, account, form.reason.data or "", now),
         lambda: back,
         title=_("尾号%(tail)s的账户没有通过核实", tail=account.tail),
-        label=_("不通过"),
+        label=pgettext("button", "不通过"),
         back=back,
         meant=meant,
         **words,

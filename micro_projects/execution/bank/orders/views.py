@@ -6,6 +6,7 @@ from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import pgettext
 from wtforms.fields import SelectChoice
 
 from micro_projects.execution.bank import desk_queries, queries, refusals, rules
@@ -203,7 +204,7 @@ def call_off(place: str, number: int) -> Any:
         lambda: back,
         title=_("作废付款单"),
         lede=_("只有还没有交给银行的才能作废。作废后，里面的款可以重新列单。"),
-        label=_("作废"),
+        label=pgettext("button", "作废"),
         back=back,
         above=(_("%(place)s的银行账户", place=named(here)), url_for("bank.overview", place=place)),
     )
