@@ -138,11 +138,11 @@ def test_the_database_holds_it_too(works: Works) -> None:
 def test_nothing_leads_from_an_answer_to_a_person(works: Works) -> None:
     columns = set(db.metadata.tables["evaluation_answer"].columns.keys())
     assert columns == {"id", "evaluation_id", "drawn", "solved", "satisfaction"}
-    works.evaluating().answered(10, 4)
+    works.evaluating().answered(14, 14)
     ids = list(db.session.scalars(sa.text("SELECT id FROM evaluation_answer")))
     said = db.session.scalars(sa.text("SELECT solved FROM evaluation_answer ORDER BY id")).all()
-    assert len(ids) == 14
-    assert list(said) != [True] * 10 + [False] * 4  # one in a thousand runs draws this very order
+    assert len(ids) == 28
+    assert list(said) != [True] * 14 + [False] * 14  # one in forty million runs draws this very order
 
 
 def put_back(works: Works, who: Actor) -> Actor:
