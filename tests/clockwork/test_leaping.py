@@ -22,7 +22,7 @@ from micro_projects.community.journal.queries import history
 from micro_projects.community.people.vault import Vault
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock, SystemClock
-from micro_projects.kernel.steady import MOST, Noted, Steady, counted, leap
+from micro_projects.kernel.steady import MOST, Noted, Steady, counted, is_synchronised, leap
 from support.client import Client
 
 MONDAY = datetime.fromisoformat("2026-03-02T09:00+08:00")
@@ -118,6 +118,7 @@ def test_somebody_who_compared_says_that_it_is_right(
     assert "notice.release" in [row.act for row in history(cycle.ref)]
 
 
+@pytest.mark.skipif(is_synchronised(), reason="this machine's clock is believed: it has a time server")
 def test_the_command_says_it_and_takes_the_answer(
     environment: dict[str, str], home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

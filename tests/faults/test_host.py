@@ -9,10 +9,29 @@ from pathlib import Path
 import httpx
 import pytest
 
+from micro_projects.kernel.steady import is_synchronised
 from support import ballot
 from support.serving import COMMAND, PATIENCE, Served
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow]
+
+
+def readiness(served: Served) -> httpx.Response:
+    return httpx.get(f"{served.address}/readyz", timeout=PATIENCE)
+
+
+def after_a_leap(served: Served, mark: Path) -> httpx.Response:
+    """As if it had been later at the last beat. One that had compared the clocks just before writes over that."""
+    for _ in range(3):
+        at, *others = mark.read_text().split()
+        later = " ".join([str(float(at) + 8 * 3600), *others])
+        beside = mark.with_name("later")
+        beside.write_text(later)
+        beside.replace(mark)
+        answer = readiness(served)
+        if mark.read_text() == later:
+            break
+    return answer
 
 
 def test_it_ticks_in_any_zone_holds_when_the_clock_leaps_and_shares_nothing(
@@ -31,15 +50,12 @@ def test_it_ticks_in_any_zone_holds_when_the_clock_leaps_and_shares_nothing(
     served.start()
     try:
         until = time.monotonic() + PATIENCE
-        while httpx.get(f"{served.address}/readyz").status_code != 200:
+        while readiness(served).status_code != 200:
             assert time.monotonic() < until, served.log.read_text()[-2000:]
             time.sleep(0.1)
-        at, *others = (home / "clock").read_text().split()
-        (home / "clock").write_text(
-            " ".join([str(float(at) + 8 * 3600), *others])
-        )  # as if it had been later then
-        held = httpx.get(f"{served.address}/readyz")
-        assert (held.status_code, "clock has leapt" in held.text) == (503, True)
+        held = after_a_leap(served, home / "clock")
+        expected = (200, False) if is_synchronised() else (503, True)  # a time server is believed
+        assert (held.status_code, "clock has leapt" in held.text) == expected
         assert not list(account.rglob("*")), "another installation would find these"
     finally:
         assert served.stop() == 0, served.log.read_text()[-2000:]
