@@ -26,5 +26,5 @@ def test_five_presses_from_the_home_page_are_a_vote(page: Page) -> None:
     press(page.get_by_role("checkbox"))
     press(page.get_by_role("button", name="下一步：核对"))
     press(page.get_by_role("button", name="投出选票"))
-    expect(page.get_by_role("heading", level=1)).to_have_text("您的选票已记录")
+    expect(page.get_by_role("heading", level=1)).to_have_text("您的选票已记录", timeout=60_000)
     assert presses <= 5

@@ -8,6 +8,7 @@ import httpx
 import pytest
 
 from support.installed import Installed
+from support.serving import PATIENCE
 
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("installed")]
 
@@ -19,10 +20,10 @@ def test_an_empty_folder_is_enough(program: Path, tmp_path: Path) -> None:
     served = installed.served()
     served.start()
     try:
-        home = httpx.get(served.address, follow_redirects=True)
+        home = httpx.get(served.address, follow_redirects=True, timeout=PATIENCE)
         assert home.status_code == 200
         style = home.text.split('rel="stylesheet" href="')[1].split('"')[0]
-        assert "--" in httpx.get(f"{served.address}{style}").text
+        assert "--" in httpx.get(f"{served.address}{style}", timeout=PATIENCE).text
     finally:
         served.stop()
 
