@@ -52,11 +52,19 @@ def to_freeze(now: datetime) -> Iterator[Due]:
             yield Due(f"{cycle.id}:{UNFUNDED}:{since.isoformat()}", now)
 
 
-def freeze(due: Due, now: datetime) -> None:
+def _roll(due: Due) -> enrolment.Listed:
+    cycle = cycles.by_id(int(due.key.split(":")[0]))
+    return enrolment.read(cycle.pack.unit, cycle.place_id)
+
+
+def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> None:
     """Freeze one, or say that there is no money for one."""
     cycle_id, what, *_ = due.key.split(":")
-    step = freeze_actions.leave_unfunded if what == UNFUNDED else freeze_actions.freeze
-    step(CLOCK_ACTOR, cycles.by_id(int(cycle_id)), now)
+    cycle = cycles.by_id(int(cycle_id))
+    if what == UNFUNDED:
+        freeze_actions.leave_unfunded(CLOCK_ACTOR, cycle, now)
+    else:
+        freeze_actions.freeze(CLOCK_ACTOR, cycle, now, roll)
 
 
 def _job(
@@ -140,6 +148,7 @@ JOBS = (
         "round.freeze",
         to_freeze,
         freeze,
+        ahead=_roll,
         among=any_of(freezing_queries.select_without_round(NOW + ANNOUNCED)),
     ),
     _job(

@@ -13,17 +13,19 @@ from sqlalchemy.orm import Session
 from micro_projects import bulk, migrating
 from micro_projects.clockwork import tick
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll.actions import remove_from_roll
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require
-from micro_projects.voting import checks
+from micro_projects.voting import checks, jobs
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds import actions, enrolment
-from micro_projects.voting.rounds.models import RoundEnrolment, RoundMember, RoundVoter
+from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
 from micro_projects.web.acting import act
 from support import ballot
 from support.client import Client
+from support.statements import counted
 from support.voting import Story
 
 pytestmark = pytest.mark.each_database
@@ -90,6 +92,36 @@ def test_the_roll_is_that_of_the_freezing_whatever_changes_meanwhile(story: Stor
     assert story.round.roll_size == len(roll[0])
     assert len(set(steps)) > 4
     assert max(after - before for before, after in pairwise(steps)) <= 64
+
+
+@pytest.mark.parametrize("leaves", [False, True])
+def test_the_roll_is_read_before_the_act_and_again_after_any_other(story: Story, leaves: bool) -> None:
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000})
+
+    def not_yet(session) -> None:
+        require(session.scalar(select(Round.id)) is None, enrolment.UNDER_WAY)
+
+    event.listen(Session, "before_commit", not_yet)
+    try:
+        story.clock.move_to(notices.of_cycle(story.cycle.id)[0].gate_unconfirmed_at)
+        tick(story.app)
+    finally:
+        event.remove(Session, "before_commit", not_yet)
+    db.session.rollback()
+    job = next(one for one in jobs.JOBS if one.name == "round.freeze")
+    (due,) = job.due(story.clock.now())
+    ahead, place = job.ahead(due), story.founded.place()
+    entries = [*db.session.scalars(select(RollEntry).where(RollEntry.place_id == place.id))]
+    if leaves:
+        with act() as now:
+            remove_from_roll(story.actor("worker1"), place, entries.pop(), "迁出", now)
+    with act() as now, counted() as asked:
+        job.run(due, now, ahead)
+    assert sum("WHERE roll_entry.place_id =" in one for one in asked) == leaves
+    tick(story.app)
+    assert written() == ({one.id for one in entries}, {})
+    assert story.round.roll_size == len(entries)
 
 
 def test_nobody_is_told_of_half_a_roll(story: Story, client: Client, sign_in: Callable[[str], None]) -> None:

@@ -97,8 +97,11 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
     disclose_about(held[-1], rules.NOT_REPEATED, words, at=now, facts={"round": held[-1].code})
 
 
-def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
-    """Put every ready proposal on the ballot, defer what is still held, and fix all of the round (P10)."""
+def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | None = None) -> Round:
+    """Put every ready proposal on the ballot, defer what is still held, and fix all of the round (P10).
+
+    `ahead`: the roll as `enrolment.read` found it before the act.
+    """
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     candidates = freezing_queries.candidates([cycle.id])[cycle.id]
     require(may_freeze(cycle, candidates, now), rules.NOT_ROUND_YET)
@@ -107,6 +110,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
     for void in queries.of_cycle(cycle.id)[-1:] if number > 1 else ():
         require(not (waits_after_void(void, now) or freezing_queries.lacks_money(void)), rules.NOT_ROUND_YET)
     ready = [c.proposal for c in candidates if c.standing.ready]
+    roll = enrolment.read(cycle.pack.unit, cycle.place_id, ahead)  # before this act journals anything
     _leave_off(by, [c for c in candidates if not c.standing.ready], now)
     place = db.session.get_one(Place, cycle.place_id)
     subject = journal.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)
@@ -118,11 +122,11 @@ def freeze(by: Actor, cycle: Cycle, now: datetime) -> Round:
         _line(subject.id, at, p, versions[p.id], marks.get(p.id, ""), opined.get(p.id))
         for at, p in enumerate(ready, start=1)
     ]
-    round_ = _round(cycle, subject, number, lines, now)
+    round_ = _round(cycle, subject, number, lines, roll.voters, now)
     db.session.add(round_)
     db.session.flush()
     db.session.add_all(lines)
-    enrolment.note(round_)
+    enrolment.note(round_, roll)
     db.session.flush()
     with followers_of([p.id for p in ready]), together():
         take_all([p for p in ready if p.state == "advanced"], "ballot", by=by, at=now, round=subject.code)
@@ -191,13 +195,13 @@ def _line(
 
 
 def _round(
-    cycle: Cycle, subject: SubjectRow, number: int, lines: Sequence[RoundProject], now: datetime
+    cycle: Cycle, subject: SubjectRow, number: int, lines: Sequence[RoundProject], voters: int, now: datetime
 ) -> Round:
     """The round's row, from what is frozen."""
     pack = cycle.pack
     opens = rules.opening(cycles.phases(cycle.id)["voting"].starts_at, now, places.calendar().zone)
     closes = opens + timedelta(days=pack.round_days)
-    facts = frozen(cycle, subject, lines) | {
+    facts = frozen(cycle, subject, lines, voters) | {
         "opens_at": opens.isoformat(),
         "closes_at": closes.isoformat(),
         "frozen_at": now.isoformat(),

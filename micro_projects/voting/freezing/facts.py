@@ -21,8 +21,10 @@ from micro_projects.voting.rounds.models import RoundProject
 NUMBER_SOURCE = N_("抽签名单公布后第一期中国福利彩票3D开奖号码")
 
 
-def frozen(cycle: Cycle, subject: SubjectRow, lines: Sequence[RoundProject]) -> dict[str, Any]:
-    """All that is fixed but the dates, as it is disclosed."""
+def frozen(
+    cycle: Cycle, subject: SubjectRow, lines: Sequence[RoundProject], roll_size: int | None = None
+) -> dict[str, Any]:
+    """All that is fixed but the dates, as it is disclosed; `roll_size` where the voters are counted already."""
     pack, budget = cycle.pack, budget_of(cycle)
     return {
         "round": subject.code,
@@ -47,7 +49,7 @@ def frozen(cycle: Cycle, subject: SubjectRow, lines: Sequence[RoundProject]) -> 
         "ties": ["cost", "lot"],
         "number_source": NUMBER_SOURCE,
         "unit": pack.unit,
-        "roll_size": _roll_size(pack.unit, subject.place_id),
+        "roll_size": _roll_size(pack.unit, subject.place_id) if roll_size is None else roll_size,
         "min_turnout": pack.min_turnout,
         "extension_days": pack.extension_days,
         "channels": pack.channels.split(),

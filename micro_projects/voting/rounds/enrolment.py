@@ -5,10 +5,13 @@ A row for each of 15,000 voters takes PostgreSQL a third of a second. What is no
 
 from __future__ import annotations
 
-from sqlalchemy import Text, case, cast, delete, func, insert, literal, literal_column, select
+from typing import NamedTuple
+
+from sqlalchemy import Text, case, cast, delete, func, literal_column, select
 
 from micro_projects import bulk
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import seen
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.voting.rounds import queries
@@ -27,21 +30,45 @@ UNDER_WAY = Refusal(
 )
 
 
-def note(round_: Round) -> None:
-    """Who stands on the roll now, and where households vote under whom: one statement."""
+class Listed(NamedTuple):
+    """A roll as it was read."""
+
+    since: int
+    """The journal's last number before that."""
+    parts: dict[int, str]
+    """As `RoundEnrolment` keeps them."""
+    voters: int
+
+
+def read(unit: str, place_id: int, ahead: Listed | None = None) -> Listed:
+    """Who stands on the roll now, and where households vote under whom: slow for many, so better before the act.
+
+    `ahead`: as it was read then; it holds only while no act whatever was journalled since.
+    """
+    since = seen.last()
+    if ahead is not None and ahead.since == since:
+        return ahead
     said = cast(RollEntry.id, Text)
-    if round_.unit == "household":
+    if unit == "household":
         first = cast(func.min(RollEntry.id).over(partition_by=RollEntry.household), Text)
         said = case((RollEntry.household == "", said), else_=said + ":" + first)  # type: ignore[assignment]
     listed = (
         select(RollEntry.id.op("/")(literal_column(str(PART))).label("part"), said.label("said"))
-        .where(RollEntry.place_id == round_.place_id, RollEntry.removed_at.is_(None))
+        .where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
         .subquery()
     )
-    parts = select(literal(round_.id), listed.c.part, func.aggregate_strings(listed.c.said, " "))
-    db.session.execute(
-        insert(RoundEnrolment).from_select(["round_id", "part", "entries"], parts.group_by(listed.c.part))
-    )
+    query = select(listed.c.part, func.aggregate_strings(listed.c.said, " ")).group_by(listed.c.part)
+    parts = {row[0]: row[1] for row in db.session.execute(query)}
+    return Listed(since, parts, sum(map(_voters, parts.values())))
+
+
+def _voters(entries: str) -> int:
+    return sum(len(set(one.split(":"))) == 1 for one in entries.split())
+
+
+def note(round_: Round, roll: Listed) -> None:
+    """Keep it as the round's."""
+    bulk.put(RoundEnrolment, "round_id part entries", [(round_.id, *one) for one in roll.parts.items()])
     if round_.roll_size <= FEW:
         finish(round_)
 
@@ -76,8 +103,7 @@ def waiting() -> dict[int, int]:
     """By round, how many voters are noted and not written."""
     found: dict[int, int] = {}
     for round_id, entries in db.session.execute(select(RoundEnrolment.round_id, RoundEnrolment.entries)):
-        voters = sum(len(set(one.split(":"))) == 1 for one in entries.split())
-        found[round_id] = found.get(round_id, 0) + voters
+        found[round_id] = found.get(round_id, 0) + _voters(entries)
     return found
 
 
