@@ -13,9 +13,11 @@ from flask import Flask
 from sqlalchemy import func, select
 
 from makers.rolls import lines_of
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.people.roll import carrying, chain, comparing, renewal_actions, renewing, search
+from micro_projects.community.people.roll.actions import remove_from_roll
 from micro_projects.community.people.roll.chain import Chain
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
@@ -23,6 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import desk_reading
+from micro_projects.web.acting import act
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
@@ -88,6 +91,29 @@ def test_all_come_in_force_at_once(inside: Flask, founded: Any) -> None:
     assert (again.new, again.gone, again.changed, again.older) == ([], [], [], [])
     assert chain.under_way(place.id) is None
     assert search.search(place.id, "NEW0000007").hits[0].name == "杨**"
+
+
+@pytest.mark.each_database
+def test_the_last_act_asks_only_what_happened_after_all_were_written(inside: Flask, founded: Any) -> None:
+    place = founded.place()
+    found = comparing.renewal(place, people())
+    ready = Chain(CLOCK_ACTOR, place).write_ahead(found, leave=False, arrivals=False)
+    assert db.session.scalar(select(func.count()).where(JournalEntry.id > ready.renewal.seen)) == 0
+
+
+@pytest.mark.each_database
+def test_a_roll_that_changed_while_they_were_written_is_compared_anew(inside: Flask, founded: Any) -> None:
+    place = founded.place()
+    lines, leaves = [*lines_of(place.id), *people()], queries.roll(place.id)[-1]
+
+    def meanwhile(done: int, of: int) -> None:
+        if (done, of) == (500, MANY):
+            with act() as now:
+                remove_from_roll(founded.actor("worker1", now), place, leaves, "迁出", now)
+
+    take_over(place, lines, meanwhile)
+    assert leaves.removed_at is not None
+    assert size(place) == 300 + MANY, "the file names them"
 
 
 def test_stopped_in_between_nothing_is_seen_and_it_can_begin_anew(inside: Flask, founded: Any) -> None:

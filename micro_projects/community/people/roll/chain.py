@@ -9,6 +9,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import TypeVar
 
@@ -132,6 +133,9 @@ class Chain:
             if done >= looked_at * 4:
                 bulk.grown(Person, PersonSecret, RollEntry)
                 looked_at = done
+        last = seen.last()
+        if seen.same(found.seen):  # the last act need not read the journal's row of each newcomer
+            found = replace(found, seen=last)
         light = [sealing.Newcomer(one.line, "", one.person_id, one.leaves) for one in every]
         return Ready(found, light, (), leave, ahead)
 
