@@ -305,3 +305,31 @@ def test_the_refusal_names_the_ways_out_for_equal_sums_and_without_statements(ba
         bank.taken_back()
     says(bank, "1/1", what="other_money")
     bank.taken_back()
+
+
+@pytest.mark.parametrize("then", ["other_money", "bank_error"])
+def test_a_stranger_s_receipt_of_the_same_sum_is_no_return_until_finance_says_so(
+    bank: Bank, then: str
+) -> None:
+    code = ordered_anew(bank)
+    bring(bank, (-4_000, code), (4_000, f"退汇 {code}"), (-4_000, f"再付 {code}"), (4_000, "某租户"))
+    with refused("ordered_anew"):
+        bank.taken_back()
+    says(bank, "4/1", what=then)
+    with refused("ordered_anew") if then == "other_money" else nullcontext():
+        bank.taken_back()
+    if then == "bank_error":
+        says(bank, "4/1/undo")
+        (reversal,) = (one for one in match_actions.open_movements(bank.account) if one.act == "reverse")
+        says(bank, "4/1", what=reversal.key)
+
+
+def test_nor_does_it_let_what_may_have_gone_out_be_ordered_again(bank: Bank) -> None:
+    code = f"{bank.paid_advance().code}-P1"
+    ordered(bank, [code])
+    not_paid(bank, 1, code)
+    bring(bank, (-4_000, "转账"), (4_000, "某租户"))
+    with refused("paid_by_bank"):
+        ordered(bank, [code])
+    says(bank, "1/1", what="other_money")
+    ordered(bank, [code])

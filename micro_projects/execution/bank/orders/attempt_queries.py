@@ -10,20 +10,24 @@ from sqlalchemy import and_, or_, select
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries, rules
+from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.differences.queries import coverage
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
+    BankStatement,
     OrderedPayment,
     PayingAccount,
     PaymentOrder,
 )
 from micro_projects.execution.bank.orders import attempt_rules
 from micro_projects.execution.bank.orders.attempt_rules import Attempts, Booked, Standing
-from micro_projects.execution.bank.statements import back_queries
+from micro_projects.execution.bank.statements import back_queries, ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.models import Posting
+from micro_projects.execution.project.models import PaymentRequest
 from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO
 from micro_projects.web.show import ZONE
 
 Codes = Mapping[int, str]
@@ -54,7 +58,7 @@ def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
 
 
 def _standings(path: str, payments: Codes, refunds: Codes) -> dict[str, Standing]:
-    """One statement; three where the bank did not pay one of them."""
+    """One statement; four where the bank did not pay one of them."""
     tried = _attempts(payments, refunds) if payments or refunds else []
     covered = coverage(path, min(one.since for one in tried)) if tried else None
     lines = _booked(path, tried) if covered else []
@@ -64,18 +68,22 @@ def _standings(path: str, payments: Codes, refunds: Codes) -> dict[str, Standing
 
 def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
     query = (
-        select(OrderedPayment, PaymentOrder, Place.code)
+        select(OrderedPayment, PaymentOrder, Place.code, PaymentRequest.project_id)
         .join(PaymentOrder, PaymentOrder.id == OrderedPayment.order_id)
         .join(Place, Place.id == PaymentOrder.place_id)
+        .outerjoin(PaymentRequest, PaymentRequest.id == OrderedPayment.payment_id)
         .where(or_(OrderedPayment.payment_id.in_(payments), OrderedPayment.refund_id.in_(refunds)))
         .where(PaymentOrder.state != "called_off")
         .order_by(OrderedPayment.id)
     )
     of: dict[str, list[tuple[OrderedPayment, PaymentOrder, str]]] = {}
-    for ordered, order, place in db.session.execute(query):
+    projects: dict[str, int] = {}
+    for ordered, order, place, project_id in db.session.execute(query):
         code = payments[ordered.payment_id] if ordered.payment_id else refunds[ordered.refund_id or 0]
         of.setdefault(code, []).append((ordered, order, rules.order_code(place, order.number)))
-    made = []
+        if project_id and ordered.dropped_at:
+            projects[code] = project_id
+    firms, made = ledger_queries.names(set(projects.values())), []
     for code, rows in of.items():
         (first, oldest, _), (last, newest, _) = rows[0], rows[-1]
         if first.dropped_at is None:
@@ -83,7 +91,8 @@ def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
         handed_on = newest.state_since.astimezone(ZONE).date() if newest.state == "sent" else None
         due_on = None if last.dropped_at else attempt_rules.due_on(handed_on)
         since, totals = oldest.made_at.astimezone(ZONE).date(), {name: one.total for _, one, name in rows}
-        made.append(Attempts(code, first.payment_id, first.amount, since, totals, due_on))
+        names = firms.get(projects.get(code, 0), frozenset())
+        made.append(Attempts(code, first.payment_id, first.amount, since, totals, due_on, names))
     return made
 
 
@@ -92,7 +101,8 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
     accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.above(path)))
     said = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None) | back_queries.PART_BACK)
     query = (
-        select(BankLine, BankMatch, Posting.voucher_id)
+        select(BankLine, BankMatch, Posting.voucher_id, BankStatement.wrapped)
+        .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .outerjoin(BankMatch, said)
         .outerjoin(Posting, and_(Posting.id == BankMatch.posting_id, Posting.act.in_(queries.PAID_OUT)))
         .where(
@@ -107,8 +117,10 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
     )
     grounds: dict[BankLine, str] = {}
     paid: dict[BankLine, set[int]] = {}
-    rows: Sequence[tuple[BankLine, BankMatch | None, int | None]] = db.session.execute(query).all()
-    for line, match, payment in rows:
+    keys: dict[int, bytes] = {}
+    rows: Sequence[tuple[BankLine, BankMatch | None, int | None, bytes]] = db.session.execute(query).all()
+    for line, match, payment, wrapped in rows:
+        keys[line.statement_id] = wrapped
         paid.setdefault(line, set()).update([payment] if payment else [])
         if match is not None and match.undone_at is None:
             grounds[line] = match.ground
@@ -117,7 +129,12 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
             statement_queries.compared(line),
             line in grounds,
             frozenset(those) if grounds.get(line) == "" else None,
+            line not in grounds and _says_back(line, keys[line.statement_id]),
         )
         for line, those in paid.items()
         if grounds.get(line, "") in ("", "bank_error")
     ]
+
+
+def _says_back(line: BankLine, wrapped: bytes) -> bool:
+    return line.amount > ZERO and rules.says_sent_back(seals.words(wrapped, line.sealed).text)

@@ -18,6 +18,8 @@ class Booked(NamedTuple):
     is_decided: bool
     paid: frozenset[int] | None
     """The payments that it was matched to, also those that came back; None: it is no posting."""
+    says_back: bool
+    """Whether it is an undecided receipt that the bank calls a return."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +34,8 @@ class Attempts:
     """Their totals, by code."""
     due_on: date | None
     """By when the bank shows the order that it stands in; None: it stands in none."""
+    names: frozenset[bytes] = frozenset()
+    """Blind indexes of the names and accounts of its project's firms."""
 
 
 class Standing(NamedTuple):
@@ -47,13 +51,19 @@ def due_on(handed_on: date | None) -> date:
 
 
 def may_be(booked: Booked, one: Attempts) -> bool:
-    """Whether a line may be it, going out or coming back: alone or in an order's sum, named or naming nothing."""
+    """Whether a line may be it, going out or coming back: alone or in an order's sum, named or naming nothing.
+
+    A receipt that nothing marks as a return may be anybody's money: it counts once finance has decided it.
+    """
     line = booked.line
     if booked.paid is not None:
         return one.payment_id in booked.paid
     if line.returned_id is not None:
         return line.returned_id == one.payment_id
     if line.on < one.since or (line.codes and line.codes.isdisjoint([one.code, *one.orders])):
+        return False
+    is_marked = line.codes or line.names & one.names or booked.says_back
+    if line.amount > ZERO and not (is_marked or booked.is_decided):
         return False
     in_a_sum = bool(line.codes) and line.amount < -one.amount
     return in_a_sum or Money(abs(line.amount.fen)) in (one.amount, *one.orders.values())
