@@ -28,6 +28,8 @@ MOST = 12
 """Of each kind so many stand open on a page for somebody who waits; the rest is folded."""
 LISTED = 100
 """Of each kind so many are on the page at all; one more is read, to know whether to say so."""
+ASKED_FOR = 1000
+"""So many notices and projects, when more are asked for: the search would not bring the resident along."""
 
 
 class Year(NamedTuple):
@@ -90,10 +92,10 @@ def offices(person_id: int, now: datetime) -> tuple[str, ...]:
     return tuple(db.session.scalars(query.where(RoleHolding.person_id == person_id, not_over)))
 
 
-def notices(paths: Sequence[str], now: datetime) -> Sequence[Notice]:
+def notices(paths: Sequence[str], now: datetime, limit: int) -> Sequence[Notice]:
     """Notices of a community and of what lies above it to which one may still object, the first to end first."""
     query = select(Notice).where(Notice.path.in_(paths), Notice.ends_at > now, Notice.posted_at <= now)
-    return db.session.scalars(query.order_by(Notice.ends_at, Notice.id).limit(LISTED + 1)).all()
+    return db.session.scalars(query.order_by(Notice.ends_at, Notice.id).limit(limit)).all()
 
 
 def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:

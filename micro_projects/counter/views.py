@@ -126,7 +126,7 @@ def _person(place: str, code: str, refused: Refused | None = None) -> Any:
         place=community,
         who=who,
         other_grids=households.other_grids(who.entry) if "done" in request.args else [],
-        open=ways.open_to(community, who, now()),
+        open=ways.open_to(community, who, now(), more="more" in request.args),
         most=queries.MOST,
         extra=lines(refused),
         seconded=request.args.get("seconded", ""),

@@ -49,9 +49,11 @@ class Group:
     none: str = ""
     cut: bool = False
     """There are more than the page lists."""
+    further: str = ""
+    """The page that lists them too; empty: they are searched for."""
 
 
-def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
+def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> list[Group]:
     """Everything open in the community, for this resident; an administrator sees to account and roll alone."""
     if not is_worker(me(), place.path):
         return _account(place, who, now)
@@ -61,7 +63,9 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
         *_proposing(place, who, now),
         _needing(place, who),
     ]
-    running = queries.notices(people.above(place.path), now)
+    listed = queries.ASKED_FOR if more else queries.LISTED
+    further = "" if more else url_for("counter.person", place=place.code, code=who.entry.code, more=1)
+    running = queries.notices(people.above(place.path), now, listed + 1)
     found.append(
         Group(
             _("提异议"),
@@ -71,13 +75,14 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
                     url_for("notices.enter_form", code=one.code, resident=who.entry.code),
                     until=one.ends_at,
                 )
-                for one in running[: queries.LISTED]
+                for one in running[:listed]
             ],
             _("现在没有在公示的事项。"),
-            cut=len(running) > queries.LISTED,
+            cut=len(running) > listed,
+            further=further,
         )
     )
-    projects = matters.reportable(place.id, queries.LISTED + 1)
+    projects = matters.reportable(place.id, listed + 1)
     found.append(
         Group(
             _("反映问题"),
@@ -88,10 +93,11 @@ def open_to(place: Place, who: Hit, now: datetime) -> list[Group]:
                 ),
                 *(
                     Way(one.title, url_for("neighbourhood.report", about=one.code, resident=who.entry.code))
-                    for one in projects[: queries.LISTED]
+                    for one in projects[:listed]
                 ),
             ],
-            cut=len(projects) > queries.LISTED,
+            cut=len(projects) > listed,
+            further=further,
         )
     )
     return [*found, *_account(place, who, now)]

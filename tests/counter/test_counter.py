@@ -21,6 +21,8 @@ from micro_projects.counter import queries, rules
 from micro_projects.counter.rules import Scanned
 from micro_projects.disclosure.checking import printed
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.execution.procurement.award_actions import award
+from micro_projects.execution.project.queries import contractor_of
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.neighbourhood import page_queries
@@ -339,3 +341,26 @@ def test_where_not_every_project_is_offered_for_a_report_it_is_said(inside, cloc
         page = visits.opens("worker1", at)
         offered = " ".join(link for link in page.links if "about=" in link)
         assert ("没有列出全部" in page.text, new in offered, old in offered) == (True, True, False)
+
+
+def test_the_notices_and_projects_beyond_those_listed_bring_the_resident_along(
+    inside, clock, founded, monkeypatch
+):
+    works = Works(inside, clock, founded)
+    works.begin()
+    old = works.born().registered(1).procuring().quoted(contractor1=16_000).project
+    new = works.born(who="resident02", title="夜间照明").procuring().quoted(contractor1=16_000).project
+    for project in (old, new):
+        with act() as now:
+            award(works.as_("officer"), project, contractor_of(works.as_("contractor1").id).id, "合理", now)
+    visits, entry = Visits(inside, clock), of(200)[0].code
+    whole = {
+        link for link in visits.opens("worker1", f"{COUNTER}/{entry}").links if f"resident={entry}" in link
+    }
+    monkeypatch.setattr(queries, "LISTED", 1)
+    links = visits.opens("worker1", f"{COUNTER}/{entry}").links
+    left_out = " ".join(whole - set(links))
+    assert ("/enter?" in left_out, f"about={old.code}" in left_out) == (True, True)
+    further = [link for link in links if f"{COUNTER}/{entry}?more=" in link]
+    assert len(further) == 2
+    assert whole <= set(visits.opens("worker1", further[0]).links)
