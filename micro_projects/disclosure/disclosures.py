@@ -81,6 +81,12 @@ KINDS = (
         days="decide_days",
     ),
     DisclosureKind(
+        "objection.extended",
+        N_("复核期限顺延"),
+        N_("系统故障占用了申请复核的时间、期限顺延时公开新的期限。"),
+        "objection.lapse",
+    ),
+    DisclosureKind(
         "objection.appealed",
         N_("申请复核"),
         N_("提出人对答复不服、申请复核时公开。"),

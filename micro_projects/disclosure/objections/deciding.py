@@ -40,6 +40,7 @@ DECIDED = {
 }
 FINAL = N_("异议%(code)s经最后一级复核不成立，就此办结。答复全文已公开。")
 LAPSED = N_("异议%(code)s的提出人没有在%(due)s前申请复核，按不成立办结。")
+LONGER = N_("系统曾经打不开，对异议%(code)s的答复申请复核的期限顺延到%(due)s，在此之前仍然暂缓。")
 OVERDUE = {
     "officer": N_("异议%(code)s由街道办理，到%(due)s逾期没有办完，转给下一个部门。"),
     "district": N_("异议%(code)s由区里办理，到%(due)s逾期没有办完，改由公开抽签的小组决定。"),
@@ -188,6 +189,7 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
         row = handling.subject_row(objection, notice)
         about = Subject(row.kind, row.id)
         journal.write(by, "objection.extend", about, now, code=objection.code, until=later.isoformat())
+        handling.disclose_step(objection, notice, "objection.extended", LONGER, now, row=row, due=later)
         letters.about(
             [objection.person_id], letters.LONGER, objection.code, now, due=later, private=objection.shielded
         )

@@ -505,12 +505,15 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(d1, appeals):
     outages.look(served=True)
     d1.tick()
     assert again(one).due_at == datetime.fromisoformat("2026-03-11T00:00+08:00")
+    [row] = tables.rows(producing.dataset(d1.founded.place(), 2026), "objections")
+    assert (row["state"], datetime.fromisoformat(row["due_at"])) == ("rejected", again(one).due_at)
     d1.at("2026-03-10T23:59+08:00")
     if appeals:
         d1.do(objections.appeal, "resident01", again(one), "不服")
     d1.at("2026-03-11T00:00+08:00")
     d1.tick()
     assert again(one).state == ("received" if appeals else "settled")
+    assert kinds().count("objection.extended") == 1
 
 
 def test_appeals_go_to_another_officer_then_to_the_district_and_end_there(d1):
