@@ -274,6 +274,13 @@ def test_it_stands_in_calendars_until_it_is_cancelled(hall: Hall, client) -> Non
         assert "STATUS:CANCELLED" in client.get(address).text
 
 
+def test_its_page_promises_no_vote_of_the_residents(hall: Hall, client) -> None:
+    """The council may resolve the cycle."""
+    hall.call()
+    (said,) = (line for line in client.get(f"/forums/{hall.code}").text.splitlines() if "不作决定" in line)
+    assert "居民投票" not in said
+
+
 def test_its_lot_leaves_the_desks_when_it_is_cancelled(hall: Hall) -> None:
     hall.call(days=10, chosen="lot", places=6, dimensions=("age", "sex"))
     worker, soon = hall.as_("worker1"), hall.clock.now() + timedelta(hours=1)
