@@ -30,6 +30,9 @@ APPEALED_BEFORE = N_(
     "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
 )
 """As letters of earlier versions say it; they are read in English too."""
+APPEAL_PASSED_ON = N_(
+    "您对提案《%(title)s》初审的申诉，因议事会扣除回避后应到不足五人，改由街道在%(until)s前代为决定。"
+)
 APPEAL_COMES = N_("提案《%(title)s》的提案人对初审提出申诉，议事会应在%(until)s前决定，请列入下一次会议。")
 APPEAL_WAITS = N_("对提案《%(title)s》初审的申诉还没有决定，期限到%(until)s为止，请尽快召集会议。")
 APPEAL_LATE = N_("对提案《%(title)s》初审的申诉逾期没有决定（期限%(until)s），已经公开。")

@@ -39,6 +39,7 @@ def test_an_appeal_against_screening(council: Council) -> None:
     council.close()
     until, page = council.motion().due_at, f"/proposals/{proposal.code}"
     assert f"等待街道代为决定，期限 {last_minute(until)}" in visits.sees("", page)
+    assert f"改由街道在{last_minute(until)}前代为决定" in visits.sees("resident01", "/letters")
     assert "召集议事会决定申诉" not in visits.sees("moderator", "/desk")
     council.clock.move_to(until - timedelta(seconds=1))
     council.tick()

@@ -9,6 +9,7 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council import refusals
+from micro_projects.deliberation.council.convening.actions import APPEAL
 from micro_projects.deliberation.council.live.now import in_session
 from micro_projects.deliberation.council.motions import office_queries, vote_refusals
 from micro_projects.deliberation.council.motions.actions import new_motion, papers_fresh
@@ -24,6 +25,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals.proposal import letters
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, fill, say
 
@@ -71,6 +74,9 @@ def pass_on(by: Actor, hall: Hall, item: AgendaItem, called: Motion, now: dateti
     lapse(by, hall.pending(item), now)
     if to_residents:
         calls("motion_decided", item.purpose, item.subject_id, "to_residents", by, now)
+    elif item.purpose == APPEAL:
+        appealed = db.session.get_one(Proposal, item.subject_id)
+        letters.send([appealed.author_id], letters.APPEAL_PASSED_ON, appealed, now, until=until)
     return act
 
 
