@@ -83,3 +83,17 @@ def test_every_late_step_of_a_cycle_is_told_with_whose_it_is() -> None:
     for data in earlier(log):
         said = [(row["step"], row["holder"]) for row in tables.rows(data, "overdue")]
         assert said == [("forum", None), ("round", "worker")]
+
+
+@pytest.mark.parametrize("since", [(), ("round.voided",)])
+def test_a_round_that_was_left_to_the_council_is_the_councils_without_a_notice(
+    since: tuple[str, ...],
+) -> None:
+    of_round: dict[str, Any] = {"about": ROUND, "of": "round"}
+    log = Log().tell("round.frozen", resolve_by="residents", **of_round).tell("round.closed", **of_round)
+    assert [row["resolve_by"] for row in rows(log, "rounds")] == ["residents"]
+    for kind in ("round.too_few", *since):
+        log.tell(kind, **of_round)
+    assert [row["resolve_by"] for row in rows(log, "rounds")] == ["council"]
+    for data in (replace(log.data, as_frozen=True), *earlier(log)):
+        assert [row["resolve_by"] for row in tables.rows(data, "rounds")] == ["residents"]

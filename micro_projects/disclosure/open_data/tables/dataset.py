@@ -33,6 +33,8 @@ class Dataset:
     """As the versions after those: a final value held what replaced firms owed back."""
     undone_stands: bool = field(default=False, kw_only=True)
     """As the versions after those: what was undone or put off still stood, and `overdue` knew less."""
+    as_frozen: bool = field(default=False, kw_only=True)
+    """As the versions after those: a round that was left to the council was the residents' until its notice."""
 
     @property
     def undoes(self) -> bool:

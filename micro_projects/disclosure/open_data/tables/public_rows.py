@@ -79,6 +79,7 @@ def rounds(data: Dataset) -> Iterator[Row]:
         code, facts = told.about, told.facts
         mine = {d.kind: d for d in data.told if d.about == code and d.about_kind == "round"}
         closes = next((mine[k].facts.get("closes") for k in _CLOSES if k in mine), facts.get("closes_at"))
+        left_to_council = "round.too_few" in mine and data.undoes and not data.as_frozen
         row = {
             "code": code,
             "opens_at": instant(facts.get("opens_at")),
@@ -91,7 +92,7 @@ def rounds(data: Dataset) -> Iterator[Row]:
             "budget_cny": yuan(facts.get("budget")),
             "roll": facts.get("roll_size"),
             "projects": len(facts.get("projects", ())),
-            "resolve_by": facts.get("resolve_by"),
+            "resolve_by": "council" if left_to_council else facts.get("resolve_by"),
             "url": f"{data.where.base}/rounds/{code}",
         }
         yield row | _adopted(data, mine) | _after_closing(data, code, mine)
