@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import json
+import re
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -59,7 +60,7 @@ def application() -> Iterator[Flask]:
 
             app = create_app(from_environment())
     except (WrongSetting, OSError) as wrong:  # a data folder or key that this account may not read is one too
-        raise Stopped(str(wrong)) from wrong
+        raise Stopped(re.sub(r"^\[Errno \d+\] ", "", str(wrong))) from wrong
     with app.app_context():
         try:
             yield app

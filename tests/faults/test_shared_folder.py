@@ -76,7 +76,7 @@ def test_a_start_stops_and_makes_no_key_of_its_own(init, tmp_path: Path) -> None
     with unmounted(shared):
         stopped = init(shared)
         assert (stopped.exit_code, len(stopped.output.splitlines())) == (2, 1)
-        assert "MICRO_PROJECTS_SHARED" in stopped.output
+        assert ("MICRO_PROJECTS_SHARED" in stopped.output, "Errno" in stopped.output) == (True, False)
         assert list(shared.iterdir()) == []
     assert init(shared).exit_code == 0
 
