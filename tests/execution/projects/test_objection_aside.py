@@ -10,6 +10,7 @@ from sqlalchemy import select
 from makers.objecting import Objecting, newest
 from makers.projects import Works, tied
 from micro_projects import clockwork
+from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.people.models import Account
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import LogEntry
@@ -131,7 +132,9 @@ def test_nor_is_a_member_of_the_panel(works: Works) -> None:
     logins = select(Account.login).where(
         Account.person_id.in_([one.person_id for one in objections.panel(made)])
     )
-    first, second, _ = db.session.scalars(logins).all()
+    first, *others = db.session.scalars(logins).all()
+    home = with_households([works.as_(first).id])  # a tie is a household's, and two may be drawn from one
+    second = next(login for login in others if works.as_(login).id not in home)
     tied(works, first)
     for login in (first, second):
         assert (at in visits.opens(login, "/desk").html) is (login == second)
