@@ -63,13 +63,14 @@ def limit(key: str) -> str:
 
 
 def english() -> dict[str, str]:
-    """Every message in English."""
+    """Every message in English, but for those with a context: a button's words name no disclosure."""
     from babel.messages.pofile import read_po
 
     said: dict[str, str] = {}
     for path in sorted((ROOT / "micro_projects/translations/en").rglob("*.po")):
         with path.open("rb") as file:
-            said |= {str(m.id): str(m.string) for m in read_po(file) if m.id and isinstance(m.id, str)}
+            plain = (m for m in read_po(file) if m.id and isinstance(m.id, str) and not m.context)
+            said |= {str(m.id): str(m.string) for m in plain}
     return said
 
 

@@ -149,3 +149,8 @@ def test_a_schema_refuses_what_it_does_not_know() -> None:
     assert faults("project.suspend", good | {"name": "张三丰"})
     assert faults("project.suspend", {})
     assert faults("money.open", {"cycle": "FT-LH-2026", "postings": [{"fen": "3"}]})
+
+
+def test_the_pages_in_docs_never_take_the_english_of_a_button() -> None:
+    said = disclosures.english()
+    assert (said["更正"], said["不同意"]) == ("Correction", "Disagree")
