@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from io import BytesIO
 
 import pytest
@@ -43,3 +44,13 @@ def test_what_the_pack_does_without_is_not_spoken_of(inside, clock, founded) -> 
     assert "不留质保金" in visits.opens("officer", f"{own}/warranty").text
     for path in (own, f"{own}/plan"):
         assert "质保金" not in visits.opens("officer", path).text
+
+
+def test_the_warranty_is_told_by_its_last_day(works: Works) -> None:
+    """On the day the retention may be released nothing is mended for free."""
+    works.registered().born().to_the_end()
+    until = works.project.retention_until
+    assert until is not None
+    last = until - timedelta(days=1)
+    page = Visits(works.app, works.clock).opens("", f"/projects/{works.code}/warranty").text
+    assert f"保修到{last.year}年{last.month}月{last.day}日为止" in page
