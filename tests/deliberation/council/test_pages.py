@@ -257,6 +257,7 @@ def test_by_elections_recusals_and_the_committee_over_http(
     post("moderator", f"{base}/committee/draft", 422, **{**drafted, "members": ["", "nobody"]})
     post("moderator", f"{base}/committee/draft", purposes=["project.vary"], **drafted)
     assert "草案" in get("", f"{base}/committee")
+    assert "到2026年12月31日为止" in get("", f"{base}/committee")
     post("moderator", f"{base}/committee/withdraw")
 
 
