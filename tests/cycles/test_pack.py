@@ -107,3 +107,14 @@ def test_the_majority_is_said_as_more_than_its_share(app: Flask, majority: int) 
     """以上 includes the figure, and exactly that share loses."""
     with app.test_request_context():
         assert pack_table.shown("majority", majority).startswith("超过")
+
+
+def test_the_least_number_of_quotations_is_said_of_the_award_not_of_the_opening() -> None:
+    """They are opened at the time that was named, however few came."""
+    assert "才开启" not in ENTRIES["quotations"].says
+    assert "第二次" in ENTRIES["quotations"].says
+
+
+@pytest.mark.parametrize("rule", ["advance", "min_score_share"])
+def test_where_half_is_allowed_the_refusal_speaks_of_more_than_half(rule: str) -> None:
+    assert (ENTRIES[rule].high, "超过一半" in ENTRIES[rule].why) == (5_000, True)
