@@ -12,6 +12,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags.rules import Project
+from micro_projects.supervision.audits.flags.shown import CHECKS
 
 DAY = date(2026, 3, 2)
 
@@ -172,3 +173,8 @@ def test_scope_and_term() -> None:
 @pytest.mark.parametrize("fen", [0, 100_00])
 def test_where_every_variation_goes_to_the_council_none_is_flagged(fen: int) -> None:
     assert flag_rules.varied([project(1, varied=Money(fen), variations=1, council_from=0)]) == []
+
+
+def test_the_paper_flag_says_that_its_limit_counts_too() -> None:
+    assert flag_rules.paper({"R1": {"web": 60, "paper": 40}})
+    assert any("四成以上" in str(check) for check in CHECKS)
