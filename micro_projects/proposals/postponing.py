@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from sqlalchemy import ColumnElement, Select, exists, func, select
+from sqlalchemy import ColumnElement, Select, case, exists, false, func, select
 
 from micro_projects.community.journal.waiting import NOW, Moment, any_of
 from micro_projects.cycles import actions as cycle_actions
@@ -61,7 +61,8 @@ def _running_out(now: Moment) -> Select[Phase, datetime | None, bool]:
         select(Phase, opens, pack_passed())
         .join(Cycle, Cycle.id == Phase.cycle_id)
         .where(Phase.name == "proposing", Phase.starts_at <= now)
-        .where(Phase.ends_at < now + LEAST_LEFT, _before_d1(), _shut())
+        .where(Phase.ends_at < now + LEAST_LEFT, Cycle.state == "open")
+        .where(case((_before_d1(), _shut()), else_=false()))  # in this order, or PostgreSQL reads all notices
     )
 
 

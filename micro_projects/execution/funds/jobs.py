@@ -8,14 +8,12 @@ from functools import lru_cache
 
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.funds import actions, queries
-from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.months import CYCLES, between
 from micro_projects.execution.funds.months import of as month_of
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.due import Due, Job
-from micro_projects.kernel.money import ZERO
 from micro_projects.web.show import ZONE
 
 
@@ -50,11 +48,6 @@ def disclose_month(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job(
-        "funds.release_rest",
-        rests,
-        release_rest,
-        among=(LedgerAccount.kind == "reserved") & (LedgerAccount.balance > ZERO),
-    ),
+    Job("funds.release_rest", rests, release_rest, among=queries.any_rest()),
     Job("funds.month", months, disclose_month, turns_on=queries.newest_posting),
 )

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, func, literal, or_, select, union_all
+from sqlalchemy import ColumnElement, Exists, Select, func, literal, or_, select, union_all
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
@@ -195,7 +195,7 @@ def _newest_posting(now: datetime) -> Select[int]:
 
 def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
     """Each cycle with postings before this month's statement: when its first and last posting were."""
-    return [(row[0], row[1], row[2]) for row in db.session.execute(*_months(now))]
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_months(now)) if row[1] is not None]
 
 
 @built_once
@@ -204,7 +204,7 @@ def _months(now: datetime) -> Select[int, datetime, datetime]:
         select(end(Posting.at)).where(Posting.cycle_id == Cycle.id, Posting.at < now).scalar_subquery()
         for end in (func.min, func.max)
     )
-    return select(Cycle.id, first, last).where(first.is_not(None)).order_by(Cycle.id)
+    return select(Cycle.id, first, last).order_by(Cycle.id)
 
 
 class Rest(NamedTuple):
@@ -218,6 +218,14 @@ class Rest(NamedTuple):
 def rests() -> Sequence[Rest]:
     """Cycles whose reserved money may go back: its round is void, or a D3 let go since, and no proposal waits."""
     return [Rest(row[0], row[1], row[2]) for row in db.session.execute(*_rests()) if row[2] is not None]
+
+
+def any_rest() -> Exists:
+    """That there may be `rests`: money is reserved in a cycle with a D3. Sought by cycle, not among all accounts."""
+    its = (LedgerAccount.owner_id == Cycle.id) & (LedgerAccount.kind == "reserved")
+    reserved = select(LedgerAccount.balance).where(its).scalar_subquery()
+    d3 = select(Notice.id).where(Notice.cycle_id == Cycle.id, Notice.kind == "D3").limit(1).scalar_subquery()
+    return select(Cycle.id).where(reserved > ZERO, d3.is_not(None)).exists()
 
 
 def has_rest(cycle_id: int) -> bool:

@@ -82,6 +82,7 @@ def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
 
 @built_once
 def _to_begin(now: datetime) -> Executable:
+    waiting = select(EvaluationDraw.project_id).where(~_begun()).correlate(None)
     return (
         select(EvaluationDraw, Lot.drawn_at, Project.in_use_on, Cycle.pack_json)
         .join(Lot, Lot.id == EvaluationDraw.lot_id)
@@ -92,6 +93,7 @@ def _to_begin(now: datetime) -> Executable:
             EvaluationDraw.asks_at <= now,
             Lot.drawn_at.is_not(None),
             Project.state.in_(ASKED_OF),
+            Project.id.in_(waiting),  # begun with these, not with every project that is over
             ~_begun(),
         )
         .order_by(EvaluationDraw.asks_at, EvaluationDraw.project_id)

@@ -10,6 +10,7 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
 from makers.projects import Works
+from micro_projects import clockwork
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.notices import actions as notice_actions
@@ -77,6 +78,7 @@ def test_an_approved_cost_is_committed_out_of_the_reserved_budget(works: Works) 
 def test_the_rest_waits_for_d3(works: Works) -> None:
     frozen(works)
     assert queries.rests() == []
+    assert "funds.release_rest" not in [job.name for job in clockwork.awake()]
     works.pass_days(3)
     assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
 

@@ -67,8 +67,8 @@ def select_owing(now: Moment) -> Select[int]:
     waited = Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS)
     return (
         select(Supervisor.id)
-        .outerjoin(SupervisorReport, SupervisorReport.supervisor_id == Supervisor.id)
-        .where(_served(), Supervisor.reminded_at.is_(None), SupervisorReport.supervisor_id.is_(None))
+        .where(_served(), Supervisor.reminded_at.is_(None))
+        .where(Supervisor.id.not_in(select(SupervisorReport.supervisor_id)))
         .where(waited | (Supervisor.asked_at.is_(None) & over.exists()))
     )
 
