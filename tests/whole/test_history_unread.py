@@ -5,10 +5,13 @@ from collections.abc import Callable
 import pytest
 from sqlalchemy import event
 
+from micro_projects.execution.bank import desk_queries
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.supervision.evaluations import clock_queries
 
 pytestmark = pytest.mark.usefixtures("inside")
+FINANCE = Actor(1, "", (Holding("finance", 2, "QH/FT/"),), ())
 
 
 def plan(work: Callable[[], object]) -> str:
@@ -28,3 +31,8 @@ def plan(work: Callable[[], object]) -> str:
 
 def test_the_clock_asks_no_project_that_is_over_for_its_evaluation(clock):
     assert "ix_project_state" not in plan(lambda: clock_queries.to_begin(clock.now()))
+
+
+def test_finance_reads_neither_every_payments_posting_nor_others_lines():
+    assert "(act=?)" not in plan(lambda: desk_queries.to_order(FINANCE))
+    assert "SCAN bank_line" not in plan(lambda: desk_queries.to_decide(FINANCE))

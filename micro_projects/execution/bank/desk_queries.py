@@ -160,12 +160,13 @@ def to_decide(by: Actor) -> Sequence[Waiting]:
 
 @built_once
 def _to_decide(actor: Actor) -> Executable:
+    kept = select(PayingAccount.id).where(_kept(actor)).correlate(None)  # else the lines of all are read
     return (
         select(Place.name, Place.code, func.count())
         .select_from(BankLine)
         .join(PayingAccount, PayingAccount.id == BankLine.account_id)
         .join(Place, Place.id == PayingAccount.place_id)
-        .where(_kept(actor), unmatched())
+        .where(BankLine.account_id.in_(kept), unmatched())
         .group_by(Place.name, Place.code)
     )
 

@@ -187,9 +187,8 @@ def left_to_order() -> Select[*tuple[Any, ...]]:
     """Payments as the ledger sent them out, with what an order needs; those settled otherwise are left out."""
     account, waiting, back = aliased(PayeeAccount), aliased(PayeeAccount), aliased(Posting)
     debit = aliased(LedgerAccount)
-    ordered = exists().where(
-        OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.dropped_at.is_(None)
-    )
+    ordered = (OrderedPayment.payment_id == PaymentRequest.id) & OrderedPayment.dropped_at.is_(None)
+    left = select(PaymentRequest.id).where(PaymentRequest.state == "released", ~exists().where(ordered))
     reversed_ = exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id)
     changes = exists().where(waiting.contractor_id == Contractor.id, waiting.state == "entered")
     return (
@@ -214,7 +213,7 @@ def left_to_order() -> Select[*tuple[Any, ...]]:
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
         .outerjoin(account, (account.contractor_id == Contractor.id) & usable(account, Contractor.name))
-        .where(PaymentRequest.state == "released", ~ordered, ~reversed_, ~SHOWN)
+        .where(PaymentRequest.id.in_(left.correlate(None)), ~reversed_, ~SHOWN)  # these first, not the ledger
         .order_by(PaymentRequest.due_at, PaymentRequest.id)
     )
 
@@ -224,7 +223,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
     account, waiting, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     changes = exists().where(waiting.pledge_id == Pledge.id, waiting.state == "entered")
-    went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute").correlate(None)
+    went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute", ~ordered).correlate(None)
     return (
         select(
             PledgeMove.id,
@@ -247,7 +246,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
         .join(Project, Project.id == Pledge.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(account, (account.pledge_id == Pledge.id) & usable(account, Pledge.name))
-        .where(PledgeMove.id.in_(went_back), ~ordered, ~SHOWN, stands())  # begun with these, not the ledger
+        .where(PledgeMove.id.in_(went_back), ~SHOWN, stands())  # begun with these, not the ledger
         .order_by(PledgeMove.id)
     )
 
