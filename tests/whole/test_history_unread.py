@@ -5,6 +5,7 @@ from collections.abc import Callable
 import pytest
 from sqlalchemy import event
 
+from micro_projects.disclosure.open_data.feeds import sitemap_queries
 from micro_projects.execution.bank import desk_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
@@ -36,3 +37,9 @@ def test_the_clock_asks_no_project_that_is_over_for_its_evaluation(clock):
 def test_finance_reads_neither_every_payments_posting_nor_others_lines():
     assert "(act=?)" not in plan(lambda: desk_queries.to_order(FINANCE))
     assert "SCAN bank_line" not in plan(lambda: desk_queries.to_decide(FINANCE))
+
+
+def test_the_sitemap_walks_through_no_keys():
+    steps = plan(sitemap_queries.filled)
+    assert "SCAN subject" not in steps
+    assert "SCAN notice" not in steps

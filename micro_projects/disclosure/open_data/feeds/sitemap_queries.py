@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import Integer, func, literal_column, select
+from sqlalchemy import Select, func, select
+from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -32,10 +33,17 @@ def filled() -> list[str]:
     """The names of the parts in which there is anything: keys may have wide gaps."""
     names = []
     for kind, key in (("subjects", SubjectRow.id), ("notices", Notice.id)):
-        part = key.op("/", return_type=Integer)(literal_column(str(PART)))
-        names += [f"{kind}-{n}" for n in db.session.scalars(select(part).distinct().order_by(part))]
+        names += [f"{kind}-{first // PART}" for first in db.session.scalars(_firsts(key))]
     logs = ((kind, count) for kind, count in parts().items() if kind.startswith("disclosures-"))
     return names + [f"{kind}-{n}" for kind, count in logs for n in range(count)]
+
+
+def _firsts(key: InstrumentedAttribute[int]) -> Select[int]:
+    """The first key of each part, found by leaping from one to the next."""
+    found = select(func.min(key).label("first")).cte(recursive=True)
+    beyond = select(func.min(key)).where(key >= (found.c.first // PART + 1) * PART)
+    found = found.union_all(select(beyond.scalar_subquery()).where(found.c.first.is_not(None)))
+    return select(found.c.first).where(found.c.first.is_not(None)).order_by(found.c.first)
 
 
 def subjects(part: int) -> list[tuple[str, str, datetime]]:
