@@ -9,6 +9,8 @@ from micro_projects.disclosure.open_data.feeds import sitemap_queries
 from micro_projects.execution.bank import desk_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.supervision.audits.flags import money_queries
+from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.supervision.evaluations import clock_queries
 
 pytestmark = pytest.mark.usefixtures("inside")
@@ -43,3 +45,11 @@ def test_the_sitemap_walks_through_no_keys():
     steps = plan(sitemap_queries.filled)
     assert "SCAN subject" not in steps
     assert "SCAN notice" not in steps
+
+
+def test_the_flags_begin_with_the_last_hours_the_newest_quotations_and_the_denied_lines(clock):
+    window = flag_queries.Window(1, "FT-LH-2026", clock.now())
+    assert "ix_journal_at (at>? AND at<?)" in plan(lambda: flag_queries.counts(["QH/"], [window]))
+    steps = plan(lambda: money_queries.money(["QH/"], clock.now()))
+    assert "SCAN quotation\n" not in steps
+    assert steps.count("SCAN bank_line") == 1

@@ -79,6 +79,12 @@ def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
 _NEVER = cast(null(), PaymentRequest.requested_at.type)
 _WORDS = cast(BankLine.booked_on, String) + " " + BankLine.codes
 _OF_LINE = (Place.code, BankLine.id, BankStatement.number, _WORDS, BankLine.amount, BankLine.number)
+_DENIED = BankLine.id.in_(
+    select(BankMatch.line_id).where(
+        BankMatch.undone_at.is_(None), BankMatch.ground != "", ~BankMatch.sent_back
+    )
+)
+"""Said to be no posting. They are few: listed once, not asked of each line."""
 
 
 def _bids(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
@@ -88,7 +94,7 @@ def _bids(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     columns = (
         SubjectRow.code,
         place_name(),
-        Procurement.id,
+        Quotation.procurement_id,
         Contractor.id,
         Contractor.name,
         Quotation.amount,
@@ -101,6 +107,9 @@ def _bids(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .join(SubjectRow, SubjectRow.id == Procurement.project_id)
         .join(Place, Place.id == SubjectRow.place_id)
         .where(within(SubjectRow.path, paths), Quotation.amount.is_not(None), Procurement.void_at.is_(None))
+        .order_by(
+            Quotation.procurement_id.desc(), Quotation.id
+        )  # as an index has them: the older are not read
     )
 
 
@@ -134,7 +143,6 @@ def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
     own, below = last.where(cycle.place_id == Place.id), last.where(cycle.path.startswith(Place.path))
     newest = func.coalesce(own.scalar_subquery(), below.scalar_subquery())  # a community's is found by index
     said = exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
-    denied = said.where(BankMatch.ground != "", ~BankMatch.sent_back)
     return (
         _row("line", newest, *_OF_LINE, _NEVER, _NEVER, _NEVER)
         .select_from(BankLine)
@@ -142,7 +150,7 @@ def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
         .join(Place, Place.id == BankStatement.place_id)
         .where(
             within(Place.path, paths),
-            or_(and_(~said, BankStatement.at < late), and_(denied, BankLine.codes != "")),
+            or_(and_(~said, BankStatement.at < late), and_(_DENIED, BankLine.codes != "")),
         )
     )
 
@@ -150,12 +158,6 @@ def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
 def _struck(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     """Lines that were said to be no posting and are as much as something struck, with when that was recorded."""
     struck = select_struck().add_columns(SubjectRow.code, SubjectRow.path).subquery()
-    denied = exists().where(
-        BankMatch.line_id == BankLine.id,
-        BankMatch.undone_at.is_(None),
-        BankMatch.ground != "",
-        ~BankMatch.sent_back,
-    )
     accounts = select(PayingAccount.id).where(starts_with(struck.c.path, PayingAccount.path))
     return (
         _row("struck", struck.c.code, *_OF_LINE, struck.c.at, _NEVER, _NEVER)
@@ -163,7 +165,7 @@ def _struck(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .join(BankLine, BankLine.account_id.in_(accounts.correlate(struck)))
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
-        .where(within(Place.path, paths), BankLine.amount == struck.c.amount, denied)
+        .where(within(Place.path, paths), BankLine.amount == struck.c.amount, _DENIED)
     )
 
 

@@ -334,12 +334,28 @@ def _last_minute(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
             JournalEntry,
             and_(JournalEntry.subject_id == SubjectRow.id, JournalEntry.subject_kind == SubjectRow.kind),
         )
-        .where(JournalEntry.act.in_(IN_WINDOW), or_(false(), *before))
+        .where(
+            JournalEntry.act.in_(IN_WINDOW), or_(false(), *before), SubjectRow.cycle_id.in_(_busy(windows))
+        )
         .group_by(SubjectRow.cycle_id)
         .having(
             last >= flag_rules.LAST_STEPS,
             last * 100 >= func.count() * flag_rules.LAST_SHARE,
         )
+    )
+
+
+def _busy(windows: Sequence[Window]) -> Select[int | None]:
+    """Cycles with many steps in the last hour of any of the windows: only theirs need all be counted."""
+    ends = sorted({w.ends_at for w in windows})
+    hours = (and_(JournalEntry.at >= end - flag_rules.LAST, JournalEntry.at < end) for end in ends)
+    return (
+        select(SubjectRow.cycle_id)
+        .join(JournalEntry, JournalEntry.subject_id == SubjectRow.id)
+        .where(JournalEntry.act.in_(IN_WINDOW), or_(false(), *hours))
+        .group_by(SubjectRow.cycle_id)
+        .having(func.count() >= flag_rules.LAST_STEPS)
+        .correlate(None)
     )
 
 
