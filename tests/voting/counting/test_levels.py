@@ -143,6 +143,38 @@ def test_starts_that_go_on_from_known_purchases_buy_the_same_within_their_errors
                 assert abs(Fraction(price) - exact.price) <= error < 1e-6
 
 
+@pytest.mark.parametrize("seed", range(2))
+def test_starts_are_counted_only_as_far_as_to_see_where_the_count_ends(seed: int) -> None:
+    data, rule, ties = a_round(seed)
+    shares = shares_of(data, rule)
+    rank = Method(count(data, rule, ties).standing, shares, rising=True, completed=False).ranks()
+    assert isinstance(shares, Shares)
+    lanes, starts, budget = Lanes(shares, rank), [Fraction(n) for n in range(30, 260, 5)], 7_000
+    every, found = lanes.bought(starts), lanes.bought(starts, budget=(budget, budget))
+    spent = [sum(data.projects[place].cost for place in buys.projects) for buys in every if buys]
+    over = next(n for n, amount in enumerate(spent) if amount > budget)
+    assert found[over - 1 : over + 1] == every[over - 1 : over + 1]
+    for some, whole in zip(found[:over], every, strict=False):
+        assert some is not None
+        assert whole is not None
+        assert some.projects == whole.projects[: len(some.projects)]
+    assert sum(len(buys.projects) for buys in found[:over] if buys) < sum(
+        len(b.projects) for b in every[:over] if b
+    )
+
+
+@pytest.mark.parametrize("cost", [29, 30])
+def test_one_step_dearer_it_may_come_behind_its_equal(cost: int) -> None:
+    lines = Project("a", 20), Project("b", 30), Project("c", 30), Project("d", 90)
+    data = RoundData(lines, ((Ballot(("a", "b", "c")), 3), (Ballot(("d",)), 2)), 100)
+    counted = count(data, Rule("mes_add1", exclusive={"g": frozenset("bc")}), Ties("cost"))
+    who = Supporters(data)
+    levels = Levels(Backing(counted.standing, who), who, counted.winners)
+    for project in lines[1:3]:
+        for instead in (replace(project, cost=cost), replace(project, cost=cost + 1)):
+            same(levels, changed(counted.standing, project, instead), instead, 0)
+
+
 def test_many_starts_at_once_keep_no_more_than_one_float_for_each_project_and_ballot() -> None:
     chance, names = Random(1), [str(n) for n in range(100)]
     ballots = distinct(Ballot(tuple(sorted(chance.sample(names, 3)))) for _ in range(4_000))

@@ -7,7 +7,8 @@ and a start for which that cannot be said is left to an exact run.
 
 The bound: F(y) = Σ min(money, y) over a project's supporters is concave, and its price solves F = cost. If everybody's
 money is wrong by `slip` at most, F is wrong by at most slip × those who pay less than the price, and the price by that
-over the number of those who pay more.
+over the number of those who pay more. Whoever is taken to be poor, ρ is not below what the others would have to pay;
+that is all that is needed of a project that is not bought.
 
 A start may go on from purchases that are known. A voter then has the start less the prices of what they support, or
 nothing; that is wrong by the errors of these prices together, and by the rounding of their sum.
@@ -33,45 +34,35 @@ class Buys:
     """What one start buys, in order. `short`: whether supporters of another project had too little.
 
     `prices`: what a supporter pays for each, in the data's amounts; wrong by its `errors` and a rounding at most.
+    Not `whole`: it may buy more, and that was not asked.
     """
 
     projects: tuple[int, ...] = ()
     short: bool = True
     prices: Sequence[float] = field(default=(), compare=False)
     errors: Sequence[float] = field(default=(), compare=False)
+    whole: bool = True
 
     def first(self, many: int) -> Buys:
         """So many of its purchases."""
-        return Buys(self.projects[:many], True, self.prices[:many], self.errors[:many])
-
-
-@dataclass(frozen=True, slots=True)
-class _Price:
-    """Of one project, for some starts: what its supporters pay, between which its ρ lies (inf: they have too
-    little), and how many they are where all who have something pay alike."""
-
-    each: Floats
-    error: Floats
-    low: Floats
-    high: Floats
-    votes: Floats
-    unsure: Mask
+        return Buys(self.projects[:many], True, self.prices[:many], self.errors[:many], whole=False)
 
 
 @dataclass(slots=True)
 class _Table:
-    """A column for each start. `money` has a row for each distinct ballot, `left` and `low` one for each project."""
+    """A column for each start: `left` and `low` have a row for each project. `money`: by start and distinct ballot."""
 
     money: Floats
     slip: Floats
     rounding: float
-    alive: Mask
-    """The ballots whose voters have something left at any of the starts."""
     left: Mask
     """Neither bought nor shut out by its group."""
     low: Floats
     """What its ρ is not below; inf when it is not bought any more."""
+    spent: Floats
     unsure: Mask
+    """Floats cannot tell, or the count has ended before."""
+    whole: Mask
     bought: list[list[tuple[int, float, float]]]
     """Of each start: project, price and error, as in `Buys`."""
 
@@ -88,8 +79,7 @@ class Lanes:
         self.lines = {project: line for line, project in enumerate(self.open)}
         self.unit = float(electorate.unit)
         self.costs = np.array([float(electorate.costs[project]) for project in self.open])
-        self.dearer = np.array([project == dearer[0] for project in self.open], dtype=np.bool_)
-        self.more = dearer[1]
+        self.dearer, self.more = dearer
         self.weights, self.backers = shares.weights, [shares.backers[project] for project in self.open]
         self.supports = np.zeros((len(self.open), len(self.weights)), dtype=np.bool_)
         for line, rows in zip(self.supports, self.backers, strict=True):
@@ -99,24 +89,60 @@ class Lanes:
         for group in {name for names in electorate.groups.values() for name in names}:
             members = np.array([group in electorate.groups.get(p, ()) for p in self.open], dtype=np.bool_)
             self.out |= np.outer(members, members)
+        self.alone = self.out.sum(axis=1) == 1
 
-    def bought(self, starts: Sequence[Fraction], begun: Sequence[Buys] = ()) -> list[Buys | None]:
-        """What each start buys; None where floats cannot tell. `begun`: what each is known to buy first."""
+    def before(self, project: int, starts: Sequence[Fraction], without: Sequence[Buys]) -> list[Buys]:
+        """Of what each start buys in the round `without` it, the purchases that surely come before it: its supporters
+        would not give its cost at their ρ."""
+        many = np.array([len(one.projects) for one in without])
+        made = np.arange(many.max() + 1) < many[:, None]
+        lines, (prices, errors) = np.zeros(made.shape, dtype=np.intp), np.zeros((2, *made.shape))
+        lines[made] = [self.lines[bought] for one in without for bought in one.projects]
+        prices[made] = [price for one in without for price in one.prices]
+        errors[made] = [error for one in without for error in one.errors]
+        cost, rows = self.costs[self.lines[project]], self.backers[self.lines[project]]
+        least = np.maximum(prices - errors, 0) / self.unit
+        most = (prices + errors) / self.unit / np.maximum(self.costs[lines], 1) * cost / NEAR
+        richest = np.array([float(start) for start in starts]) * (1 + 8 * (many + 1) * ULP)
+        money, supports = np.repeat(richest[:, None], len(rows), axis=1), self.supports[:, rows]
+        weights, reached = self.weights[rows] * (1 + 4 * (len(rows) + 2) * ULP), ~made
+        for turn in range(many.max()):
+            reached[:, turn] |= np.minimum(money, most[:, turn, None]) @ weights >= cost
+            if reached[:, : turn + 1].any(axis=1).all():
+                break
+            money -= supports[lines[:, turn]] * least[:, turn, None]
+            np.maximum(money, 0, out=money)
+        return [one.first(n) for one, n in zip(without, reached.argmax(axis=1).tolist(), strict=True)]
+
+    def bought(
+        self,
+        starts: Sequence[Fraction],
+        begun: Sequence[Buys] = (),
+        budget: tuple[float, float] | None = None,
+    ) -> list[Buys | None]:
+        """What each start buys; None where floats cannot tell. `begun`: what each is known to buy first.
+
+        With a `budget` (without its allowance, and with it) only where a count over these rising starts ends is asked:
+        those after that may be None too, and those before it not whole.
+        """
         table = self._begin(np.array([float(start) for start in starts]), begun or [Buys()] * len(starts))
+        nothing = np.zeros(len(starts))
         for line in np.flatnonzero(self.costs == 0).tolist():
-            columns = np.flatnonzero(table.left[line])
-            self._enter(table, line, columns, np.zeros(len(starts)), np.zeros(len(starts)))
+            self._enter(table, np.full(len(starts), line), table.left[line].copy(), nothing, nothing)
         turn = 0
         while np.isfinite(table.low).any():
             if not turn % OFTEN:
                 self._drop_too_dear(table)
-            self._buy(table)
+            if budget:
+                self._drop_needless(table, *budget)
+            with np.errstate(divide="ignore", invalid="ignore"):
+                self._buy(table)
             turn += 1
         found: list[Buys | None] = []
         left = np.asarray(table.left.any(axis=0))
-        for bought, short, unsure in zip(table.bought, left, table.unsure, strict=True):
+        for bought, short, unsure, whole in zip(table.bought, left, table.unsure, table.whole, strict=True):
             projects, prices, errors = list(zip(*bought, strict=True)) or [(), (), ()]
-            found.append(None if unsure else Buys(projects, bool(short), prices, errors))
+            found.append(None if unsure else Buys(projects, bool(short), prices, errors, bool(whole)))
         return found
 
     def _begin(self, starts: Floats, begun: Sequence[Buys]) -> _Table:
@@ -131,110 +157,115 @@ class Lanes:
         errors = np.array([sum(one.errors) for one in begun]) / self.unit
         slip = errors / NEAR + (2 + 8 * many) * ULP * (starts + errors)
         paid = taken.any(axis=1)
-        money = starts - self.supports[paid].astype(np.float64).T @ prices[paid]
-        money = np.maximum(money, LEAST) * (money >= -slip)
+        money = starts[:, None] - prices[paid].T @ self.supports[paid].astype(np.float64)
+        money = np.maximum(money, LEAST) * (money >= -slip[:, None])
         left = self.out @ taken == 0
+        voters = self.supports.astype(np.float64) @ ((money > 0) * self.weights).T
         with np.errstate(divide="ignore"):
-            low = np.where(left, NEAR / (self.supports @ ((money > 0) * self.weights[:, None])), np.inf)
+            low = np.where(left, NEAR / voters, np.inf)
         rounding, unsure = 2 * ULP * float(starts.max()), np.zeros(len(starts), dtype=np.bool_)
-        return _Table(money, slip, rounding, np.asarray(money.any(axis=1)), left, low, unsure, bought)
+        return _Table(money, slip, rounding, left, low, self.costs @ taken, unsure, ~unsure, bought)
 
     def _drop_too_dear(self, table: _Table) -> None:
         """Out goes, at each start, what its supporters cannot afford."""
         lines = np.flatnonzero(np.isfinite(table.low).any(axis=1))
         voters = self.supports[lines] * self.weights
-        most = voters @ table.money + voters.sum(axis=1)[:, None] * table.slip
+        most = voters @ table.money.T + voters.sum(axis=1)[:, None] * table.slip
         most *= 1 + 4 * (len(self.weights) + 2) * ULP
         table.low[lines] = np.where(most < self.costs[lines, None], np.inf, table.low[lines])
 
+    def _drop_needless(self, table: _Table, budget: float, most: float) -> None:
+        """No count goes beyond a start that has spent too much. And none ends at a start that leaves a project short,
+        when both it and the next are within the budget even with all that they may still buy."""
+        (over,) = (table.spent * NEAR > most).nonzero()
+        if len(over):
+            table.unsure[over[0] + 1 :], table.low[:, over[0] + 1 :] = True, np.inf
+        possible = np.isfinite(table.low)
+        within = (table.spent + self.costs @ possible + self.more <= budget * NEAR) & ~table.unsure
+        short = self.alone @ (table.left & ~possible)
+        (passed,) = ((within & short)[:-1] & within[1:]).nonzero()
+        table.whole[passed], table.low[:, passed] = False, np.inf
+
     def _buy(self, table: _Table) -> None:
         """The next purchase of every start. One that has none, or none for sure, is at its end."""
-        each, error, votes = np.zeros((3, *table.low.shape))
-        high, ceiling = np.full(table.low.shape, np.inf), np.full(len(table.slip), float_info.max)
+        each, error = np.zeros((2, *table.low.shape))
+        high, least = np.full(table.low.shape, np.inf), np.full(len(table.slip), float_info.max)
         lowest = table.low.min(axis=1)
         for line in np.argsort(lowest)[: np.isfinite(lowest).sum()].tolist():
-            (columns,) = (table.low[line] <= ceiling).nonzero()
-            if len(columns):
-                price, here = self._price(table, line, columns, ceiling[columns]), (line, columns)
-                each[here], error[here], votes[here] = price.each, price.error, price.votes
-                table.low[here], high[here] = price.low, price.high
-                table.unsure[columns] |= price.unsure
-                np.minimum(ceiling, high[line], out=ceiling)
+            (columns,) = (table.low[line] <= least).nonzero()
+            if len(columns) and (price := self._price(table, line, columns, least[columns])):
+                each[line][columns], error[line][columns], high[line][columns] = price
+                np.minimum(least, high[line], out=least)
         first = high.argmin(axis=0)
         at = first, np.arange(len(first))
-        least, alike = high[at], votes[at]
-        by_rank = (votes == alike) & (alike > 0) & ~(self.dearer[:, None] | self.dearer[first])
-        near = (table.low <= least) & ~by_rank  # at another cost the rank may be another
-        near[at] = False
-        table.unsure |= np.isfinite(least) & near.any(axis=0)
-        buys = np.isfinite(least) & ~table.unsure
+        buys = np.isfinite(high[at])
+        behind = np.arange(len(high))[:, None] > first  # among equals
+        near = np.where(behind, table.low < least, table.low <= least)
+        near[at] &= ~buys
+        table.unsure |= near.any(axis=0)
+        buys &= ~table.unsure
         table.low[:, ~buys] = np.inf
         each, error = np.where(buys, each[at], 0), np.where(buys, error[at], 0)
         table.slip = (table.slip + error) * (1 + 4 * ULP) + table.rounding
         for line in set(first[buys].tolist()):
-            here = buys & (first == line)
-            self._pay(table, line, each * here)
-            self._enter(table, line, np.flatnonzero(here), each, error)
+            (columns,) = (buys & (first == line)).nonzero()
+            self._pay(table, line, columns, each[columns])
+        self._enter(table, first, buys, each, error)
 
-    def _pay(self, table: _Table, line: int, each: Floats) -> None:
-        """`each` is 0 for the starts that buy something else."""
-        rows = self.backers[line][table.alive[self.backers[line]]]
-        money = table.money.take(rows, axis=0)
+    def _places(self, line: int, columns: Places) -> Places:
+        """Where the money of its supporters is at these starts."""
+        return columns[:, None] * len(self.weights) + self.backers[line]
+
+    def _pay(self, table: _Table, line: int, columns: Places, each: Floats) -> None:
+        places = self._places(line, columns)
+        money = table.money.take(places)
         something = money > 0
-        money -= each
-        something &= money >= -table.slip
+        money -= each[:, None]
+        something &= money >= -table.slip[columns, None]
         np.maximum(money, LEAST, out=money)
         money *= something
-        table.money[rows], table.alive[rows] = money, something.any(axis=1)
+        table.money.reshape(-1, copy=False)[places] = money
 
-    def _enter(self, table: _Table, line: int, columns: Places, each: Floats, error: Floats) -> None:
-        """These starts have bought it."""
-        out = np.flatnonzero(self.out[line])[:, None], columns
+    def _enter(self, table: _Table, lines: Places, buys: Mask, each: Floats, error: Floats) -> None:
+        """Each start that `buys` has bought that of its line."""
+        out = self.out[:, lines] & buys
         table.left[out], table.low[out] = False, np.inf
+        table.spent += self.costs[lines] * buys
         prices, errors = (each * self.unit).tolist(), (error * self.unit).tolist()
-        for column in columns.tolist():
-            table.bought[column].append((self.open[line], prices[column], errors[column]))
+        for column in np.flatnonzero(buys).tolist():
+            table.bought[column].append((self.open[lines[column]], prices[column], errors[column]))
 
-    def _price(self, table: _Table, line: int, columns: Places, ceiling: Floats) -> _Price:
-        """Newton's way from below, as in an exact run; no further than to see that all ρ lie above `ceiling`."""
-        rows = self.backers[line][table.alive[self.backers[line]]]
-        money, weights, slip = table.money.take(rows, axis=0), self.weights[rows], table.slip[columns]
-        if len(columns) < len(table.slip):
-            money = money.take(columns, axis=1)
+    def _price(
+        self, table: _Table, line: int, columns: Places, ceiling: Floats
+    ) -> tuple[Floats, Floats, Floats] | None:
+        """What its supporters pay at these starts, the error of that, and what its ρ is not above (inf: not known).
+
+        Newton's way from below, as in an exact run, which raises `table.low`; None once all ρ lie above `ceiling`.
+        """
+        money, slip = table.money.take(self._places(line, columns)), table.slip[columns]
+        weights = self.weights[self.backers[line]]
         votes, cost = float(weights.sum()), float(self.costs[line])
-        more = self.more if self.dearer[line] else 0.0
+        more = self.more if self.open[line] == self.dearer else 0.0
         rounding = 2 * (len(weights) + 8) * ULP * cost + more
-        owned = weights @ money
-        doubt = votes * slip + 2 * (len(weights) + 8) * ULP * np.maximum(owned, cost) + more
-        too_little = owned < cost - doubt
-        nothing = np.zeros(len(slip))
-        top = table.low[line, columns] * cost * NEAR
-        before = np.full(len(slip), -1.0)
-        with np.errstate(divide="ignore", invalid="ignore"):
-            while True:
-                poor = (money < top).astype(np.float64)
-                lost = weights @ poor
-                if (lost == before).all():
-                    break
-                poor *= money
-                some = weights @ poor
-                rich = votes - lost
-                each = (cost - some) / rich
-                low = (each - 2 * (lost * slip + rounding) / rich - slip) / (cost + more) * NEAR
-                if (too_little | (low > ceiling)).all():
-                    low = np.where(too_little, np.inf, low)
-                    return _Price(each, nothing, low, np.full(len(slip), np.inf), nothing, nothing > 0)
-                before = lost
-                top = np.where(rich > 0, np.maximum(top, each), top)
-            reach = each + 2 * (lost * slip + rounding) / rich + 2 * slip
-            full = weights @ (money >= reach + slip).astype(np.float64)
-            error = ((votes - full) * slip + rounding) / full + 4 * ULP * each
-            unsure = ~too_little & (
-                (owned <= cost + doubt) | ~(each + error <= reach) | (each <= 4 * (slip + error))
-            )
-            pure = (some == 0) & (full == rich) & ~too_little & ~unsure
-            alike = 1 / np.maximum(rich, 1)
-            low = np.where(pure, alike, np.where(unsure, 0, (each - error) / (cost + more) * NEAR))
-            high = np.where(pure, alike, np.where(unsure, np.inf, (each + error) / cost / NEAR))
-        low, high = np.where(too_little, np.inf, low), np.where(too_little, np.inf, high)
-        return _Price(each, error, low, high, np.where(pure, rich, 0), unsure)
+        known = table.low[line][columns]
+        top, before, above = known * (cost * NEAR), b"", False
+        while not above:
+            poor = (money < top[:, None]).astype(np.float64)
+            lost = poor @ weights
+            if lost.tobytes() == before:
+                break
+            poor *= money
+            some, rich, before = poor @ weights, votes - lost, lost.tobytes()
+            each = (cost - some) / rich
+            top = np.fmax(top, each)
+            above = not np.count_nonzero(each * (NEAR / cost) <= ceiling)
+        doubt, alike = lost * slip + rounding, 1 / rich
+        low = np.where(some, (cost - some - doubt) * alike * (NEAR / (cost + more)), alike)
+        table.low[line][columns] = np.fmax(known, low)
+        if above:
+            return None
+        reach = each + 2 * (doubt * alike + slip)
+        full = (money >= (reach + slip)[:, None]).astype(np.float64) @ weights
+        error = ((votes - full) * slip + rounding) / full + 4 * ULP * each
+        high = np.where((some == 0) & (full == rich), alike, (each + error) / (cost * NEAR))
+        return each, error, np.where((each + error <= reach) & (each > 4 * (slip + error)), high, np.inf)

@@ -1,15 +1,16 @@
 """Counting a changed round again under `mes_add1`, only where the change can matter.
 
 Until a project is bought, a round in which it costs something else, or has more supporters, buys what the round
-without it buys. So the levels of that round (starts that buy the same) are gone through once, and before each purchase
-of each is kept the highest cost at which the project could have been bought there, and the least number of further
-supporters. A level that this shuts out is passed over; in the others the changed round is counted from the first
-purchase that it does not shut out. The result is that of counting every start.
+without it buys. So the levels of that round (starts that buy the same) are gone through once, and of each is kept the
+highest cost at which the project could have been bought there, and the least number of further supporters. A level
+that this shuts out is passed over; in the others the changed round is counted from the first purchase that the project
+may come before, until it is seen that the count does not end there.
+The result is that of counting every start.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
 from functools import cached_property
@@ -21,7 +22,7 @@ from micro_projects.voting.counting.equal_shares.course import Bought
 from micro_projects.voting.counting.equal_shares.lanes import Buys, Lanes
 from micro_projects.voting.counting.equal_shares.levels import climb
 from micro_projects.voting.counting.equal_shares.method import Method
-from micro_projects.voting.counting.equal_shares.numpy import Floats, Shares
+from micro_projects.voting.counting.equal_shares.numpy import Shares
 from micro_projects.voting.counting.equal_shares.trace import Purchase
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.standing import Standing
@@ -68,9 +69,17 @@ class Known:
     buys: Sequence[Buys]
     shared: bool = False
     """Whether it is one of the round itself."""
-    reach: dict[tuple[str, bool], Floats] = field(default_factory=dict)
-    """What it takes to be bought before each purchase: the highest cost (a float not below it), or (True) the least
-    number of further supporters (not above it)."""
+    reach: dict[tuple[str, bool], float] = field(default_factory=dict)
+    """What it takes to be bought: the highest cost (a float not below it), or (True) the least number of further
+    supporters (not above it)."""
+
+
+@dataclass(frozen=True, slots=True)
+class Without:
+    """What the round without the project at `place` buys, by the number of raises."""
+
+    place: int
+    buys: Sequence[Buys]
 
 
 class Levels:
@@ -83,7 +92,7 @@ class Levels:
         self._all = Kept(replace(known, shared=True) for known in self._climbed(self._standing, 0))
         self._others: dict[str, Kept] = {}
         self._ended: dict[str, int] = {}
-        self._known: dict[str, tuple[Number | None, dict[int, Buys]]] = {}
+        self._known: dict[str, tuple[Number, list[int], dict[int, Buys]]] = {}
 
     def count(self, method: Method, project: Project, more: int) -> Ended:
         """What `method` finds: it counts the round with `project` changed. `more`: by how many supporters."""
@@ -92,35 +101,36 @@ class Levels:
         return found
 
     def _count(self, starts: Starts, project: Project, more: int) -> Ended:
-        """Starts wait, with the purchases that come before it, until they are many or the end is likely."""
-        levels, waiting, last = self._without(project), dict[int, Buys](), 0
+        """Starts at which it may be bought wait until they are many or the end is likely."""
+        levels, waiting, last = self._without(project), list[int](), 0
         likely = self._ended.get(project.id, self._raises) + 1  # it often ends where the last one did
+        without = Without(self._standing.places[project.id], levels.buys)
         for known in levels:
-            moment, last = self._moment(known, project, more), known.first + len(known.buys) - 1
+            may, last = self._may_buy(known, project, more), known.first + len(known.buys) - 1
             bought = known.buys[0].projects
-            ends = moment is None and known.first > 0 and not starts.within(bought)
-            if moment is not None:
-                waiting |= {n: buys.first(moment) for n, buys in enumerate(known.buys, known.first)}
+            ends = not may and known.first > 0 and not starts.within(bought)
+            if may:
+                waiting += range(known.first, last + 1)
             if waiting and (ends or len(waiting) >= MANY or last >= likely):
-                if found := starts.among(waiting, levels.buys):
+                if found := starts.among(waiting, without):
                     return found
-                waiting, likely = {}, last + FEW if last >= likely else likely
+                waiting, likely = [], last + FEW if last >= likely else likely
             if ends:
-                return Ended(known.first - 1, starts.at(known.first - 1, levels.buys), bought)
-        return starts.among(waiting, levels.buys) or starts.climbed(last)
+                return Ended(known.first - 1, starts.at(known.first - 1, without), bought)
+        return starts.among(waiting, without) or starts.climbed(last)
 
     def _starts(self, method: Method, project: Project, more: int) -> Starts:
-        """What is found at one cost is kept for the next higher: the search asks for both."""
+        """What is found at one cost is kept for the next higher, if equals keep their order: the search asks both."""
         if more:
             return Starts(method)
-        step = self._standing.data.step
-        known = self._known.pop(project.id, (None, {}))
-        if known[0] == project.cost:
-            return Starts(method, known[1])
+        step, rank = self._standing.data.step, method.ranks()
+        kept = self._known.pop(project.id, None)
+        if kept and kept[:2] == (project.cost, rank):
+            return Starts(method, kept[2])
         starts = Starts(
             method, dearer=(self._standing.places[project.id], float(step / method.shares.electorate.unit))
         )
-        self._known[project.id] = project.cost + step, starts.known
+        self._known[project.id] = project.cost + step, rank, starts.known
         return starts
 
     def _without(self, project: Project) -> Kept:
@@ -143,14 +153,12 @@ class Levels:
         method = Method(standing, self._backing.shares(standing), rising=True, completed=False)
         yield from Starts(method).levels(since, self._raises)
 
-    def _moment(self, known: Known, project: Project, more: int) -> int | None:
-        """How many purchases come before it at every start of the level, at least; None when it is bought at none."""
+    def _may_buy(self, known: Known, project: Project, more: int) -> bool:
+        """False when it is bought at no start of the level."""
         if (project.id, more > 0) not in known.reach:
             self._reach(known, project, more > 0)
         reach = known.reach[project.id, more > 0]
-        shut_out = more < reach if more else float(project.cost) > reach
-        moment = int(shut_out.argmin())
-        return None if shut_out[moment] else moment
+        return more >= reach if more else float(project.cost) <= reach
 
     def _reach(self, known: Known, project: Project, more: bool) -> None:
         """Prices as at the poorest start, money as at the richest: it is bought for no more anywhere between."""
@@ -173,7 +181,9 @@ class Levels:
         ]
         for one in (project, *(p for p in others if not (more and p.id in self._winners))):
             own = data.projects[places[one.id]]
-            known.reach[one.id, more] = asked.least_more(own) if more else asked.most_cost(own)
+            known.reach[one.id, more] = float(
+                asked.least_more(own).min() if more else asked.most_cost(own).max()
+            )
 
 
 class Starts:
@@ -184,6 +194,8 @@ class Starts:
     ) -> None:
         self._shares, self._rank, self._dearer = method.shares, method.ranks(), dearer
         self._run, self._starts, self.within = method.runs(self._rank), method.starts(), method.within
+        budget = method.standing.data.budget / method.shares.electorate.unit
+        self._budget = float(budget), float(budget * (1 + method.standing.rule.overshoot))
         self.known = {} if known is None else known
         """What is bought after so many raises, by what was found before."""
         self._exact: dict[int, Buys] = {}
@@ -195,12 +207,17 @@ class Starts:
     def _start(self, raises: int) -> Fraction:
         return self._starts[0] + raises * self._starts[1]
 
-    def _bought(self, begun: Mapping[int, Buys]) -> Iterator[Buys]:
-        """After each number of raises, given what is bought first."""
-        asked = [n for n in begun if n not in self.known]
-        for n in begun:  # not all at first: a count may end at a start that is known
+    def _bought(self, raises: Sequence[int], without: Without | None = None) -> Iterator[Buys]:
+        """After each number of raises. Given the round `without`, only as far as to see where the count ends."""
+        asked = [n for n in raises if n not in self.known]
+        for n in raises:  # not all at first: a count may end at a start that is known
             if asked and n == asked[0] and self._lanes:
-                found = self._lanes.bought([self._start(n) for n in asked], [begun[n] for n in asked])
+                starts = [self._start(n) for n in asked]
+                if without:
+                    begun = self._lanes.before(without.place, starts, [without.buys[n] for n in asked])
+                    found = self._lanes.bought(starts, begun, self._budget)
+                else:
+                    found = self._lanes.bought(starts)
                 self.known |= {n: bought for n, bought in zip(asked, found, strict=True) if bought}
             yield self.known.get(n) or self._exactly(n)
 
@@ -212,13 +229,18 @@ class Starts:
         self._exact[raises] = Buys(tuple(course.projects), bool(course.short), prices, [0.0] * len(prices))
         return self._exact[raises]
 
-    def at(self, raises: int, without: Sequence[Buys]) -> Sequence[int]:
-        """What a start buys that was counted; or that was passed over, and buys as the round `without` the project."""
-        return (self.known.get(raises) or self._exact.get(raises) or without[raises]).projects
+    def _found(self, raises: int, without: Without) -> Buys:
+        """Of a start that was counted; or that was passed over, and buys as the round `without` the project."""
+        return self.known.get(raises) or self._exact.get(raises) or without.buys[raises]
 
-    def among(self, begun: Mapping[int, Buys], without: Sequence[Buys]) -> Ended | None:
+    def at(self, raises: int, without: Without) -> Sequence[int]:
+        """All that a start buys at which the count has not ended before."""
+        found = self._found(raises, without)
+        return (found if found.whole else self._exactly(raises)).projects
+
+    def among(self, raises: Sequence[int], without: Without) -> Ended | None:
         """The count, when it ends at one of these starts and at none before."""
-        for n, bought in zip(begun, self._bought(begun), strict=True):
+        for n, bought in zip(raises, self._bought(raises, without), strict=True):
             if n and not self.within(bought.projects):
                 return Ended(n - 1, self.at(n - 1, without), bought.projects)
             if not bought.short:
@@ -229,7 +251,7 @@ class Starts:
         """From one start upwards, until nothing is left that more money could buy. Beyond `likely` few ask."""
         while True:
             many = min(MANY, abs(likely - since) + FEW)
-            for buys, same in groupby(self._bought(dict.fromkeys(range(since, since + many), Buys()))):
+            for buys, same in groupby(self._bought(range(since, since + many))):
                 while level := list(islice(same, LONG if buys.short else 1)):
                     richest = self._start(since + len(level) - 1) * self._shares.electorate.unit
                     yield Known(since, richest, level)
