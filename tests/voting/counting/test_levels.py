@@ -23,6 +23,7 @@ from micro_projects.voting.counting.why.backing import Backing
 from micro_projects.voting.counting.why.counterfactuals_money import Supporters
 from micro_projects.voting.counting.why.levels import Levels, changed
 from support.counted_again import Case, rounds
+from support.work import called
 
 RAISED = ("mes_add1", "mes_add1+greedy")
 
@@ -173,6 +174,23 @@ def test_one_step_dearer_it_may_come_behind_its_equal(cost: int) -> None:
     for project in lines[1:3]:
         for instead in (replace(project, cost=cost), replace(project, cost=cost + 1)):
             same(levels, changed(counted.standing, project, instead), instead, 0)
+
+
+@pytest.mark.parametrize("group", ["", "ab"])
+@pytest.mark.parametrize("cost", [150, 900])
+def test_starts_that_only_wait_for_a_lone_supporter_are_not_looked_at(cost: int, group: str) -> None:
+    """Everything fits, or all but the last: the count ends some 20,000 raises up."""
+    lines = Project("a", 100), Project("b", 300), Project("lone", 20_000)
+    ballots = (Ballot(("a", "b")), 150), (Ballot(("a",)), 49), (Ballot(("a", "lone")), 1)
+    data = RoundData(lines, ballots, 20_500)
+    counted = count(
+        data, Rule("mes_add1+greedy", exclusive={"g": frozenset(group)} if group else {}), Ties("cost")
+    )
+    who, instead = Supporters(data), replace(lines[0], cost=cost)
+    levels = Levels(Backing(counted.standing, who), who, counted.winners)
+    with called() as calls:
+        same(levels, changed(counted.standing, lines[0], instead), instead, 0)
+    assert calls[Lanes.bought.__code__] + calls[Shares.run.__code__] < 150
 
 
 def test_many_starts_at_once_keep_no_more_than_one_float_for_each_project_and_ballot() -> None:

@@ -4,8 +4,8 @@ Until a project is bought, a round in which it costs something else, or has more
 without it buys. So the levels of that round (starts that buy the same) are gone through once, and of each is kept the
 highest cost at which the project could have been bought there, and the least number of further supporters. A level
 that this shuts out is passed over; in the others the changed round is counted from the first purchase that the project
-may come before, until it is seen that the count does not end there.
-The result is that of counting every start.
+may come before, until it is seen that the count does not end there. Where nothing changes for very long, the rest is
+climbed in strides. The result is that of counting every start.
 """
 
 from __future__ import annotations
@@ -36,6 +36,8 @@ FEW = 16
 """So many beyond where a count is expected to end."""
 LONG = 32
 """Starts of one level at most: the more, the less its bounds shut out."""
+FAR = 128
+"""Looking at so many starts takes as long as climbing in strides to where one more project is bought."""
 
 
 class Most(Money):
@@ -117,6 +119,8 @@ class Levels:
                 waiting, likely = [], last + FEW if last >= likely else likely
             if ends:
                 return Ended(known.first - 1, starts.at(known.first - 1, without), bought)
+            if not waiting and len(known.buys) == LONG and (far := starts.leap(last, without)):
+                return starts.climbed(far)
         return starts.among(waiting, without) or starts.climbed(last)
 
     def _starts(self, method: Method, project: Project, more: int) -> Starts:
@@ -258,6 +262,23 @@ class Starts:
                     if not buys.short:
                         return
                     since += len(level)
+
+    def leap(self, raises: int, without: Without) -> int | None:
+        """Far more raises, up to which every start is proved to buy the same as this one.
+
+        Nothing is bought before its supporters start with its cost. Where nearly everything fits, and what is left
+        has hardly a supporter, that is thousands of raises away.
+        """
+        electorate, votes, (first, step) = self._shares.electorate, self._shares.votes, self._starts
+        bought, groups = set(self._found(raises, without).projects), electorate.groups
+        taken = {group for p in bought for group in groups.get(p, ())}
+        short = [
+            p for p in electorate.open if p not in bought and votes(p) and taken.isdisjoint(groups.get(p, ()))
+        ]
+        far = (min((electorate.costs[p] // votes(p) for p in short), default=0) - first) // step - 1
+        if far - raises < FAR * max(1, len(short)):
+            return None
+        return far if self._run(self._start(far), self._run(self._start(raises)), prove=True) else None
 
     def climbed(self, since: int) -> Ended:
         """The count, when it ends at this start or later."""
