@@ -99,6 +99,11 @@ class KeptClock:
         self.move_to(self.now() + by)
 
 
+def real_time(clock: Clock) -> datetime:
+    """The time that other machines tell: `clock` without what moves it. A manual one stands for theirs too."""
+    return datetime.now(UTC) if isinstance(clock, SystemClock | KeptClock) else clock.now()
+
+
 # Five digits of days are 273 years: further and the calendar itself would end.
 _OFFSET = re.compile(r"([+-])([0-9]{1,5})([dhm])")
 _UNIT = {"d": "days", "h": "hours", "m": "minutes"}

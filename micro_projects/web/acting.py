@@ -12,7 +12,7 @@ from flask_login import current_user
 from micro_projects import early
 from micro_projects.extensions import db, write_transaction
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.clock import Clock
+from micro_projects.kernel.clock import Clock, real_time
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.kernel.steady import Steady
 from micro_projects.web.once import PAGE, WORDS, require_new
@@ -32,6 +32,11 @@ def now() -> datetime:
     """What time it is, for pages. An act gets its own from `act()`."""
     clock: Clock = current_app.extensions["clock"]
     return clock.now()
+
+
+def real_now() -> datetime:
+    """What time it is for a phone or a witness: they know nothing of a demo's days."""
+    return real_time(current_app.extensions["clock"])
 
 
 @contextmanager

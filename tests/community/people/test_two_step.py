@@ -13,6 +13,7 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.rules import ATTEMPTS
 from micro_projects.community.people.sign_in import two_step_rules as rules
+from micro_projects.kernel.clock import KeptClock, SystemClock, clock_from
 from micro_projects.web.acting import act
 from support import photo
 from support.founded import PASSWORD
@@ -179,3 +180,22 @@ def test_a_browser_left_open_has_no_more_guesses_at_the_password(client, founded
     assert "尝试登录的次数太多" in guess(PASSWORD).text
     clock.forward(timedelta(minutes=16))
     assert guess(PASSWORD).status_code in (200, 303)
+
+
+@pytest.mark.parametrize("kept", [True, False])
+def test_a_phone_tells_the_real_time_whatever_day_a_demo_lives_at(app, client, founded, clock, tmp_path, kept):
+    demo = KeptClock(tmp_path / "demo_clock") if kept else clock_from(clock.now().isoformat())
+    if kept:
+        demo.set(clock.now())
+    app.extensions["clock"] = demo
+    sign_in(client, "finance")
+    secret, spare = set_up(client, SystemClock())
+    assert len(spare) == rules.SPARE
+    following = code_of(secret, SystemClock(timedelta(seconds=rules.SECONDS)))
+    for status in (303, 422):  # it opens once, also when the demo has gone on
+        other = app.test_client()
+        sign_in(other, "finance")
+        assert second(other, following).status_code == status
+        assert (other.get("/desk").status_code == 200) == (status == 303)
+        if kept:
+            demo.forward(timedelta(days=3))

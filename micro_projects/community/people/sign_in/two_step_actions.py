@@ -20,13 +20,14 @@ SECRET, LAST, SPARE = "two_step", "two_step_last", "two_step_spare"
 """Kinds of `PersonSecret`: the secret, the last step whose code was used, and spare codes with a number behind."""
 
 
-def set_up(by: Actor, secret: str, typed: str, now: datetime) -> list[str]:
+def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | None = None) -> list[str]:
     """From now on a code as well as the password; another phone takes the place of the one before. The spare codes.
 
     Every sign-in so far ends: from one by the password alone, somebody could put in a phone of their own.
+    `real`: the time that phones tell, where `now` may be a demo's.
     """
     permit(by, "people.two_step", 0, "")
-    step = rules.step_of(secret, typed, now) if rules.is_secret(secret) else None
+    step = rules.step_of(secret, typed, real or now) if rules.is_secret(secret) else None
     require(step is not None, rules.WRONG_CODE)
     db.session.get_one(Account, by.id).epoch += 1
     forget(by.id)
@@ -49,7 +50,7 @@ def stop(by: Actor, now: datetime) -> None:
 
 
 def fits(person_id: int, typed: str, now: datetime) -> bool:
-    """Whether a code opens the account; it never does again. Call inside an act."""
+    """Whether a code opens the account; it never does again. Call inside an act, with the time that phones tell."""
     secret = queries.secret(person_id, SECRET)
     step = rules.step_of(secret, typed, now) if secret else None
     if step is not None:

@@ -22,7 +22,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.domain import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, counting, me, now
+from micro_projects.web.acting import act, counting, me, now, real_now
 from micro_projects.web.handed import by_browser, hand, handed
 from micro_projects.web.refusals import lines, words
 from micro_projects.web.security import same_site
@@ -109,7 +109,7 @@ def _checked(person_id: int, typed: str) -> int:
     key = queries.vault().index("attempt", f"code|{person_id}")
     with counting() as at:
         minutes = wait(queries.attempts([key], at - WINDOW), at, rules.TRIES)
-        right = not minutes and steps.fits(person_id, typed, at)
+        right = not minutes and steps.fits(person_id, typed, real_now())
         if not minutes and not right:
             actions.note_tries([key], at)
     require(not minutes, WAIT, minutes=minutes)
@@ -131,7 +131,7 @@ def two_step() -> Any:
         else:
             try:
                 with act() as at:
-                    spare = steps.set_up(me(), form.secret.data, form.code.data, at)
+                    spare = steps.set_up(me(), form.secret.data, form.code.data, at, real_now())
             except Refused as refused:
                 form.code.errors = lines(refused)
             else:
