@@ -113,10 +113,13 @@ def name_witness(by: Actor, line: str, title: str, now: datetime) -> LogWitness:
     return witness
 
 
-def cosign(head: LogCheckpoint, text: str, lines: Sequence[str], now: datetime) -> int:
+def cosign(
+    head: LogCheckpoint, text: str, lines: Sequence[str], now: datetime, real: datetime | None = None
+) -> int:
     """Keep the cosignatures that named witnesses left on a signed head; how many were new. All or none.
 
     Anybody may bring them: what counts is whose they are. `text` is the head's checkpoint.
+    `real`: the time that witnesses tell, where `now` may be a demo's.
     """
     known = queries.witness_keys()
     kept = queries.cosigned_at(head.log_id, head.size)
@@ -127,7 +130,7 @@ def cosign(head: LogCheckpoint, text: str, lines: Sequence[str], now: datetime) 
             seen = datetime.fromtimestamp(seconds, UTC)
         except (note.BadNote, ValueError, OverflowError, OSError) as bad:
             raise Refused(refusals.BAD_COSIGNATURE, why=str(bad)) from None
-        require(seen <= now + MOST_AHEAD, refusals.BAD_COSIGNATURE, why="its time is ahead of ours")
+        require(seen <= (real or now) + MOST_AHEAD, refusals.BAD_COSIGNATURE, why="its time is ahead of ours")
         witness = known[verifier].id
         if (witness, seen) in kept or sum(of == witness for of, _at in kept) >= MOST_OF_ONE:
             continue

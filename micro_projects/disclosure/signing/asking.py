@@ -13,7 +13,7 @@ from micro_projects.disclosure.signing import refusals
 from micro_projects.disclosure.signing.models import LogCheckpoint
 from micro_projects.kernel.refusal import N_, Refusal, Refused, found, require
 from micro_projects.kernel.tlog import merkle, note
-from micro_projects.web.acting import act
+from micro_projects.web.acting import act, real_now
 
 SECONDS = 20
 NO_ANSWER = Refusal(
@@ -40,7 +40,7 @@ def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
             answer = _send(asking, url, head, int(told))
     require(answer.status_code == 200, NO_ANSWER, why=f"{answer.status_code} {answer.text[:200]}")
     with act() as now:
-        return log_actions.cosign(head, text, answer.text.removesuffix("\n").split("\n"), now)
+        return log_actions.cosign(head, text, answer.text.removesuffix("\n").split("\n"), now, real_now())
 
 
 def _send(asking: httpx.Client, url: str, head: LogCheckpoint, old: int) -> httpx.Response:

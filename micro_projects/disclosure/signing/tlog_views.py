@@ -19,7 +19,7 @@ from micro_projects.disclosure.signing.models import LogCheckpoint
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.tlog import merkle, note, tiles
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act
+from micro_projects.web.acting import act, real_now
 from micro_projects.web.numbers import whole
 
 FOR_EVER = "public, max-age=31536000, immutable"
@@ -50,7 +50,7 @@ def cosign(log: str) -> Any:
     head = _asked(row)
     text, _signatures = note.split(head.note)
     with act() as now:
-        new = log_actions.cosign(head, text, lines, now)
+        new = log_actions.cosign(head, text, lines, now, real_now())
     return Response(f"{new}\n", 201 if new else 200, content_type=PLAIN)
 
 

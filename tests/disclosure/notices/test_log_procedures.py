@@ -34,7 +34,7 @@ from micro_projects.disclosure.signing.models import LogCheckpoint, LogCosignatu
 from micro_projects.disclosure.signing.signer import extended, sign_due
 from micro_projects.disclosure.signing.succession import after_loss
 from micro_projects.extensions import db
-from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.clock import ManualClock, clock_from
 from micro_projects.kernel.tlog import cosignature, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.web.acting import act
@@ -510,6 +510,17 @@ def test_a_line_that_is_no_witnesss_changes_nothing(application: Flask, run: Any
     assert leave(client, row, size=row.size + 1).status_code == 404, "only signed heads"
     db.session.rollback()
     assert db.session.scalars(select(LogCosignature)).all() == []
+
+
+def test_a_witness_tells_the_real_time_whatever_day_a_demo_lives_at(application: Flask, run: Any) -> None:
+    run("log", "witness", "add", WITNESS.line, "社区法律服务所")
+    sign_due(application)
+    row, client = head(), application.test_client()
+    application.extensions["clock"] = clock_from(row.signed_at.isoformat())
+    text, _lines = note.split(row.note)
+    for ahead, status in ((3600, 422), (0, 201)):
+        line = cosignature.sign(text, NAME, SEED, int(time.time()) + ahead)
+        assert leave(client, row, line).status_code == status
 
 
 def test_a_stolen_witness_key_fills_no_disk(application: Flask, run: Any) -> None:
