@@ -175,16 +175,16 @@ def read_hidden(by: Actor, review: WordsReview, reason: str, now: datetime) -> s
 
 
 def close(by: Actor, review: WordsReview, now: datetime) -> None:
-    """Nobody appealed in time: the words stay hidden. An outage is made up for first. The clock."""
+    """Nobody appealed in time: the words stay hidden. Lost days are made up for first. The clock."""
     permit(by, "conduct.close", review.place_id, review.path)
     require(review.state == "hidden", WRONG_STATE)
     since = review.state_since
-    if later := making_up.later_end(
-        since, due_after(since, cycles.pack_of(review.place_id).appeal_days), now
-    ):
+    until = due_after(since, cycles.pack_of(review.place_id).appeal_days)
+    if later := making_up.later_appeal(since, until, now):
         review.due_at = later
         journal.write(by, "conduct.extend", _ref(review), now, until=later.isoformat())
-        letters.to([review.author_id], letters.LONGER, review, now)
+        why = letters.LONGER if later > until else letters.LONGER_BY_HOLIDAYS
+        letters.to([review.author_id], why, review, now)
         return
     journal.move(review, MACHINE, "close", by=by, at=now)
 

@@ -28,6 +28,7 @@ TELL_OF_APPEAL = N_(
     "异议%(code)s已答复：不成立。提出人收不到来信，请登记这件异议的同事告诉本人：%(due)s前可以申请复核，窗口可以代办。"
 )
 LONGER = N_("系统曾经打不开，您对异议%(code)s申请复核的期限顺延到%(due)s。")
+LONGER_BY_HOLIDAYS = N_("放假安排有变，您对异议%(code)s申请复核的期限顺延到%(due)s。")
 FINAL = N_("您的异议%(code)s已由区里作出最后答复：不成立。")
 FINAL_BY_PANEL = N_("您的异议%(code)s已由抽签小组作出最后答复：不成立。")
 UPHELD = N_("您的异议%(code)s成立。后续怎么办见答复。")

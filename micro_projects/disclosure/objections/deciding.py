@@ -41,6 +41,7 @@ DECIDED = {
 FINAL = N_("异议%(code)s经最后一级复核不成立，就此办结。答复全文已公开。")
 LAPSED = N_("异议%(code)s的提出人没有在%(due)s前申请复核，按不成立办结。")
 LONGER = N_("系统曾经打不开，对异议%(code)s的答复申请复核的期限顺延到%(due)s，在此之前仍然暂缓。")
+HOLIDAYS = N_("放假安排有变，对异议%(code)s的答复申请复核的期限顺延到%(due)s，在此之前仍然暂缓。")
 OVERDUE = {
     "officer": N_("异议%(code)s由街道办理，到%(due)s逾期没有办完，转给下一个部门。"),
     "district": N_("异议%(code)s由区里办理，到%(due)s逾期没有办完，改由公开抽签的小组决定。"),
@@ -176,23 +177,21 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def lapse(by: Actor, objection: Objection, now: datetime) -> None:
-    """The clock: nobody appealed in time; the rejection stands and holds no more. An outage is made up for first."""
+    """The clock: nobody appealed in time; the rejection stands and holds no more. Lost days are made up first."""
     notice = queries.notice_of(objection)
     permit(by, "objection.lapse", notice.place_id, notice.path)
     due = objection.due_at
     require(due is not None and due <= now, rules.NOT_DUE)
     since = objection.state_since
-    if later := making_up.later_end(
-        since, places.due_after(since, handling.pack_of(notice).appeal_days), now
-    ):
+    until = places.due_after(since, handling.pack_of(notice).appeal_days)
+    if later := making_up.later_appeal(since, until, now):
         objection.due_at = later
         row = handling.subject_row(objection, notice)
         about = Subject(row.kind, row.id)
         journal.write(by, "objection.extend", about, now, code=objection.code, until=later.isoformat())
-        handling.disclose_step(objection, notice, "objection.extended", LONGER, now, row=row, due=later)
-        letters.about(
-            [objection.person_id], letters.LONGER, objection.code, now, due=later, private=objection.shielded
-        )
+        told, why = (LONGER, letters.LONGER) if later > until else (HOLIDAYS, letters.LONGER_BY_HOLIDAYS)
+        handling.disclose_step(objection, notice, "objection.extended", told, now, row=row, due=later)
+        letters.about([objection.person_id], why, objection.code, now, due=later, private=objection.shielded)
         return
     journal.move(objection, rules.MACHINE, "lapse", by=by, at=now)
     objection.due_at = None

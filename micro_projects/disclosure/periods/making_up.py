@@ -29,3 +29,8 @@ def later_end(
             require_due(one.ends_at is not None)
             ends = rules.after_outage(*bounds, calendar or places.calendar()).ends
     return ends if ends > max(until, now) else None
+
+
+def later_appeal(since: datetime, until: datetime, now: datetime) -> datetime | None:
+    """The same for a time to appeal, `until` counted by the calendar in force: holidays entered since are owed too."""
+    return later_end(since, until, now) or (until if until > now else None)

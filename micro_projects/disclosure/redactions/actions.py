@@ -237,12 +237,12 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
 
 
 def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:
-    """The clock, before it destroys: whether an outage took days of the time for appeals, which are given back."""
+    """The clock, before it destroys: whether an outage or holidays took days to appeal, which are given back."""
     permit(by, "redaction.destroy", row.place_id, row.path)
     since = row.confirmed_at
     if row.state != "hidden" or since is None:
         return False
-    later = making_up.later_end(since, places.due_after(since, rules.APPEAL_DAYS), now)
+    later = making_up.later_appeal(since, places.due_after(since, rules.APPEAL_DAYS), now)
     if later:
         row.appeal_until = row.due_at = later
         journal.write(by, "redaction.extend", _ref(row), now, code=row.code, until=later.isoformat())

@@ -9,7 +9,7 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
-from makers import outages
+from makers import holidays, outages
 from makers.proposals import Story
 from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
@@ -240,6 +240,18 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
     tick(story.app)
     db.session.rollback()
     assert reviews.by_id(review.id).state == "confirmed"
+
+
+def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(story: Story) -> None:
+    review = hidden(story, reported(story, said(story, story.deliberating())))
+    first = review.due_at
+    holidays.last_day_off(first)
+    story.clock.move_to(first)
+    tick(story.app)
+    db.session.rollback()
+    assert (review.state, review.due_at > first) == ("hidden", True)
+    assert told(story.as_("resident05").id, letters.LONGER) == 0
+    assert told(story.as_("resident05").id, letters.LONGER_BY_HOLIDAYS) == 1
 
 
 def test_what_is_not_decided_in_time_is_disclosed_and_handed_on(story: Story) -> None:

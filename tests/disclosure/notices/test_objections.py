@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select, text, update
 from sqlalchemy.exc import DBAPIError
 
-from makers import outages
+from makers import holidays, outages
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
@@ -514,6 +514,18 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(d1, appeals):
     d1.tick()
     assert again(one).state == ("received" if appeals else "settled")
     assert kinds().count("objection.extended") == 1
+
+
+def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(d1):
+    one = decided(d1, file(d1), "rejected")
+    first = again(one).due_at
+    holidays.last_day_off(first)
+    d1.clock.move_to(first)
+    d1.tick()
+    assert (again(one).state, again(one).due_at) == ("rejected", first + timedelta(days=1))
+    d1.clock.forward(timedelta(days=1))
+    d1.tick()
+    assert again(one).state == "settled"
 
 
 def test_appeals_go_to_another_officer_then_to_the_district_and_end_there(d1):

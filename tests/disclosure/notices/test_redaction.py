@@ -13,7 +13,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from makers import outages
+from makers import holidays, outages
 from makers.objecting import Objecting
 from micro_projects import keeping, serving
 from micro_projects.app import create_app
@@ -434,6 +434,19 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(story):
     story.tick()
     assert story.row(code).state == "destroyed"
     assert story.findings() == []
+
+
+def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(story):
+    code = story.ask()
+    story.confirm(code)
+    first = story.row(code).appeal_until
+    holidays.last_day_off(first)
+    story.clock.move_to(first)
+    story.tick()
+    assert story.row(code).state == "hidden"
+    story.clock.move_to(story.row(code).appeal_until)
+    story.tick()
+    assert story.row(code).state == "destroyed"
 
 
 def test_where_every_officer_took_part_another_is_asked_for_and_none_is_blamed(story):

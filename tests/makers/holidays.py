@@ -1,0 +1,24 @@
+"""Days that turn out to be off, or worked, after periods were counted."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import date, datetime, timedelta
+
+from micro_projects.community.places import actions, queries
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
+
+
+def enter(working: Mapping[date, bool]) -> None:
+    """A new edition of the calendar, in which these days are other."""
+    with act() as now:
+        days = {**queries.calendar().days, **working}
+        lines = [actions.DayLine(on, worked, "", "a notice", False) for on, worked in days.items()]
+        actions.import_calendar(CLOCK_ACTOR, lines, now)
+
+
+def last_day_off(ends: datetime) -> None:
+    """The last day before `ends` is a holiday."""
+    enter({ends.astimezone(ZONE).date() - timedelta(days=1): False})
