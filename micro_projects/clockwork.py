@@ -39,7 +39,7 @@ log = logging.getLogger(__name__)
 MOST_ROUNDS = 1000
 PACE = 5.0
 """Seconds between two signs of life of a tick that takes long."""
-RELIED_ON = ("cycle.postpone", "notice.unposted", "objection.lapse", "notice.gate")
+RELIED_ON = ("cycle.postpone", "notice.holidays", "notice.unposted", "objection.lapse", "notice.gate")
 """While one of these cannot say what is due, nothing is done: a gate would open early, a draft lapse, or a ballot be
 frozen without what still waits."""
 DESTROYING = (

@@ -50,7 +50,7 @@ KINDS = (
     DisclosureKind(
         "notice.extended",
         N_("公示期顺延"),
-        N_("系统曾打不开，或者没有按时张贴，公示期顺延时公开：原来和现在的截止时间、原因。"),
+        N_("系统曾打不开、没有按时张贴，或者工作日改为放假，公示期顺延时公开：原来和现在的截止时间、原因。"),
         "notice.extend",
     ),
     DisclosureKind(
@@ -189,6 +189,7 @@ CODES = {
     "cause": {"all": N_("整个系统停了"), "pages": N_("网页打不开")},
     "damage": down_rules.WHAT,
     "extended_for": {
+        "calendar": N_("工作日改为放假"),
         "outage": N_("系统打不开"),
         "posted_late": N_("张贴晚了"),
         "taken_down": N_("贴着的不见了"),

@@ -121,6 +121,17 @@ def after_outage(due: Due, now: datetime) -> None:
     extension_actions.after_outage(CLOCK_ACTOR, notice, outage, now)
 
 
+def holidays(now: datetime) -> Iterator[Due]:
+    """Notices that holidays fell into; due from their posting, so that no gate opens before."""
+    for notice in extension_queries.over_holidays():
+        yield Due(f"{notice.id}:{notice.calendar_version}", notice.posted_at)
+
+
+def after_holidays(due: Due, now: datetime) -> None:
+    """Make one longer."""
+    extension_actions.after_holidays(CLOCK_ACTOR, db.session.get_one(Notice, int(due.key.split(":")[0])), now)
+
+
 def never_posted(now: datetime) -> Iterator[Due]:
     """Notices over that hang on no board."""
     for notice in extension_queries.never_posted(now):
@@ -135,6 +146,7 @@ def extend_unposted(due: Due, now: datetime) -> None:
 
 JOBS = (
     Job("notice.after_outage", outages, after_outage, among=Outage.seconds.is_not(None)),
+    Job("notice.holidays", holidays, after_holidays, among=any_of(extension_queries.select_counted_before())),
     Job(
         "notice.unposted",
         never_posted,

@@ -56,7 +56,7 @@ def add_place(
 def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> CalendarVersion:
     """A new edition: the given days over those of the edition before, year by year.
 
-    Running notices keep their period, and no limit that runs is shortened (calendar_rules.add_working_days).
+    No limit that runs is shortened (calendar_rules.add_working_days); the clock lengthens notices that lose days.
     """
     lines = list(days)
     years = {line.on.year for line in lines}

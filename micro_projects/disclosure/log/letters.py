@@ -42,6 +42,7 @@ EXTENDED = {
     ),
     "posted_late": N_("公示%(notice)s张贴晚了，截止时间顺延到%(ends)s。"),
     "taken_down": N_("公示%(notice)s曾经没有贴着，截止时间顺延到%(ends)s。"),
+    "calendar": N_("公示%(notice)s期间有工作日改为放假，截止时间顺延到%(ends)s。"),
 }
 RELEASED = N_("“%(subject)s”的%(what)s期满，没有未办结的异议，可以进入下一步。")
 HELD = N_("有人对%(subject)s提出异议%(code)s，办结之前暂缓进入下一步；最迟%(due)s受理。")

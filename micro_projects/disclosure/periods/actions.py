@@ -1,4 +1,4 @@
-"""Making a notice's period longer: after an outage, or when its sheet was not hung in time. Never shorter."""
+"""Making a notice's period longer: for an outage, holidays, or a sheet that was not hung in time. Never shorter."""
 
 from __future__ import annotations
 
@@ -36,6 +36,7 @@ WHY = {
     "taken_down": N_(
         "公示%(notice)s有整整一个工作日以上没有贴着，截止时间由%(before)s顺延到%(ends)s，从重新张贴之日起公示期仍然足额。"
     ),
+    "calendar": N_("公示%(notice)s期间有工作日改为放假，截止时间由%(before)s顺延到%(ends)s。"),
 }
 
 BEFORE = N_("公示%(notice)s到期时没有登记在张贴，截止时间由%(before)s顺延到%(ends)s，由社区工作者补贴。")
@@ -51,6 +52,17 @@ def after_outage(by: Actor, notice: Notice, outage: Outage, now: datetime) -> No
     bounds = (outage.starts_at, outage.ends_at, notice.posted_at, notice.ends_at)
     require(rules.counts(*bounds), rules.NOT_LONGER)
     _lengthen(by, notice, "outage", rules.after_outage(*bounds, calendar), now, outage)
+
+
+def after_holidays(by: Actor, notice: Notice, now: datetime) -> None:
+    """The clock: by a later edition of the calendar some of its working days are off; from here that one counts."""
+    permit(by, "notice.extend", notice.place_id, notice.path)
+    assert notice.ends_at is not None
+    calendar = places.calendar()
+    counted = (notice.posted_at, notice.ends_at, places.edition(notice.calendar_version), calendar)
+    require(rules.days_off(*counted), rules.NOT_LONGER)
+    notice.calendar_version = calendar.version
+    _lengthen(by, notice, "calendar", rules.after_holidays(*counted, now), now)
 
 
 def never_posted(by: Actor, notice: Notice, now: datetime) -> None:
@@ -109,7 +121,8 @@ def _lengthen(
     )
     db.session.flush()
     notice.ends_at = new.ends
-    notice.gate_confirmed_at, notice.gate_unconfirmed_at = new.gate_confirmed, new.gate_unconfirmed
+    notice.gate_confirmed_at = rules.no_sooner(new.gate_confirmed, notice.gate_confirmed_at)
+    notice.gate_unconfirmed_at = rules.no_sooner(new.gate_unconfirmed, notice.gate_unconfirmed_at)
     notice.provisional = notice.provisional or new.provisional
     notice.letter_box_at = None  # the box is looked into after the last day
     db.session.flush()

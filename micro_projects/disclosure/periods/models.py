@@ -9,7 +9,7 @@ from micro_projects.disclosure.periods.rules import REASONS
 from micro_projects.extensions import Base, append_only, guard
 
 _REASONS = ", ".join(f"'{reason}'" for reason in REASONS)
-_ONCE = text("reason <> 'outage'")
+_ONCE = text("reason NOT IN ('outage', 'calendar')")
 
 
 class NoticeExtension(Base):

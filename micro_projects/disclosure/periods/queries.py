@@ -6,10 +6,11 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, exists, func, select
+from sqlalchemy import ColumnElement, Select, Text, cast, exists, func, select
 
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import CalendarVersion
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.boards import rules as down_rules
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
@@ -68,6 +69,27 @@ def unsettled(notice: Notice, now: datetime) -> bool:
     if lasting and rules.counts(lasting.starts_at, now, notice.posted_at, notice.ends_at):
         return True
     return bool(owed(notice.id))
+
+
+def select_counted_before() -> Select[Notice]:
+    """Waiting notices counted by an earlier edition, whose last gate still lay ahead when the newest came."""
+    newest = select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1)
+    return select(Notice).where(
+        Notice.gate_unconfirmed_at > newest.with_only_columns(CalendarVersion.made_at).scalar_subquery(),
+        Notice.calendar_version != cast(newest.with_only_columns(CalendarVersion.id).scalar_subquery(), Text),
+        _waiting(),
+    )
+
+
+def over_holidays() -> Sequence[Notice]:
+    """Those of them with a working day that has become a day off: two statements."""
+    calendar = places.calendar()
+    return [
+        one
+        for one in db.session.scalars(select_counted_before().order_by(Notice.id)).all()
+        if one.ends_at
+        and rules.days_off(one.posted_at, one.ends_at, places.edition(one.calendar_version), calendar)
+    ]
 
 
 def never_posted(now: datetime) -> Sequence[Notice]:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 
 from micro_projects.community.places import calendar_rules
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.kernel.refusal import N_, Refusal
 
-REASONS = ("outage", "unposted", "posted_late", "taken_down")
+REASONS = ("outage", "unposted", "posted_late", "taken_down", "calendar")
 
 NOTICED_AFTER = timedelta(minutes=5)
 """Pages not served for so long are an outage; a restart is none."""
@@ -73,6 +73,23 @@ def after_outage(
     return by_days(max(ends_at, ends - timedelta(hours=12)), days, calendar)
 
 
+def days_off(posted_at: datetime, ends_at: datetime, counted_by: Calendar, calendar: Calendar) -> int:
+    """How many of the working days that a period was counted in are days off by a later edition."""
+    first, last = _day(posted_at, calendar), _day(_within(ends_at), calendar)
+    return sum(
+        first < day <= last and counted_by.is_working_day(day) and not calendar.is_working_day(day)
+        for day in {*counted_by.days, *calendar.days}
+    )
+
+
+def after_holidays(
+    posted_at: datetime, ends_at: datetime, counted_by: Calendar, calendar: Calendar, now: datetime
+) -> Lengthened:
+    """Each such day is added, as after an outage; a weekend that is worked makes up for none."""
+    days = days_off(posted_at, ends_at, counted_by, calendar)
+    return by_days(max(ends_at, now - timedelta(hours=12)), days, replace(calendar, replaced=None))
+
+
 def by_days(ends_at: datetime, days: int, calendar: Calendar) -> Lengthened:
     """A period that ended at `ends_at` (24:00 of its last day), `days` working days longer."""
     return _until(calendar_rules.add_working_days(_within(ends_at), days, calendar), calendar)
@@ -81,6 +98,11 @@ def by_days(ends_at: datetime, days: int, calendar: Calendar) -> Lengthened:
 def from_posting(reported_at: datetime, days: int, calendar: Calendar) -> Lengthened:
     """The whole period once more, from the day the sheet was hung (that day not counted)."""
     return _until(calendar_rules.notice_period(reported_at, days, calendar).ends, calendar)
+
+
+def no_sooner(gate: datetime, before: datetime | None) -> datetime:
+    """A gate never comes forward, however many weekends a later edition has worked."""
+    return max(gate, before or gate)
 
 
 def _until(ends: datetime, calendar: Calendar) -> Lengthened:

@@ -9,7 +9,14 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from micro_projects.community.places.calendar_rules import Calendar, Period, notice_period
-from micro_projects.disclosure.periods.rules import Lengthened, after_outage, by_days, from_posting, lost_days
+from micro_projects.disclosure.periods.rules import (
+    Lengthened,
+    after_holidays,
+    after_outage,
+    by_days,
+    from_posting,
+    lost_days,
+)
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Entry
 from micro_projects.verification.verifying.limits import MOST_DAYS
@@ -65,8 +72,13 @@ def stated(entry: Entry) -> Stated | None:
     )
 
 
-def extended(entry: Entry, before: Stated, calendar: Calendar) -> Lengthened:
-    """The period a `notice.extended` must lead to, by its reason (docs/evidence.md). Malformed without a known one."""
+def extended(
+    entry: Entry, before: Stated, calendar: Calendar, counted_by: Calendar | None = None
+) -> Lengthened:
+    """The period a `notice.extended` must lead to, by its reason (docs/evidence.md). Malformed without a known one.
+
+    `counted_by`: the edition of `before`.
+    """
     facts = entry.facts
     why = shape.text(facts, "extended_for")
     try:
@@ -74,6 +86,10 @@ def extended(entry: Entry, before: Stated, calendar: Calendar) -> Lengthened:
             return from_posting(entry.issued_at, before.days, calendar)
         if why == "unposted":
             return by_days(before.ends, before.days, calendar)
+        if why == "calendar":
+            return after_holidays(
+                before.posted, before.ends, counted_by or calendar, calendar, entry.issued_at
+            )
         if why != "outage":
             raise shape.Malformed("extended_for")
         outage = shape.mapping(facts, "outage")

@@ -183,7 +183,9 @@ def test_a_browser_left_open_has_no_more_guesses_at_the_password(client, founded
 
 
 @pytest.mark.parametrize("kept", [True, False])
-def test_a_phone_tells_the_real_time_whatever_day_a_demo_lives_at(app, client, founded, clock, tmp_path, kept):
+def test_a_phone_tells_the_real_time_whatever_day_a_demo_lives_at(
+    app, client, founded, clock, tmp_path, kept
+):
     demo = KeptClock(tmp_path / "demo_clock") if kept else clock_from(clock.now().isoformat())
     if kept:
         demo.set(clock.now())

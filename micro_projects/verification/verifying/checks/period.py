@@ -10,6 +10,7 @@ from datetime import datetime
 from operator import itemgetter
 
 from micro_projects.community.places.calendar_rules import Calendar
+from micro_projects.disclosure.periods.rules import no_sooner
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.calendars import (
     NoZone,
@@ -79,7 +80,7 @@ def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: 
     """`longer`: the notice's extension before this one is without facts."""
     facts = entry.facts
     periods = case.periods.get(shape.text(facts, "notice"))
-    calendar = calendars.get(shape.text(facts, "calendar"))
+    version = shape.text(facts, "calendar")
     ends = shape.instant(facts, "ends_at")
     if periods is None:
         yield cannot(entry.where, "no_notice", notice=shape.text(facts, "notice")[:64])
@@ -92,13 +93,16 @@ def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: 
         before = replace(before, ends=ended)
     if ends <= before.ends:
         yield fault(entry.where, "shortened")
-    if calendar is None:
-        periods.append((case.place(entry), replace(before, ends=ends, confirmed=None, unconfirmed=None)))
-        yield cannot(entry.where, "no_calendar", version=shape.text(facts, "calendar")[:40])
+    told = replace(before, calendar=version, ends=ends, confirmed=None, unconfirmed=None)
+    needed = (version, before.calendar) if facts.get("extended_for") == "calendar" else (version,)
+    if missing := [one for one in needed if one not in calendars]:
+        periods.append((case.place(entry), told))
+        yield cannot(entry.where, "no_calendar", version=missing[0][:40])
         return
-    right = extended(entry, before, calendar)
-    told = replace(before, ends=ends, confirmed=right.gate_confirmed, unconfirmed=right.gate_unconfirmed)
-    periods.append((case.place(entry), told))
+    right = extended(entry, before, calendars[version], calendars.get(before.calendar))
+    confirmed = no_sooner(right.gate_confirmed, before.confirmed)
+    unconfirmed = no_sooner(right.gate_unconfirmed, before.unconfirmed)
+    periods.append((case.place(entry), replace(told, confirmed=confirmed, unconfirmed=unconfirmed)))
     lines = [
         _same(entry.where, "ended_at", shape.instant(facts, "ended_at"), before.ends),
         _same(entry.where, "ends_at", ends, right.ends),

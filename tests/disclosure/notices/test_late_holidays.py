@@ -1,0 +1,98 @@
+"""Holidays that are entered while a notice runs take none of its working days."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+from verification.verifying.conftest import asked
+
+from makers import holidays
+from makers.visits import Visits
+from micro_projects.disclosure import checks
+from micro_projects.disclosure.notices import actions
+from micro_projects.disclosure.objections import actions as objections
+from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.periods import queries
+from micro_projects.extensions import db
+from micro_projects.verification.evidence import bundle
+from micro_projects.web.show import ZONE
+
+pytestmark = pytest.mark.founded
+
+FESTIVAL = {date(2027, 2, day): False for day in range(5, 13)}
+
+
+@pytest.fixture
+def d1(story):
+    """Posted on Wednesday 3 February 2027, by a calendar without the Spring Festival: until Wednesday the tenth."""
+    story.at("2027-02-03T09:00+08:00")
+    story.things = story.subjects(1)
+    story.code = story.post("D1", story.things)
+    return story
+
+
+def times(story) -> list[str]:
+    story.tick()
+    db.session.rollback()
+    one = story.notice(story.code)
+    every = (one.ends_at, one.gate_confirmed_at, one.gate_unconfirmed_at)
+    return [at.astimezone(ZONE).strftime("%m-%d %H") for at in every]
+
+
+def findings(tmp_path) -> list:
+    (tmp_path / "year.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    return [*asked(tmp_path / "year.zip")[1]["findings"], *checks.gates()]
+
+
+@pytest.mark.each_database
+def test_each_day_that_becomes_a_holiday_is_given_back(d1, heard, tmp_path):
+    assert times(d1)[0] == "02-11 00"
+    holidays.enter(FESTIVAL)
+    assert times(d1) == ["02-19 00", "02-19 12", "02-23 12"]
+    holidays.enter({date(2027, 2, 15): False})
+    assert times(d1)[0] == "02-20 00"
+    assert len(queries.of_notice(d1.notice(d1.code).id)) == 2
+    visits = Visits(d1.app, d1.clock)
+    assert visits.sees("", f"/notices/{d1.code}").count("公示期里有工作日改为放假") == 2
+    d1.at("2027-02-19T23:00+08:00")
+    d1.tick()
+    d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(None, "还来得及"))
+    assert heard.opened == []
+    assert findings(tmp_path) == []
+
+
+def test_a_weekend_that_is_worked_brings_nothing_forward(d1, tmp_path):
+    before = times(d1)
+    holidays.enter({date(2027, 2, day): True for day in (7, 13, 14)})
+    assert times(d1) == before
+    holidays.enter({date(2027, 2, 5): False})
+    assert times(d1) == ["02-12 00", "02-12 12", before[2]]
+    assert findings(tmp_path) == []
+
+
+def test_entered_after_the_end_the_days_are_given_from_then_and_no_gate_opens_first(d1, heard, tmp_path):
+    d1.at("2027-02-11T09:00+08:00")
+    d1.do(actions.confirm_letter_box, "worker1", d1.notice(d1.code))
+    d1.at("2027-02-15T11:00+08:00")
+    holidays.enter({date(2027, 2, 5): False})
+    assert times(d1)[0] == "02-16 00"
+    assert heard.opened == []
+    assert findings(tmp_path) == []
+
+
+def test_what_was_let_go_stays_so(d1, heard):
+    d1.at("2027-02-16T09:00+08:00")
+    before = times(d1)
+    holidays.enter(FESTIVAL)
+    assert (times(d1), len(heard.opened)) == (before, 1)
+
+
+@pytest.mark.unhung
+def test_a_period_that_runs_once_more_does_not_run_through_them(story, tmp_path):
+    story.at("2027-01-27T09:00+08:00")
+    story.code = story.post("D1", story.subjects(1))
+    holidays.enter(FESTIVAL)
+    story.at("2027-02-04T00:00+08:00")
+    assert times(story)[0] == "02-19 00"
+    assert findings(tmp_path) == []
