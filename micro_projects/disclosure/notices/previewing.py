@@ -47,6 +47,8 @@ class Shown:
     papers: Sequence[Paper]
     drawn: bool
     """It draws lots: what is drawn is not known before."""
+    provisional: bool = False
+    """Its period rests on a year whose holidays the calendar lacks."""
 
 
 def page(would: Sequence[WouldPublish], changed: bool, fields: Sequence[tuple[str, str]]) -> str:
@@ -81,6 +83,7 @@ def _shown(one: WouldPublish) -> Shown:
         showing.pack_shown(facts),
         [_paper(name, media, body) for name, (media, body) in sorted(one.attachments.items())],
         drawn,
+        isinstance(period, dict) and bool(period.get("provisional")),
     )
 
 

@@ -15,6 +15,7 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Log, LogEntry, PostingReport
+from micro_projects.disclosure.notices import actions, previewing
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections.actions import Said
@@ -243,3 +244,14 @@ def test_the_log_is_not_touched_by_showing(case, reader):
     for _ in range(3):
         reader.post(f"/objections/{case.objection}/decide", data=ANSWER)
     assert db.session.scalar(select(Log.size)) == size
+
+
+@pytest.mark.parametrize(("day", "warned"), [("2026-03-02", False), ("2027-02-03", True)])
+def test_who_posts_a_notice_hears_first_that_the_holidays_are_missing(story, day, warned):
+    story.at(f"{day}T09:00+08:00")
+    things, by = story.subjects(1), story.actor("worker1")
+    with story.app.test_request_context(method="POST"):
+        with pytest.raises(preview.Unseen) as unseen, preview.publish() as now:
+            actions.post_notice(by, "D1", story.cycle.subject, things, say("测试公示"), now, facts={})
+        page = previewing.page(unseen.value.would, False, [])
+    assert ("请先让区里的管理员导入" in page) == warned
