@@ -83,7 +83,7 @@ KINDS = (
     DisclosureKind(
         "objection.extended",
         N_("复核期限顺延"),
-        N_("系统故障占用了申请复核的时间、期限顺延时公开新的期限。"),
+        N_("系统故障或者放假占用了申请复核的时间、期限顺延时公开新的期限。"),
         "objection.lapse",
     ),
     DisclosureKind(
