@@ -78,17 +78,20 @@ PAID_BY_BANK = Refusal(
     N_("银行流水里已经有%(code)s这笔款，再付就重复了，付款单没有生成。"),
     N_("请到“等着核对的流水”里按“再自动核对一遍”，或者说明那一行是什么。"),
 )
+_ORDER_ANEW = N_(
+    "还没有交给银行的，请作废后重新列单；已经交给银行而没有付的，请登记“银行没有付”，再重新列单。"
+)
 NOT_AS_ORDERED = Refusal(
     "not_as_ordered",
     N_(
         "这张付款单生成以后，第%(number)d行有了变化（已冲回、被冻结、换了账户，或者银行已经付过），不能再用。"
     ),
-    N_("请把这张付款单作废，重新生成一张。"),
+    _ORDER_ANEW,
 )
 ACCOUNT_CLOSED = Refusal(
     "order_account_closed",
     N_("这张付款单列的是从旧账户付款，付款账户已经更换，不能再用。"),
-    N_("还没有交给银行的，请作废后重新列单；已经交给银行而没有付的，请登记“银行没有付”，再重新列单。"),
+    _ORDER_ANEW,
 )
 ALL_SHOWN = Refusal(
     "order_all_shown",

@@ -18,6 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
+from micro_projects.web.refusals import words
 from support.crowd import at_once
 
 pytestmark = pytest.mark.founded
@@ -165,6 +166,25 @@ def test_frozen_money_does_not_go_to_the_bank(bank: Bank) -> None:
         order_actions.take_file(bank.as_("finance"), bank.place, order, "csv", now)
     with refused("not_to_order"):
         bank.ordered(2)
+
+
+def test_an_order_that_the_bank_has_is_refused_by_its_own_row_and_with_a_way_that_is_open(bank: Bank) -> None:
+    """It cannot be called off any more; the row is that of its page, where what was not paid still stands."""
+    bank.to_execution()
+    bank.advanced(1_000, 2_000).with_account().confirmed()
+    order, finance = bank.ordered(1, 2), bank.as_("finance")
+    with act() as now:
+        order_actions.send_order(finance, bank.place, order, now)
+    with act() as now:
+        order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P1"], "余额不足", now)
+    bank.confirmed(number="755900000000099999")
+    with pytest.raises(Refused, match="not_as_ordered") as said, act() as now:
+        order_actions.take_file(finance, bank.place, order, "csv", now)
+    what, next_ = words(said.value.refusal, said.value.facts)
+    assert ("第2行" in what, "请登记“银行没有付”" in next_) == (True, True)
+    with act() as now:
+        order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P2"], "账户已经注销", now)
+    assert bank.ordered(1, 2).total == Money.yuan(3_000)
 
 
 def test_what_the_bank_has_paid_is_not_sent_again(bank: Bank) -> None:

@@ -105,12 +105,12 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
 def _as_ordered(order: PaymentOrder) -> list[queries.InOrder]:
     """The order's payments, while every one of them may still go out as it was ordered."""
     require(not queries.is_closed(order.account_id), refusals.ACCOUNT_CLOSED)
-    lines = [line for line in queries.in_order(order.id) if line.is_out]
+    rows = {number: line for number, line in enumerate(queries.in_order(order.id), 1) if line.is_out}
     if order.state == "sent":
-        lines = [line for line in lines if not line.is_shown]
-    changed = next((number for number, line in enumerate(lines, 1) if not line.still_holds), 0)
+        rows = {number: line for number, line in rows.items() if not line.is_shown}
+    changed = next((number for number, line in rows.items() if not line.still_holds), 0)
     require(not changed, refusals.NOT_AS_ORDERED, number=changed)
-    return lines
+    return list(rows.values())
 
 
 def send_order(by: Actor, place: Place, order: PaymentOrder, now: datetime) -> None:
