@@ -268,7 +268,11 @@ NOT_PAYABLE = Refusal("not_payable", N_("还不能请款：%(conditions)s"), N_(
 WITH_FINANCE = Refusal(
     "with_finance", N_("这笔请款已经核对，现在只有财务能退回。"), N_("发现有错的，请马上告诉财务。"), 403
 )
-NOT_RELEASED = Refusal("not_released", N_("这笔款还没有拨付，不用冲回。"), N_("没有拨付的请款，请直接退回。"))
+NOT_RELEASED = Refusal(
+    "not_released",
+    N_("这笔款没有拨付，或者已经冲回，不用再办。"),
+    N_("请查看付款页上的最新进展；还在办理的请款有错，可以在那里退回。"),
+)
 REVERSAL_OPEN = Refusal("reversal_open", N_("这笔款已经在办冲回。"), N_("请等另一个人确认钱已经回到账上。"))
 ORDERED_ANEW = Refusal(
     "ordered_anew",
@@ -287,8 +291,8 @@ REVERSAL_SAME_PERSON = Refusal(
 )
 RETENTION_GONE = Refusal(
     "retention_gone",
-    N_("这笔款留下的质保金%(withheld)s已经退还，不能单独冲回。"),
-    N_("请先冲回退还质保金的那一笔。"),
+    N_("这笔款留下的质保金%(withheld)s已经退还，或者付给了代修的单位，不能单独冲回。"),
+    N_("从质保金付出的那一笔也回到账上的，请先冲回它；否则，退回的钱请在银行流水里写明它是什么。"),
 )
 RETENTION_PROMISED = Refusal(
     "retention_promised",

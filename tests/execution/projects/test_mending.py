@@ -204,3 +204,13 @@ def test_no_retention_that_is_set_apart_goes_back_with_a_mistaken_payment(
     pages.press("officer", "/payments/2/reverse/confirm")
     assert ledger.balance(works.project.id, "retention") == Money.yuan(210)
     pages.press("finance", "/payments/3/reverse", cause="bank", reason="户名不符")
+
+
+def test_retention_that_paid_a_mending_is_not_said_to_be_returned(works: Works, pages: ProjectPages) -> None:
+    """There is no payment that returned it, and the mending's did not come back."""
+    under_mending(pages)
+    asks(pages, 2, 100)
+    carries(works, "worker1", "verify")
+    carries(works, "finance", "release")
+    said = pages.press("finance", "/payments/3/reverse", 409, cause="mistake", reason="付重了")
+    assert ("付给了代修的单位" in said, "在银行流水里写明" in said) == (True, True)

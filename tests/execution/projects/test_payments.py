@@ -298,6 +298,15 @@ def test_whoever_confirms_looks_for_the_sum_that_left_the_account(works: Works, 
     assert "¥2,910.00确实回来了" in pages.read("officer", "/payments/1/reverse/confirm")
 
 
+def test_a_payment_that_is_reversed_is_not_said_to_be_unpaid(works: Works) -> None:
+    proposed(works.to_execution().paid("advance", 4_000), 1)
+    with act() as now:
+        confirm(works, now, 1)
+    with pytest.raises(Refused, match="not_released") as said:
+        proposed(works, 1)
+    assert "已经冲回" in said.value.refusal.why
+
+
 def test_what_did_not_come_back_stands(works: Works) -> None:
     works.to_execution().paid("advance", 4_000)
     proposed(works, 1)
