@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, timedelta
 from typing import Any
 from unicodedata import normalize
 
@@ -129,7 +129,8 @@ def retention_over(until: date | None, today: date) -> Condition:
     """X11: after its date."""
     if until is None:
         return Condition(False, N_("项目还没有验收，质保期还没有开始。"), {}, "contractor")
-    known = {"day": {"day": f"{until.isoformat()}T12:00:00+08:00"}}
+    named = until if today < until else until - timedelta(days=1)  # once it is over: its last day
+    known = {"day": {"day": f"{named.isoformat()}T12:00:00+08:00"}}
     if today < until:
         return Condition(False, N_("质保期还没有满，%(day)s起才能退还质保金。"), known)
     return Condition(True, N_("质保期已满（%(day)s）。"), known)

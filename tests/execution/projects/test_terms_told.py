@@ -11,6 +11,7 @@ from pypdf import PdfReader
 from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.cycles.pack import Pack
+from micro_projects.execution.payments.rules import retention_over
 
 pytestmark = pytest.mark.founded
 
@@ -54,3 +55,5 @@ def test_the_warranty_is_told_by_its_last_day(works: Works) -> None:
     last = until - timedelta(days=1)
     page = Visits(works.app, works.clock).opens("", f"/projects/{works.code}/warranty").text
     assert f"保修到{last.year}年{last.month}月{last.day}日为止" in page
+    assert f"质保期满（{last.year}年{last.month}月{last.day}日）" in page
+    assert retention_over(until, until).facts["day"]["day"].startswith(last.isoformat())
