@@ -11,6 +11,7 @@ from typing import Any
 import jsonschema_rs
 import pytest
 
+from micro_projects.disclosure.facts.places import LABELS_AT
 from micro_projects.disclosure.facts.words import LABELS
 from micro_projects.execution.project import disclosing as project_steps
 from micro_projects.execution.project.machine import MACHINE as PROJECT
@@ -154,3 +155,8 @@ def test_a_schema_refuses_what_it_does_not_know() -> None:
 def test_the_pages_in_docs_never_take_the_english_of_a_button() -> None:
     said = disclosures.english()
     assert (said["更正"], said["不同意"]) == ("Correction", "Disagree")
+
+
+@pytest.mark.parametrize("kind", ["committee.set", "partner.signed"])
+def test_the_first_day_after_a_term_is_not_called_its_last(kind: str) -> None:
+    assert "当天不再有效" in LABELS_AT[kind]["until_on"]

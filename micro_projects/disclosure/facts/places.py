@@ -18,7 +18,7 @@ LABELS_AT: Mapping[str, Mapping[str, str]] = ending_labels.AT | {
         "until": N_("看到哪天的事"),
     },
     "calendar.version": {"provisional": N_("哪些年份是暂定的"), "version": N_("第几版")},
-    "committee.set": {"members": N_("成员"), "until_on": N_("到哪天为止")},
+    "committee.set": {"members": N_("成员"), "until_on": N_("期限（当天不再有效）")},
     "given_back": {"number": N_("第几笔出资约定")},
     "hands": {
         "confirmed": N_("确认冲回的人的代号"),
@@ -75,7 +75,7 @@ LABELS_AT: Mapping[str, Mapping[str, str]] = ending_labels.AT | {
         "from_on": N_("从哪天起"),
         "partner": N_("共建协议"),
         "terms": N_("双方约定的事"),
-        "until_on": N_("到哪天为止"),
+        "until_on": N_("期限（当天不再有效）"),
     },
     "project.resume": {"days": N_("停了几天"), "reason": N_("说明")},
     "checks": {"text": N_("查什么")},
