@@ -10,6 +10,7 @@ import stat
 from pathlib import Path
 
 import pytest
+from flask import url_for
 from nacl.exceptions import CryptoError
 from nacl.public import PrivateKey
 from sqlalchemy import event, insert, inspect, select, text
@@ -206,6 +207,14 @@ def test_the_honest_limit_database_and_key_together_open_every_ballot(voting: St
     assert not any(file.suffix == ".key" for file in tmp_path.rglob("*"))  # never in a back-up
     with pytest.raises(CryptoError):
         sealing.unseal(PrivateKey.generate(), sealed)
+
+
+def test_without_keepers_no_page_promises_that_nobody_can_open_a_ballot(voting: Story, sees) -> None:
+    with voting.app.test_request_context():
+        pages = url_for("voting.vote", code=voting.round.code), url_for("front.own_data_page")
+    for page in pages:
+        said = sees("resident01", page)
+        assert ("加密封存" in said, "谁也打不开" in said, "从来对不上" in said) == (True, False, False)
 
 
 def test_with_keepers_database_and_key_folder_together_open_nothing(story: Story, tmp_path: Path) -> None:
