@@ -124,6 +124,13 @@ def test_the_roll_is_read_before_the_act_and_again_after_any_other(story: Story,
     assert story.round.roll_size == len(entries)
 
 
+def test_the_clock_freezes_what_it_read_before_the_act(story: Story) -> None:
+    with counted() as asked:
+        noted(story, "household")
+    (read,) = [at for at, one in enumerate(asked) if "PARTITION BY roll_entry.household" in one]
+    assert "FROM due_work" in asked[read + 1] or "advisory" in asked[read + 1], "the act begins"
+
+
 def test_nobody_is_told_of_half_a_roll(story: Story, client: Client, sign_in: Callable[[str], None]) -> None:
     noted(story, "resident")
     with act():
