@@ -161,17 +161,36 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     )
 
 
-def replace(by: Actor, forum: Forum, gone: ForumParticipant, because: str, now: datetime) -> None:
+@dataclass(frozen=True, slots=True)
+class Lineup:
+    """What a draw has fixed for good, and each replacement goes by."""
+
+    order: Sequence[str]
+    cells: Mapping[str, Cell]
+    limits: Sequence[Quota]
+
+
+def lineup(forum: Forum) -> Lineup | None:
+    """Of a forum that is drawn: slow for a large roll, so better before the act."""
+    if forum.lot_id is None or forum.drawn_at is None:
+        return None
+    cells = queries.cells(forum.id)
+    limits = draw_rules.quotas(cells, forum.dimensions.split(), forum.places)
+    return Lineup(queries.lot_codes(forum.lot_id), cells, limits)
+
+
+def replace(
+    by: Actor, forum: Forum, gone: ForumParticipant, because: str, now: datetime, ahead: Lineup | None = None
+) -> None:
     """Ask the next in the lot's order who fits; disclosed, so that this too can be drawn again."""
+    fixed = ahead or lineup(forum)
     assert forum.lot_id is not None
-    cells, dimensions = queries.cells(forum.id), forum.dimensions.split()
+    assert fixed is not None
     rows = queries.participants(forum.id)
     kept = [p.row.code for p in rows if p.row.state != "out"]
     asked = [p.row.code for p in rows]
-    limits = draw_rules.quotas(cells, dimensions, forum.places)
-    next_code = draw_rules.replacement(
-        queries.lot_codes(forum.lot_id), cells, dimensions, limits, kept, asked
-    )
+    dimensions = forum.dimensions.split()
+    next_code = draw_rules.replacement(fixed.order, fixed.cells, dimensions, fixed.limits, kept, asked)
     if next_code is not None:
         until = rules.reply_until(now, forum.starts_at)
         person = queries.drawn_as(forum.lot_id, next_code)

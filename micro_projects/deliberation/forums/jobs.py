@@ -5,7 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries, rules
+from micro_projects.deliberation.forums import (
+    actions,
+    draw_actions,
+    feedback_actions,
+    part_actions,
+    queries,
+    rules,
+)
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -44,15 +51,20 @@ def silent(now: datetime) -> Iterator[Due]:
         yield Due(str(row.id), row.reply_until)
 
 
-def pass_on(due: Due, now: datetime) -> None:
+def _lineup(due: Due) -> draw_actions.Lineup | None:
+    row = db.session.get_one(ForumParticipant, int(due.key))
+    return draw_actions.lineup(db.session.get_one(Forum, row.forum_id))
+
+
+def pass_on(due: Due, now: datetime, ahead: draw_actions.Lineup | None = None) -> None:
     """Ask the next in order."""
     row = db.session.get_one(ForumParticipant, int(due.key))
     require_due(db.session.get_one(Forum, row.forum_id).state == "drawing")
-    part_actions.silent(CLOCK_ACTOR, row, now)
+    part_actions.silent(CLOCK_ACTOR, row, now, ahead)
 
 
 JOBS = (
-    Job("forum.silent", silent, pass_on, among=ForumParticipant.state == "asked"),
+    Job("forum.silent", silent, pass_on, ahead=_lineup, among=ForumParticipant.state == "asked"),
     Job("forum.forgotten", forgotten, end, among=Forum.state.in_(queries.COMING)),
     Job("forum.overdue", owing, disclose_overdue, among=Forum.state == "held"),
 )

@@ -45,7 +45,14 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
 
 
 def reply(
-    by: Actor, forum: Forum, choice: str, now: datetime, *, entry_code: str = "", participant_id: int = 0
+    by: Actor,
+    forum: Forum,
+    choice: str,
+    now: datetime,
+    *,
+    entry_code: str = "",
+    participant_id: int = 0,
+    ahead: draw_actions.Lineup | None = None,
 ) -> None:
     """Somebody drawn says yes or no; any participant may leave. Who is gone is replaced in the lot's order.
 
@@ -65,15 +72,15 @@ def reply(
     act = "decline" if row.state == "asked" else "leave"
     journal.move(row, rules.PARTICIPANT, act, by=by, at=now, on_behalf_of=behalf, forum=forum.code)
     if forum.chosen == "lot" and forum.state == "drawing" and now < forum.starts_at:
-        draw_actions.replace(by, forum, row, act, now)
+        draw_actions.replace(by, forum, row, act, now, ahead)
 
 
-def silent(by: Actor, row: ForumParticipant, now: datetime) -> None:
+def silent(by: Actor, row: ForumParticipant, now: datetime, ahead: draw_actions.Lineup | None = None) -> None:
     """The clock: somebody drawn did not answer in time; the next is asked."""
     forum = db.session.get_one(Forum, row.forum_id)
     permit(by, "forum.silent", forum.place_id, forum.path)
     journal.move(row, rules.PARTICIPANT, "pass", by=by, at=now, forum=forum.code)
-    draw_actions.replace(by, forum, row, "pass", now)
+    draw_actions.replace(by, forum, row, "pass", now, ahead)
 
 
 def check_in(by: Actor, forum: Forum, row: ForumParticipant, now: datetime) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -30,8 +30,6 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import another, built_once, starts_with
 
 COMING = ("called", "drawing", "open")
-NEAR = 1000
-"""Among the first so many of a lot, somebody to ask next is nearly always found."""
 
 
 @unpacks_until("about_title")
@@ -264,11 +262,10 @@ def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
     return found
 
 
-def lot_codes(lot_id: int) -> Iterator[str]:
-    """A drawn lot's codes, first drawn first; those far behind are read only when they are asked for."""
+def lot_codes(lot_id: int) -> Sequence[str]:
+    """A drawn lot's codes, first drawn first."""
     query = select(LotPlace.code).where(LotPlace.lot_id == lot_id).order_by(LotPlace.rank)
-    for part in (LotPlace.rank <= NEAR, LotPlace.rank > NEAR):
-        yield from db.session.connection().scalars(query.where(part)).all()
+    return db.session.connection().scalars(query).all()
 
 
 def drawn_as(lot_id: int, code: str) -> int:

@@ -318,10 +318,7 @@ def test_drawn_by_lot_asked_and_replaced(hall: Hall) -> None:
     entry = db.session.query(RollEntry).filter_by(person_id=asked).one().code
     done(part_actions.reply, hall.as_("worker1"), hall.forum, "decline", entry_code=entry)
     order = [code for code, _ in queries.lot_order(lot.id)]
-    for near in (3, queries.NEAR):
-        with pytest.MonkeyPatch.context() as limit:
-            limit.setattr(queries, "NEAR", near)
-            assert list(queries.lot_codes(lot.id)) == order
+    assert queries.lot_codes(lot.id) == order
     limits = draw_rules.quotas(cells, ("age", "sex"), 6)
     kept = [c for c in by_person.values() if c != by_person[asked]]
     expected = draw_rules.replacement(order, cells, ("age", "sex"), limits, kept, by_person.values())

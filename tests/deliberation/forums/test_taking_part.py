@@ -21,6 +21,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
+from support.statements import counted
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -84,6 +85,25 @@ def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, f
     db.session.rollback()
     assert states()[:8] == ["out"] * 8
     assert kinds().count("forum.replaced") == 8
+
+
+@pytest.mark.each_database
+def test_the_whole_lot_is_read_before_the_act_that_replaces(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    call(founded, "lot")
+    worker = Person(inside, "worker1")
+    worker.press(RUN, "公开签号，约定号码", source="当众掷骰子", due_at="2026-03-02T09:10")
+    clock.forward(timedelta(minutes=10))
+    for login in ("worker1", "moderator"):
+        with act() as now:
+            lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
+    with counted() as asked:
+        worker.press(RUN, "本人答复不参加")
+        clock.forward(timedelta(days=3))
+        tick(inside)
+    steps = ["FROM forum_cell", "ORDER BY lot_place.rank", "UPDATE forum_participant"]
+    assert [step for one in asked for step in steps if step in one] == steps * 7
 
 
 def test_confirmed_leaving_and_called_off(inside: Flask, founded: Founded) -> None:
