@@ -13,9 +13,10 @@ from makers.bank import OWN, Bank, Entry, csv_of, name, refused
 from makers.project_pages import ProjectPages
 from makers.projects import tied
 from makers.visits import Visits
-from micro_projects.execution.bank import queries
+from micro_projects.execution.bank import checks, queries
 from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.rules import SHOWN_WITHIN
 from micro_projects.execution.bank.statements import match_actions
@@ -307,21 +308,51 @@ def test_the_refusal_names_the_ways_out_for_equal_sums_and_without_statements(ba
     bank.taken_back()
 
 
-@pytest.mark.parametrize("then", ["other_money", "bank_error"])
+@pytest.mark.parametrize("is_return", [False, True])
 def test_a_stranger_s_receipt_of_the_same_sum_is_no_return_until_finance_says_so(
-    bank: Bank, then: str
+    bank: Bank, is_return: bool
 ) -> None:
     code = ordered_anew(bank)
     bring(bank, (-4_000, code), (4_000, f"退汇 {code}"), (-4_000, f"再付 {code}"), (4_000, "某租户"))
-    with refused("ordered_anew"):
+    with refused("ordered_anew") as said:
         bank.taken_back()
-    says(bank, "4/1", what=then)
-    with refused("ordered_anew") if then == "other_money" else nullcontext():
+    assert "银行记错" not in str(said.value.refusal)
+    says(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
+    says(bank, "3/1", what=key(bank, code))
+    assert f"付出的款（{code}）被银行退回" in reads(bank, "statements/4/1")
+    says(bank, "4/1", what=f"{match_actions.RETURN_OF}{code}" if is_return else "other_money")
+    with nullcontext() if is_return else refused("ordered_anew"):
         bank.taken_back()
-    if then == "bank_error":
-        says(bank, "4/1/undo")
-        (reversal,) = (one for one in match_actions.open_movements(bank.account) if one.act == "reverse")
-        says(bank, "4/1", what=reversal.key)
+    if is_return:
+        assert "付出的钱被银行退回，一出一进" in reads(bank, "statements/4")
+        assert seen(bank) == (0, 8_000, 0)
+        assert [one for one in comparison(bank.cycle).not_in_bank if one.payment_id] == []
+        assert [*checks.matches(), *checks.orders()] == []
+
+
+@pytest.mark.parametrize("whole", [False, True])
+def test_a_receipt_is_called_the_return_only_of_what_was_not_paid_and_not_by_who_is_tied(
+    bank: Bank, whole: bool
+) -> None:
+    bank.to_execution()
+    bank.advanced(2_000, 1_000).with_account().confirmed()
+    code, other = (f"{bank.code}-P{n}" for n in (1, 2))
+    takes_office(bank.founded, "worker2", "finance", "FT-LH")
+    tied(bank, "worker2")
+    ordered(bank, [code, other] if whole else [code])
+    bring(bank, (-3_000, "FT-LH-F1") if whole else (-2_000, code), (2_000, "某人"), (1_999, "某人"))
+    bring(bank, (2_000, other))
+    visits, at = Visits(bank.app, bank.clock), "/c/FT-LH/bank/statements"
+    said = {"what": f"{match_actions.RETURN_OF}{code}", "reason": "见回单"}
+    visits.sends("finance", f"{at}/2/1", 422, **said)
+    says(bank, "1/1/undo")
+    not_paid(bank, 1, code)
+    says(bank, "1/1", what="FT-LH-F1" if whole else key(bank, code))
+    for who, line, status in (("finance", 3, 422), ("finance", 4, 422), ("worker2", 2, 403)):
+        visits.sends(who, f"{at}/{line}/1", status, **said)
+    says(bank, "2/1", what=said["what"])
+    visits.sends("worker2", f"{at}/2/1/undo", 403, reason="对错了")
+    ordered(bank, [code])
 
 
 def test_nor_does_it_let_what_may_have_gone_out_be_ordered_again(bank: Bank) -> None:

@@ -30,7 +30,7 @@ from micro_projects.execution.project.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.statements import another, built_once, starts_with
 from micro_projects.web.show import ZONE
 
@@ -138,19 +138,31 @@ def _refunds_out(path: str, amount: Money) -> Executable:
 
 def went_out_with(back: BankLine) -> tuple[BankMatch, BankLine] | None:
     """The line that shows the payment which came back with this one, when finance has called it not paid."""
-    if back.returned_id is None:
-        return None
-    unpaid = exists().where(OrderedPayment.payment_id == back.returned_id, OrderedPayment.unpaid != "")
+    return _went_out([back.returned_id], back).get(back.returned_id) if back.returned_id else None
+
+
+def may_bring_back(path: str, back: BankLine) -> dict[str, tuple[int, BankMatch, BankLine]]:
+    """The same for a receipt that is not known as a return: by code, each payment that it may be, with its id."""
+    if back.returned_id is not None or back.amount < ZERO:
+        return {}
+    named = {code for code in back.codes.split() if not rules.is_order_code(code)}
+    codes = {one.id: one.code for one in sent_out(path, [back.amount]) if not named or one.code in named}
+    return {codes[key]: (key, *out) for key, out in _went_out(list(codes), back).items()} if codes else {}
+
+
+def _went_out(payments: Sequence[int], back: BankLine) -> dict[int, tuple[BankMatch, BankLine]]:
+    unpaid = exists().where(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.unpaid != "")
     query = (
-        select(BankMatch, BankLine)
+        select(PaymentRequest.id, BankMatch, BankLine)
+        .select_from(BankMatch)
         .join(BankLine, BankLine.id == BankMatch.line_id)
         .join(Posting, Posting.id == BankMatch.posting_id)
         .join(PaymentRequest, PaymentRequest.id == Posting.voucher_id)
-        .where(PaymentRequest.id == back.returned_id, PaymentRequest.state == "released", unpaid)
+        .where(PaymentRequest.id.in_(payments), PaymentRequest.state == "released", unpaid)
         .where(Posting.act.in_(PAID_OUT), BankMatch.undone_at.is_(None), BankLine.booked_on <= back.booked_on)
+        .order_by(PaymentRequest.id)
     )
-    row = db.session.execute(query).first()
-    return (row[0], row[1]) if row else None
+    return {key: (match, line) for key, match, line in db.session.execute(query)}
 
 
 def went_by(order: PaymentOrder, one: RefundOut) -> bool:
@@ -219,8 +231,13 @@ def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
 def paid_by(matches: Sequence[BankMatch]) -> Sequence[int]:
     """The payments that went out, or came back, by what a line was matched to."""
     query = select(PaymentRequest.id).join(Posting, Posting.voucher_id == PaymentRequest.id)
-    postings = Posting.id.in_([one.posting_id for one in matches if one.posting_id])
-    lines = BankLine.id.in_([one.line_id for one in matches if one.sent_back])
+    back = {one.line_id: one.at for one in matches if one.sent_back}
+    before = select(BankMatch.posting_id).where(
+        BankMatch.line_id.in_([one.line_id for one in matches]), BankMatch.undone_at.in_(list(back.values()))
+    )
+    meant = [*(one.posting_id for one in matches), *(db.session.scalars(before) if back else ())]
+    postings = Posting.id.in_([one for one in meant if one])
+    lines = BankLine.id.in_(back)
     returned = (
         select(PaymentRequest.id).join(BankLine, BankLine.returned_id == PaymentRequest.id).where(lines)
     )

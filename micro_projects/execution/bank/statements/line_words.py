@@ -73,6 +73,11 @@ def earlier_attempt(out: BankLine) -> str:
     return str(_("%(day)s付出的那一次被银行退回，已经登记为“银行没有付”", day=day(out.booked_on)))
 
 
+def return_of(code: str, out: BankLine) -> str:
+    """Such a payment, for a receipt that does not say whose return it is."""
+    return str(_("%(day)s付出的款（%(code)s）被银行退回", day=day(out.booked_on), code=code))
+
+
 def movement(one: Movement) -> str:
     """What the ledger says moved."""
     if one.parts:

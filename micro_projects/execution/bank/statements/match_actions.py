@@ -33,6 +33,8 @@ CAME_BACK = "back:"
 """Before the code of a refund, for whoever says that a line is that refund on its way back."""
 EARLIER_ATTEMPT = "earlier"
 """For whoever says that a line is the return of a payment which they called not paid."""
+RETURN_OF = "return:"
+"""Before the code of such a payment, where the bank's line does not say that it is its return."""
 
 
 def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) -> int:
@@ -105,6 +107,11 @@ def settle(
         explain_actions.explain(by, line, choice, reason, now)
     elif choice == EARLIER_ATTEMPT:
         _out_and_back(by, *found(back_queries.went_out_with(line), refusals.NOT_EQUAL), line, reason, now)
+    elif choice.startswith(RETURN_OF):
+        those = back_queries.may_bring_back(place.path, line)
+        payment, match, out = found(those.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
+        require_untied_from_payees(by.id, [payment], now)
+        _out_and_back(by, match, out, line, reason, now)
     elif choice.startswith(CAME_BACK):
         _take_back(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
     else:

@@ -211,6 +211,10 @@ def settle(place: str, number: int, line: int) -> Any:
         ]
     if row.line.amount > ZERO:
         form.what.choices += [
+            SelectChoice(f"{match_actions.RETURN_OF}{code}", line_words.return_of(code, out))
+            for code, (_payment, _match, out) in back_queries.may_bring_back(here.path, row.line).items()
+        ]
+        form.what.choices += [
             SelectChoice(f"{match_actions.CAME_BACK}{one.code}", line_words.came_back(one))
             for one in back_queries.refunds_out(here.path, row.line.amount)
         ]
