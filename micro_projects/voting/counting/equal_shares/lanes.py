@@ -249,7 +249,7 @@ class Lanes:
         rounding = 2 * (len(weights) + 8) * ULP * cost + more
         known = table.low[line][columns]
         top, before, above = known * (cost * NEAR), b"", False
-        while not above:
+        while True:
             poor = (money < top[:, None]).astype(np.float64)
             lost = poor @ weights
             if lost.tobytes() == before:
@@ -258,7 +258,8 @@ class Lanes:
             some, rich, before = poor @ weights, votes - lost, lost.tobytes()
             each = (cost - some) / rich
             top = np.fmax(top, each)
-            above = not np.count_nonzero(each * (NEAR / cost) <= ceiling)
+            if above := not np.count_nonzero(each * (NEAR / cost) <= ceiling):
+                break
         doubt, alike = lost * slip + rounding, 1 / rich
         low = np.where(some, (cost - some - doubt) * alike * (NEAR / (cost + more)), alike)
         table.low[line][columns] = np.fmax(known, low)
