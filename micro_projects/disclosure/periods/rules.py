@@ -87,7 +87,8 @@ def after_holidays(
 ) -> Lengthened:
     """Each such day is added, as after an outage; a weekend that is worked makes up for none."""
     days = days_off(posted_at, ends_at, counted_by, calendar)
-    return by_days(max(ends_at, now - timedelta(hours=12)), days, replace(calendar, replaced=None))
+    told_at = now.replace(microsecond=0)  # as the log states it
+    return by_days(max(ends_at, told_at - timedelta(hours=12)), days, replace(calendar, replaced=None))
 
 
 def by_days(ends_at: datetime, days: int, calendar: Calendar) -> Lengthened:

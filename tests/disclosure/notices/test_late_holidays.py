@@ -81,6 +81,13 @@ def test_entered_after_the_end_the_days_are_given_from_then_and_no_gate_opens_fi
     assert findings(tmp_path) == []
 
 
+def test_the_first_second_of_noon_is_counted_as_verify_counts_it(d1, tmp_path):
+    d1.at("2027-02-12T12:00:00.500000+08:00")
+    holidays.enter({date(2027, 2, 5): False})
+    assert times(d1)[0] == "02-13 00"
+    assert findings(tmp_path) == []
+
+
 def test_what_was_let_go_stays_so(d1, heard):
     d1.at("2027-02-16T09:00+08:00")
     before = times(d1)
