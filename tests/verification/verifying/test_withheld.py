@@ -90,6 +90,24 @@ def test_a_period_made_longer_twice_stands_without_the_facts_of_the_first_time(a
     assert found(ask(withheld(bench, indices[0]).files())[1]) == set()
 
 
+@pytest.mark.parametrize(("last", "wrong"), [(9, set()), (11, {("period", "time_wrong")})])
+def test_holidays_entered_twice_stand_without_the_facts_of_the_first_time(
+    ask: Ask, last: int, wrong: set[tuple[str, str]]
+) -> None:
+    bench, code, at = story(), f"{CYCLE}-D2", "2026-09-01T10:00:00+08:00"
+    bench.add("notice.D2", {"notice": code, "period": period(at, 3)}, f"cycle:{code}", at)
+    edition, ends, indices = facts_of(bench, "calendar.version"), counted(at, 3).ends.isoformat(), []
+    for version, off, until in (("4", "2026-09-02", 8), ("5", "2026-09-03", last)):
+        edition = edition | {"version": version, "days": edition["days"] | {off: False}}
+        bench.add("calendar.version", edition, "place:FT", at)
+        ended, ends = ends, f"2026-09-{until:02}T00:00:00+08:00"
+        facts = {"notice": code, "calendar": version, "extended_for": "calendar"}
+        facts |= {"ended_at": ended, "ends_at": ends}
+        indices.append(bench.add("notice.extended", facts, f"cycle:{code}", at))
+    assert found(ask(bench.files())[1]) == wrong
+    assert found(ask(withheld(bench, indices[0]).files())[1]) == wrong
+
+
 @pytest.mark.parametrize("kind", ["money.pay", "money.release_retention"])
 def test_a_withheld_payment_does_not_excuse_paying_too_much(ask: Ask, kind: str) -> None:
     bench = story({("money.pay", 1): put(9_000_000, "postings", 0, "fen")})

@@ -100,6 +100,9 @@ def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: 
         yield cannot(entry.where, "no_calendar", version=missing[0][:40])
         return
     right = extended(entry, before, calendars[version], calendars.get(before.calendar))
+    if longer and right.ends != ends:  # what is withheld may have gone over to another edition
+        others = (extended(entry, before, calendars[version], one) for one in calendars.values())
+        right = next((one for one in others if one.ends == ends), right)
     confirmed = no_sooner(right.gate_confirmed, before.confirmed)
     unconfirmed = no_sooner(right.gate_unconfirmed, before.unconfirmed)
     periods.append((case.place(entry), replace(told, confirmed=confirmed, unconfirmed=unconfirmed)))
