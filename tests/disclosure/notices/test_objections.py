@@ -523,6 +523,8 @@ def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(d1):
     d1.clock.move_to(first)
     d1.tick()
     assert (again(one).state, again(one).due_at) == ("rejected", first + timedelta(days=1))
+    told = db.session.scalars(select(LogEntry.sentence).where(LogEntry.kind == "objection.extended")).one()
+    assert told.startswith("放假安排有变")
     d1.clock.forward(timedelta(days=1))
     d1.tick()
     assert again(one).state == "settled"
