@@ -255,3 +255,4 @@ def test_who_posts_a_notice_hears_first_that_the_holidays_are_missing(story, day
             actions.post_notice(by, "D1", story.cycle.subject, things, say("测试公示"), now, facts={})
         page = previewing.page(unseen.value.would, False, [])
     assert ("请先让区里的管理员导入" in page) == warned
+    assert "请先让区里的管理员导入" not in page.partition('class="preview"')[2]
