@@ -9,6 +9,7 @@ from verification.verifying.conftest import asked
 
 from makers import holidays
 from makers.visits import Visits
+from micro_projects import migrating
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.notices import actions
 from micro_projects.disclosure.objections import actions as objections
@@ -17,6 +18,7 @@ from micro_projects.disclosure.periods import queries
 from micro_projects.extensions import db
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.show import ZONE
+from support.ballot import stamp
 
 pytestmark = pytest.mark.founded
 
@@ -103,3 +105,14 @@ def test_a_period_that_runs_once_more_does_not_run_through_them(story, tmp_path)
     story.at("2027-02-04T00:00+08:00")
     assert times(story)[0] == "02-19 00"
     assert findings(tmp_path) == []
+
+
+@pytest.mark.each_database
+def test_the_schema_does_not_go_back_once_a_notice_gained_days(d1, database_url):
+    holidays.enter(FESTIVAL)
+    before = times(d1)
+    db.session.close()
+    stamp(database_url)
+    with pytest.raises(ValueError, match="longer for holidays"):
+        migrating.downgrade(db.engine, "0046")
+    assert times(d1) == before
