@@ -94,7 +94,7 @@ def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: 
     if ends <= before.ends:
         yield fault(entry.where, "shortened")
     told = replace(before, calendar=version, ends=ends, confirmed=None, unconfirmed=None)
-    needed = (version, before.calendar) if facts.get("extended_for") == "calendar" else (version,)
+    needed = (version, before.calendar) if shape.text(facts, "extended_for") == "calendar" else (version,)
     if missing := [one for one in needed if one not in calendars]:
         periods.append((case.place(entry), told))
         yield cannot(entry.where, "no_calendar", version=missing[0][:40])
