@@ -44,6 +44,14 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
     inbox.send([row.person_id], told, actions.url(forum), now, at_once=True)
 
 
+def lineup_for(by: Actor, forum: Forum) -> draw_actions.Lineup | None:
+    """`ahead` for `reply`: read only while places are filled again, and for somebody who can give one up."""
+    if forum.state != "drawing":
+        return None
+    can = by.holds(frozenset({"worker"}), forum.path) or queries.of_person(forum.id, by.id) is not None
+    return draw_actions.lineup(forum) if can else None
+
+
 def reply(
     by: Actor,
     forum: Forum,

@@ -9,7 +9,7 @@ from flask import redirect, render_template, request, url_for
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.forums import actions, draw_actions, part_actions, queries, rules
+from micro_projects.deliberation.forums import actions, part_actions, queries, rules
 from micro_projects.deliberation.forums.blueprint import bp
 from micro_projects.deliberation.forums.forms import Call, SignUp
 from micro_projects.kernel.refusal import require
@@ -156,7 +156,7 @@ def reply(code: str) -> Any:
     """Say yes or no to a draw, or leave; a worker who notes it for somebody stays with the list."""
     choice, entry = request.form.get("choice", ""), request.form.get("entry", "")[:40]
     whose = whole(request.form.get("participant", "")) or 0
-    ahead = draw_actions.lineup(queries.forum(code)) if choice == "decline" else None
+    ahead = part_actions.lineup_for(me(), queries.forum(code)) if choice == "decline" else None
     with act() as at:
         part_actions.reply(
             me(), queries.forum(code), choice, at, entry_code=entry, participant_id=whose, ahead=ahead

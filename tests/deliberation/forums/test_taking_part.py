@@ -99,6 +99,9 @@ def test_the_whole_lot_is_read_before_the_act_that_replaces(
         with act() as now:
             lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
     with counted() as asked:
+        Visits(inside, clock).sends("contractor1", f"{HERE}/reply", 404, choice="decline")
+    assert not any("FROM forum_cell" in one for one in asked), "not for whoever has no place to give up"
+    with counted() as asked:
         worker.press(RUN, "本人答复不参加")
         clock.forward(timedelta(days=3))
         tick(inside)
