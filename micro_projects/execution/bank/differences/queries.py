@@ -17,7 +17,7 @@ from micro_projects.execution.bank.accounts.queries import last_entered
 from micro_projects.execution.bank.differences.rules import Comparison, Foreign, compare
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
 from micro_projects.execution.bank.rules import SENT_BACK, STRUCK
-from micro_projects.execution.bank.statements import ledger_queries
+from micro_projects.execution.bank.statements import back_queries, ledger_queries
 from micro_projects.execution.bank.statements.rules import Covered, digest_after, gap_after
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.funds.strikes.queries import is_near
@@ -47,6 +47,7 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
     said = case((BankMatch.sent_back, SENT_BACK), else_=BankMatch.ground)
     query = (
         select(BankLine.booked_on, BankLine.amount, said, BankLine.returned_id, BankLine.id, struck.c.at)
+        .add_columns(back_queries.called_back())
         .join(PayingAccount, PayingAccount.id == BankLine.account_id)
         .outerjoin(BankMatch, match)
         .outerjoin(struck, struck.c.amount == BankLine.amount)
@@ -60,14 +61,17 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
     if until is not None:
         query = query.where(BankLine.booked_on < until.astimezone(ZONE).date())
     found: dict[int, Foreign] = {}
-    for on, amount, ground, returned_id, line, recorded in db.session.execute(query):
-        if recorded and is_near(on, recorded) and returned_id is None and ground != SENT_BACK:
+    out: dict[int, Foreign] = {}
+    for on, amount, ground, returned_id, line, recorded, is_called in db.session.execute(query):
+        if ground == SENT_BACK and amount > ZERO:
+            out[line] = Foreign(on, -amount, SENT_BACK)
+        if recorded and is_near(on, recorded) and returned_id is None and (is_called or ground != SENT_BACK):
             found[line] = Foreign(on, amount, STRUCK)
         elif line not in found:
             found[line] = Foreign(on, amount, ground or "", returned_id is not None and ground != SENT_BACK)
     others = [one for one in found.values() if one.ground != SENT_BACK]
     back = [one for one in found.values() if one.ground == SENT_BACK and one.amount > ZERO]
-    return [*others, *(Foreign(one.on, -one.amount, SENT_BACK) for one in back), *back]
+    return [*others, *out.values(), *back]
 
 
 class Coverage(NamedTuple):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import BigInteger, Executable, and_, exists, or_, select, type_coerce
+from sqlalchemy import BigInteger, ColumnElement, Executable, and_, exists, or_, select, type_coerce
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
@@ -148,6 +148,17 @@ def may_bring_back(path: str, back: BankLine) -> dict[str, tuple[int, BankMatch,
     named = {code for code in back.codes.split() if not rules.is_order_code(code)}
     codes = {one.id: one.code for one in sent_out(path, [back.amount]) if not named or one.code in named}
     return {codes[key]: (key, *out) for key, out in _went_out(list(codes), back).items()} if codes else {}
+
+
+def called_back() -> ColumnElement[bool]:
+    """Of a `BankLine`: it names nothing, and is a payment's return on finance's word alone."""
+    said, out = another(BankMatch, "called back"), another(BankMatch, "called out")
+    paid = another(Posting, "called paid")
+    undone = select(out.undone_at).join(paid, paid.id == out.posting_id)
+    undone = undone.where(out.undone_at.is_not(None), paid.act.in_(PAID_OUT))
+    lines = select(said.line_id).where(said.sent_back, said.undone_at.is_(None), said.at.in_(undone))
+    unmarked = and_(BankLine.amount > ZERO, BankLine.returned_id.is_(None), BankLine.codes == "")
+    return and_(unmarked, BankLine.id.in_(lines))
 
 
 def _went_out(payments: Sequence[int], back: BankLine) -> dict[int, tuple[BankMatch, BankLine]]:

@@ -25,6 +25,7 @@ from sqlalchemy import (
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
+from micro_projects.execution.bank.statements.back_queries import called_back
 from micro_projects.execution.funds.strikes.queries import is_near
 from micro_projects.execution.funds.strikes.standing_queries import select_struck
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
@@ -137,7 +138,10 @@ def _payments(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
 
 
 def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
-    """Lines that nobody explained in time, or that name a payment and were said to have nothing to do with it."""
+    """Lines that nobody explained in time, or that name a payment and were said to have nothing to do with it.
+
+    So too a receipt that names none and was said to be one's return: by that the payment can go out again.
+    """
     cycle = another(SubjectRow, "newest cycle")
     last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
     own, below = last.where(cycle.place_id == Place.id), last.where(cycle.path.startswith(Place.path))
@@ -150,7 +154,7 @@ def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
         .join(Place, Place.id == BankStatement.place_id)
         .where(
             within(Place.path, paths),
-            or_(and_(~said, BankStatement.at < late), and_(_DENIED, BankLine.codes != "")),
+            or_(and_(~said, BankStatement.at < late), and_(_DENIED, BankLine.codes != ""), called_back()),
         )
     )
 

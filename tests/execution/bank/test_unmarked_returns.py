@@ -1,0 +1,62 @@
+"""What is a payment's return on finance's word alone may be anybody's money: the auditor sees it."""
+
+from __future__ import annotations
+
+import pytest
+from execution.bank.test_paid_once import bring, key, not_paid
+from execution.bank.test_repayments import ordered, says
+from execution.funds.test_pledges import agreed, arrived
+from execution.funds.test_strikes import struck
+
+from makers.bank import Bank
+from micro_projects.execution.bank.differences.queries import comparison
+from micro_projects.execution.bank.differences.rules import Foreign
+from micro_projects.execution.bank.rules import SENT_BACK, STRUCK
+from micro_projects.execution.bank.statements import match_actions
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.supervision.audits.flags import money_queries
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+
+
+def called_back(bank: Bank, words: str) -> str:
+    """The bank paid the advance, and finance says that it came back with a receipt of these words."""
+    code = f"{bank.code}-P1"
+    ordered(bank, [code])
+    bring(bank, (-4_000, code), (4_000, words))
+    says(bank, "1/1/undo")
+    not_paid(bank, 1, code)
+    says(bank, "1/1", what=key(bank, code))
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}")
+    db.session.rollback()
+    return code
+
+
+def flagged(bank: Bank) -> list[str]:
+    db.session.rollback()
+    return [one.line for one in money_queries.money([bank.place.path], bank.now).lines]
+
+
+@pytest.mark.parametrize(("words", "lines"), [("某租户", ["FT-LH 2-1"]), ("退汇 FT-LH-F1", [])])
+def test_a_receipt_that_names_nothing_and_lets_a_firm_be_paid_again_is_a_red_flag(
+    bank: Bank, words: str, lines: list[str]
+) -> None:
+    code = called_back(bank.paid_advance(), words)
+    ordered(bank, [code])
+    bring(bank, (-4_000, f"再付 {code}"))
+    assert flagged(bank) == lines
+    says(bank, "2/1/undo")
+    assert flagged(bank) == []
+
+
+def test_money_that_was_struck_stays_a_difference_though_it_is_called_a_return(bank: Bank) -> None:
+    bank.born().registered()
+    arrived(bank, agreed(bank, 4_000), 4_000)
+    struck(bank)
+    bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
+    bank.paid("advance", 4_000).with_account().confirmed()
+    called_back(bank, "莲花药店")
+    compared = comparison(bank.cycle)
+    assert compared.not_in_ledger == [Foreign(bank.today(), Money.yuan(4_000), STRUCK)]
+    assert compared.explained == [Foreign(bank.today(), Money.yuan(-4_000), SENT_BACK)]
