@@ -93,9 +93,11 @@ def test_nobody_undoes_a_vote_by_changing_the_proposal(story: Story, council: Co
 
 
 def test_what_changed_while_with_the_sub_district_is_only_denied(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+    story: Story, council: Council, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    waits = Waiting(Subject("proposal", waiting.subject.id)).answer(calls, "proposal.readmit", monkeypatch)
+    waits = Waiting(Subject("proposal", story.screened(False).id)).answer(
+        calls, "proposal.readmit", monkeypatch
+    )
     council.convene()
     council.open(21)
     council.open_item(1)

@@ -140,7 +140,7 @@ def test_no_payment_is_reversed_out_of_another_contracts_retention(works: Works,
     works.verified(1).accepted().paid("milestone", 11_000, 1, invoice="A2").settled().pass_days(400)
     paid(works, pages, what="retention@1", amount="90", number="")
     said = {"cause": "mistake", "reason": "付错了"}
-    assert "请先冲回退还质保金的那一笔" in pages.press("finance", "/payments/1/reverse", 409, **said)
+    assert "质保金¥90.00已经退还" in pages.press("finance", "/payments/1/reverse", 409, **said)
     pages.press("finance", "/payments/3/reverse", **said)
 
 
