@@ -140,7 +140,9 @@ def test_no_payment_is_reversed_out_of_another_contracts_retention(works: Works,
     works.verified(1).accepted().paid("milestone", 11_000, 1, invoice="A2").settled().pass_days(400)
     paid(works, pages, what="retention@1", amount="90", number="")
     said = {"cause": "mistake", "reason": "付错了"}
-    assert "质保金¥90.00已经退还" in pages.press("finance", "/payments/1/reverse", 409, **said)
+    refusal = pages.press("finance", "/payments/1/reverse", 409, **said)
+    assert "质保金¥90.00已经退还" in refusal
+    assert "从质保金付出的那一笔也回到账上的，请先冲回它" in refusal
     pages.press("finance", "/payments/3/reverse", **said)
 
 
