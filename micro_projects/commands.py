@@ -258,9 +258,10 @@ def restore(path: Path) -> None:
         say_damaged(storage.store())
         say_lost()
         starting.check_key()
+        code = begun.code if begun else None
     click.echo("restored")
-    if begun is not None:
-        click.echo(f"the back-up holds less than was signed: the new log {begun.code} says what is missing")
+    if code:
+        click.echo(f"the back-up holds less than was signed: the new log {code} says what is missing")
 
 
 @cli.command()

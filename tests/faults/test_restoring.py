@@ -184,6 +184,13 @@ def test_a_back_up_restored_a_second_time_is_signed_again(copy, inside, emptied)
             assert [str(one) for one in doctor.examine(app) if one.check != "holidays"] == []
 
 
+@pytest.mark.each_database
+def test_the_command_ends_well_and_names_the_new_log(copy, inside, environment, databases, database_kind):
+    assert disclose(inside)
+    done = run(environment | {"MICRO_PROJECTS_DATABASE_URL": databases.bare(database_kind)}, "restore", copy)
+    assert (done.exception, "the new log QH-2" in done.output) == (None, True)
+
+
 def test_who_came_after_the_back_up_is_not_signed_in_as_who_gets_their_number(copy, founded, emptied):
     def newcomer(name: str, login: str) -> tuple[int, int]:
         with act() as now:
