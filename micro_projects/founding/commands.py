@@ -13,6 +13,7 @@ from flask_babel import gettext as _
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation import actions as codes
 from micro_projects.community.people.activation import rules as code_rules
+from micro_projects.community.people.checks import require_own_key
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.founding import actions, queries, telling
 from micro_projects.founding.plan import Plan
@@ -46,6 +47,7 @@ def found_command(
         return
     if file is None:
         raise click.UsageError("give a FILE, or --template FILE.xlsx for an empty one")
+    require_own_key()
     with file.open("rb") as opened:
         book = read_workbook(opened.read(LARGEST + 1), file.name)
     said = told_in(COLUMNS, columns)

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, and_, select
+from flask import current_app
+from sqlalchemy import ColumnElement, and_, inspect, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import joining_actions as joining
@@ -17,6 +18,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import MACHINES, db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.finding import Finding
+from micro_projects.settings import WrongSetting
 from micro_projects.web.show import ZONE
 
 CHECK = "1 transitions"
@@ -31,6 +33,8 @@ OTHER_KEY = (
     "keys/people-1.key does not open the personal data in this database. Before anybody is served or imported, put "
     "the district's own in its place (or mount MICRO_PROJECTS_SHARED) and restart"
 )
+KEY_LOST = "people_key_lost"
+"""A file beside the folder of keys, made by hand: the district goes on without its key of personal data."""
 
 
 class Step(NamedTuple):
@@ -148,10 +152,27 @@ def one_person_each() -> Iterator[Finding]:
 
 def own_key() -> Iterator[Finding]:
     """The master key opens the first person's data and the last one's: where none was found, a new one was made."""
+    if not all(_opened()):
+        yield Finding("keys", OTHER_KEY)
+
+
+def require_own_key() -> None:
+    """Stop where it opens neither: whoever came under it would be there twice, and unreadable with the right one."""
+    settings = current_app.extensions["settings"]
+    opened = _opened() if inspect(db.engine).has_table(PersonKey.__tablename__) else []
+    db.session.rollback()
+    if opened and not any(opened) and not (mark := settings.common / KEY_LOST).exists():
+        raise WrongSetting(
+            f"people-1.key in {settings.keys} does not open the personal data in this database: give "
+            "MICRO_PROJECTS_HOME and MICRO_PROJECTS_SHARED as they were, or put the district's key in its place. "
+            f"If that is lost for good, make the empty file {mark}"
+        )
+
+
+def _opened() -> list[bool]:
     query = select(PersonKey.wrapped).where(PersonKey.wrapped.is_not(None)).limit(1)
     ends = [db.session.scalar(query.order_by(by)) for by in (PersonKey.person_id, PersonKey.person_id.desc())]
-    if not all(queries.vault().fits(wrapped) for wrapped in ends if wrapped):
-        yield Finding("keys", OTHER_KEY)
+    return [queries.vault().fits(wrapped) for wrapped in ends if wrapped]
 
 
 CHECKS = (holders, own_key, one_person_each)

@@ -25,6 +25,7 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.activation import printing
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation.rules import AT_ONCE
+from micro_projects.community.people.checks import require_own_key
 from micro_projects.community.people.roll import comparing, renewal_actions, renewing
 from micro_projects.community.people.roll import file as roll_file
 from micro_projects.community.people.roll.chain import Chain
@@ -56,6 +57,7 @@ def roll() -> None:
 @TOLD
 def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str]) -> None:
     """Make a roll say what a table (XLSX, CSV) says: all of it, or nothing with every bad line named."""
+    require_own_key()
     place = places.named(community)
     checked = roll_file.read(place, _read(file), now(), told_in(ROLL, columns))
     if checked.shown:
@@ -118,6 +120,7 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     An account named in the file gets a password, printed once; with --slips, and without a name, its owner chooses.
     Nothing is done while a line is wrong. Broken off, it goes on with the same file.
     """
+    require_own_key()
     lines, there = _role_lines(file, columns)
     if there:
         click.echo(f"{len(there)} lines are there already", err=True)
@@ -182,6 +185,7 @@ def _take_up(lines: Sequence[RoleLine], there: Container[RoleLine], *, with_pass
 @click.argument("to", metavar="FILE.pdf", type=click.Path(dir_okay=False, writable=True, path_type=Path))
 def print_slips(place: str, to: Path) -> None:
     """Slips for all in office in PLACE (name or code) and below it who have no account: they choose the password."""
+    require_own_key()
     where = places.named(place, "")
     waiting = [one.person_id for one in codes.officials(where.path, now())]
     if not waiting:

@@ -1,0 +1,71 @@
+"""The district's database meets a data folder that is not its own: a mistyped HOME, a new machine without the keys."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner, Result
+from flask import Flask
+
+from config import Settings
+from micro_projects.commands import attach
+from micro_projects.community.people.models import Person
+from micro_projects.extensions import db
+from support import ballot
+
+pytestmark = pytest.mark.founded
+
+
+def run(environment: dict[str, str], *words: object) -> Result:
+    return CliRunner().invoke(attach(), [str(word) for word in words], env=environment)
+
+
+@pytest.fixture
+def mistyped(
+    inside: Flask, settings: Settings, environment: dict[str, str], tmp_path: Path
+) -> dict[str, str]:
+    ballot.stamp(settings.database_url)
+    return environment | {"MICRO_PROJECTS_HOME": str(tmp_path / "mistyped")}
+
+
+@pytest.fixture
+def bring(tmp_path: Path) -> list[object]:
+    """The command that brings one worker."""
+    lines = "姓名,证件号码,职务,辖区,任期开始,任期结束\n张三,11010519491231002X,社区工作者,FT-LH,2026-01-01,2029-12-31\n"
+    (tmp_path / "staff.csv").write_text(lines, encoding="utf-8")
+    return ["people", "import", tmp_path / "staff.csv"]
+
+
+@pytest.mark.each_database
+def test_nobody_is_registered_a_second_time_under_another_key(environment, mistyped, bring):
+    assert run(environment, *bring).exit_code == 0
+    before = db.session.query(Person).count()
+    db.session.rollback()
+    done = [run(mistyped, *bring) for _ in range(2)]
+    assert db.session.query(Person).count() == before
+    assert [(one.exit_code, "MICRO_PROJECTS_HOME" in one.output) for one in done] == [(2, True)] * 2
+
+
+def test_nothing_is_served_from_it_and_no_other_command_brings_people(mistyped, bring, tmp_path):
+    for words in (
+        ["found", bring[-1], "--yes"],
+        ["roll", "import", bring[-1], "--community", "FT-LH"],
+        ["people", "slips", "FT-LH", tmp_path / "slips.pdf"],
+        ["serve"],
+    ):
+        stopped = run(mistyped, *words)
+        assert (stopped.exit_code, len(stopped.output.splitlines())) == (2, 1)
+        assert "MICRO_PROJECTS_HOME" in stopped.output
+
+
+def test_a_district_whose_key_is_lost_for_good_goes_on_as_the_refusal_says(mistyped, bring):
+    mark = Path(run(mistyped, *bring).output.rpartition("empty file ")[2].strip())
+    mark.touch()
+    assert run(mistyped, *bring).exit_code == 0
+    mark.unlink()
+    assert run(mistyped, *bring).exit_code == 0, "the key opens who came since"
+
+
+def test_the_signers_own_folder_needs_no_key_of_personal_data(mistyped):
+    assert run(mistyped, "log", "witness", "list").exit_code == 0
