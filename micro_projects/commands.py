@@ -251,7 +251,7 @@ def restore(path: Path) -> None:
     from micro_projects import starting
     from micro_projects.community.files import storage
     from micro_projects.keeping import restore as run
-    from micro_projects.keeping import say_damaged, say_lost
+    from micro_projects.keeping import say_damaged, say_lost, say_newer
 
     with application() as app:
         starting.check_database()
@@ -259,6 +259,7 @@ def restore(path: Path) -> None:
         begun = run(app, path)
         say_damaged(storage.store())
         say_lost()
+        say_newer(path)
         starting.check_key()
         code = begun.code if begun else None
     click.echo("restored")

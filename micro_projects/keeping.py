@@ -139,6 +139,17 @@ def say_lost() -> bool:
     return bool(lost) and not any(store.root.glob("??") if isinstance(store, Folder) else store.tokens())
 
 
+def say_newer(folder: Path) -> None:
+    """Say how many stored files the back-up in `folder` knows nothing of, before the clock removes them."""
+    if newer := queries.unnamed() - set(Folder(folder / "files").tokens()):
+        click.echo(
+            f"{len(newer)} stored files are not in this back-up, and the clock will remove them. Before you serve: "
+            "is there a newer back-up, or is MICRO_PROJECTS_STORAGE_URL that of a running district? "
+            "Else keep a copy: micro-projects files copy",
+            err=True,
+        )
+
+
 def say_damaged(store: Store) -> None:
     """Name the files there that are not what was uploaded, while an older back-up may still have them whole."""
     for token, part, whole in queries.named():

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import os
+import shutil
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import replace
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -18,6 +20,7 @@ from micro_projects import keeping, starting
 from micro_projects.app import create_app
 from micro_projects.clockwork import tick
 from micro_projects.commands import cli
+from micro_projects.community.files import jobs as file_jobs
 from micro_projects.community.files import storage
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council.secret_votes import keys as secret_keys
@@ -30,18 +33,23 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
+from support import ballot
 
 pytestmark = pytest.mark.founded
+
+
+def old_file() -> Path:
+    token = storage.new_token()
+    storage.write(token, {"document": b"%PDF"})
+    os.utime(storage.folder(token), (0, 0))
+    return storage.folder(token)
 
 
 @pytest.fixture
 def held(inside: Flask) -> list[Path]:
     """An old stored file, a key of quotations and one of a secret vote."""
-    token = storage.new_token()
-    storage.write(token, {"document": b"%PDF"})
-    os.utime(storage.folder(token), (0, 0))
     keys = [pairs.path(pairs.make()) for pairs in (quotation_keys.pairs(), secret_keys.pairs())]
-    return [storage.folder(token), *keys]
+    return [old_file(), *keys]
 
 
 @contextmanager
@@ -88,7 +96,41 @@ def test_an_older_copy_destroys_nothing_until_the_district_goes_on_from_it(
         succession.after_restore(settings.keys, settings.base_url)
     with started(older, clock) as app:
         tick(app)
+        assert [path.exists() for path in held] == [True, False, False], "a newer copy may still be found"
+        clock.forward(file_jobs.SPARED + timedelta(days=1))
+        tick(app)
     assert [path.exists() for path in held] == [False] * 3
+
+
+@pytest.mark.each_database
+def test_a_restore_of_too_old_a_back_up_leaves_the_newer_files_and_says_so(
+    inside, environment, settings, databases, database_kind, clock, tmp_path
+):
+    ballot.stamp(settings.database_url)
+    storage.write(storage.new_token(), {"document": b"left over before the back-up"})
+    keeping.back_up(inside, tmp_path / "copy")
+    newer = old_file()
+    sign_another(inside)
+    url = databases.bare(database_kind)
+    there = environment | {"MICRO_PROJECTS_DATABASE_URL": url}
+    done = CliRunner().invoke(cli, ["restore", str(tmp_path / "copy")], env=there)
+    with started(replace(settings, database_url=url), ManualClock(datetime.now(UTC))) as app:
+        tick(app)
+    assert newer.exists()
+    assert done.exit_code == 0, done.output
+    assert done.stderr.startswith("1 stored files are not in this back-up")
+
+
+def test_a_trial_without_the_signers_memory_leaves_the_districts_files(inside, settings, clock, tmp_path):
+    """It has a HOME of its own, and the district's STORAGE_URL by mistake."""
+    keeping.back_up(inside, tmp_path / "copy")
+    newer = old_file()
+    (tmp_path / "trial" / "keys").mkdir(parents=True)
+    shutil.copy(settings.keys / "people-1.key", tmp_path / "trial" / "keys")
+    url = f"sqlite:///{tmp_path / 'copy' / keeping.SQLITE}"
+    with started(replace(settings, home=tmp_path / "trial", database_url=url), clock) as app:
+        tick(app)
+    assert newer.exists()
 
 
 def test_what_is_signed_while_the_clock_looks_makes_no_older_copy_of_the_database(inside, settings):

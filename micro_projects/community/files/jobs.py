@@ -9,18 +9,22 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Iterator, Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from flask import current_app
 
 from micro_projects.community.files import queries, storage
+from micro_projects.community.journal import queries as journal
 from micro_projects.extensions import once_written
 from micro_projects.kernel.due import Due, Job
+from micro_projects.web import acting
 from micro_projects.web.show import ZONE
 
 log = logging.getLogger(__name__)
 OLD = 24 * 3600
 """Seconds after which a page that still carries a file has to ask for it again (`preview.KEPT_SECONDS` is less)."""
+SPARED = timedelta(days=14)
+"""After a new log began: an older back-up does not name what was uploaded since, and a newer one may yet be found."""
 LOOKED = "files_looked_on"
 
 
@@ -30,12 +34,19 @@ def unnamed(now: datetime) -> Iterator[Due]:
     if current_app.extensions.get(LOOKED) == today:
         return
     current_app.extensions[LOOKED] = today
-    if queries.left_over(_before()):
+    if _left(now):
         yield Due(today.isoformat(), now)
 
 
 def _listed(due: Due) -> list[str]:
-    return queries.left_over(_before())
+    return _left(acting.now())
+
+
+def _left(now: datetime) -> list[str]:
+    left = queries.left_over(_before())
+    if left and journal.was_done("log.succeed", now - SPARED):
+        return sorted(queries.destroyed().intersection(left))
+    return left
 
 
 def sweep(due: Due, now: datetime, listed: Sequence[str] | None = None) -> None:

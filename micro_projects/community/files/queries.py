@@ -154,6 +154,11 @@ def without_row(names: Sequence[str]) -> list[str]:
     return [name for name in names if name not in named]
 
 
+def destroyed() -> set[str]:
+    """Tokens of rows whose bytes are to be gone."""
+    return set(db.session.scalars(select(File.token).where(File.sealed_alt == "")))
+
+
 def lost() -> set[str]:
     """Tokens of rows whose bytes are gone, and were not destroyed on purpose."""
     return set(db.session.scalars(select(File.token).where(_EXPECTED))) - set(storage.tokens())

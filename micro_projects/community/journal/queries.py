@@ -19,6 +19,12 @@ def newest_act(now: datetime) -> int | None:
     return db.session.scalar(_NEWEST)
 
 
+def was_done(act: str, since: datetime) -> bool:
+    """Whether anybody did it since then."""
+    query = select(JournalEntry.id).where(JournalEntry.at > since, JournalEntry.act == act)
+    return db.session.scalar(query.limit(1)) is not None
+
+
 def history(ref: Subject) -> Sequence[JournalEntry]:
     """Every act on a subject, oldest first."""
     query = select(JournalEntry).where(

@@ -22,7 +22,7 @@ from micro_projects.web.acting import act
 def is_own(settings: Settings) -> bool:
     """Whether the database has a log, and that goes on from what was signed beside these keys.
 
-    A signer with an account of its own shows it by signing. Where nothing is remembered, nothing speaks against it.
+    A signer with an account of its own shows it by signing. A log that was signed elsewhere may be a copy on trial.
     """
     head = log_queries.head()
     if head is None:
@@ -31,7 +31,7 @@ def is_own(settings: Settings) -> bool:
         return head.signed > 0 and head.alarm is None
     folder = settings.keys
     if head.code not in log_keys.remembered(folder):
-        return not beginning.why_not(head, folder)
+        return not head.signed and not beginning.why_not(head, folder)
     last = signing.memory(head, folder)
     db.session.rollback()  # read after the memory, the log holds all that was signed meanwhile
     return last is not None and signing.lost(log_queries.head() or head, last) is None

@@ -15,6 +15,8 @@ from micro_projects.clockwork import tick
 from micro_projects.community.files import actions, jobs, queries, storage
 from micro_projects.community.files.preparing import prepare
 from micro_projects.community.journal.models import DueWork
+from micro_projects.disclosure.signing import keys as log_keys
+from micro_projects.disclosure.signing import succession
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
 
@@ -57,6 +59,22 @@ def test_what_no_row_names_is_removed_after_a_day(inside, founded, clock, caplog
     db.session.rollback()
     done = db.session.query(DueWork).filter_by(job="files.sweep").count()
     assert done == 2, "nothing left over, nothing noted"
+
+
+def test_after_a_new_log_began_only_what_was_destroyed_is_removed(inside, founded, settings):
+    destroyed, newer = (prepare(BytesIO(PDF)) for _ in range(2))
+    place = founded.place()
+    with act() as now:
+        actions.keep(founded.actor("worker1", now), destroyed, None, place.id, place.path, "报价单", now)
+    with act():
+        actions.destroy(queries.file(destroyed.token))
+    storage.write(destroyed.token, {"document": PDF})  # out of a back-up's folder that was used twice
+    for one in (destroyed, newer):
+        aged(one.token, 25)
+    log_keys.set_aside(settings.keys)
+    succession.after_loss(settings.keys, settings.base_url)
+    tick(inside)
+    assert set(storage.tokens()) == {newer.token}
 
 
 def test_what_a_row_names_since_the_store_was_listed_stays(inside, founded):
