@@ -265,6 +265,10 @@ def restore(path: Path) -> None:
     click.echo("restored")
     if code:
         click.echo(f"the back-up holds less than was signed: the new log {code} says what is missing")
+    if channels := ", ".join(sorted(app.extensions["settings"].channels)):
+        click.echo(
+            f"once it is served, residents get real messages ({channels}). Only a trial? docs/restoring.md"
+        )
 
 
 @cli.command()

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import resource
 import shutil
+import socket
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
@@ -227,6 +229,22 @@ def test_restore_and_doctor_say_that_the_key_of_personal_data_was_not_brought(
     assert "people-1.key" in run(there, "doctor").output
     (tmp_path / "new" / "keys" / "people-1.key").write_bytes((settings.keys / "people-1.key").read_bytes())
     assert "people-1.key" not in run(there, "doctor").output
+
+
+def test_a_trial_is_told_that_serving_it_sends_messages_and_sends_none_itself(
+    named, copy, environment, settings, tmp_path
+):
+    there = another_machine(environment, tmp_path / "trial")
+    (tmp_path / "trial" / "keys").mkdir(parents=True, mode=0o700)
+    shutil.copy(settings.keys / "people-1.key", tmp_path / "trial" / "keys")
+    with socket.create_server(("127.0.0.1", 0)) as provider:
+        there["MICRO_PROJECTS_SMS_URL"] = f"http://127.0.0.1:{provider.getsockname()[1]}/"
+        done, examined = run(there, "restore", copy), run(there, "doctor", "--files", "--json")
+        provider.setblocking(False)
+        with pytest.raises(BlockingIOError):
+            provider.accept()
+    assert (done.exit_code, "real messages (sms)" in done.output) == (0, True)
+    assert {one["check"] for one in json.loads(examined.stdout)} - {"holidays"} == {"10 signed"}
 
 
 @pytest.mark.logs_errors
