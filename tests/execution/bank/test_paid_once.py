@@ -273,7 +273,8 @@ def test_the_return_of_an_equal_payment_does_not_stand_for_a_later_order_s(bank:
     codes = [f"{bank.code}-P{n}" for n in (1, 2)]
     ordered(bank, codes)
     not_paid(bank, 1, *codes)
-    bring(bank, (-4_000, "FT-LH-F1"), (2_000, "退汇"), (2_000, "退票"))
+    bring(bank, (-4_000, "FT-LH-F1"))
+    bank.imported(csv_of([Entry(bank.today(), Money.yuan(2_000), name(1))] * 2, Money.yuan(86_000)))
     bank.pass_days(1)
     ordered(bank, codes)
     bring(bank, (-4_000, "FT-LH-F2"))

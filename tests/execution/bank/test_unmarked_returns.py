@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import pytest
-from execution.bank.test_paid_once import bring, key, not_paid
+from execution.bank.test_paid_once import bring, key, not_paid, ordered_anew
 from execution.bank.test_repayments import ordered, says
 from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_strikes import struck
 
-from makers.bank import Bank
+from makers.bank import Bank, Entry, csv_of, refused
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.differences.rules import Foreign
-from micro_projects.execution.bank.rules import SENT_BACK, STRUCK
+from micro_projects.execution.bank.rules import SENT_BACK, SHOWN_WITHIN, STRUCK
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -60,3 +60,15 @@ def test_money_that_was_struck_stays_a_difference_though_it_is_called_a_return(b
     compared = comparison(bank.cycle)
     assert compared.not_in_ledger == [Foreign(bank.today(), Money.yuan(4_000), STRUCK)]
     assert compared.explained == [Foreign(bank.today(), Money.yuan(-4_000), SENT_BACK)]
+
+
+@pytest.mark.parametrize("who", ["某物业公司", ""])
+def test_the_words_of_a_receipt_alone_make_it_nobody_s_return(bank: Bank, who: str) -> None:
+    code = ordered_anew(bank)
+    bring(bank, (-4_000, code))
+    bank.clock.forward(SHOWN_WITHIN)
+    bank.imported(csv_of([Entry(bank.today(), Money.yuan(4_000), who, text="押金退款")], Money.yuan(86_000)))
+    with refused("ordered_anew"):
+        bank.taken_back()
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}")
+    bank.taken_back()

@@ -10,12 +10,10 @@ from sqlalchemy import and_, or_, select
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries, rules
-from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.differences.queries import coverage
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
-    BankStatement,
     OrderedPayment,
     PayingAccount,
     PaymentOrder,
@@ -27,7 +25,6 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.project.models import PaymentRequest
 from micro_projects.extensions import db
-from micro_projects.kernel.money import ZERO
 from micro_projects.web.show import ZONE
 
 Codes = Mapping[int, str]
@@ -101,8 +98,7 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
     accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.above(path)))
     said = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None) | back_queries.PART_BACK)
     query = (
-        select(BankLine, BankMatch, Posting.voucher_id, BankStatement.wrapped)
-        .join(BankStatement, BankStatement.id == BankLine.statement_id)
+        select(BankLine, BankMatch, Posting.voucher_id)
         .outerjoin(BankMatch, said)
         .outerjoin(Posting, and_(Posting.id == BankMatch.posting_id, Posting.act.in_(queries.PAID_OUT)))
         .where(
@@ -117,10 +113,8 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
     )
     grounds: dict[BankLine, str] = {}
     paid: dict[BankLine, set[int]] = {}
-    keys: dict[int, bytes] = {}
-    rows: Sequence[tuple[BankLine, BankMatch | None, int | None, bytes]] = db.session.execute(query).all()
-    for line, match, payment, wrapped in rows:
-        keys[line.statement_id] = wrapped
+    rows: Sequence[tuple[BankLine, BankMatch | None, int | None]] = db.session.execute(query).all()
+    for line, match, payment in rows:
         paid.setdefault(line, set()).update([payment] if payment else [])
         if match is not None and match.undone_at is None:
             grounds[line] = match.ground
@@ -129,12 +123,7 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
             statement_queries.compared(line),
             line in grounds,
             frozenset(those) if grounds.get(line) == "" else None,
-            line not in grounds and _says_back(line, keys[line.statement_id]),
         )
         for line, those in paid.items()
         if grounds.get(line, "") in ("", "bank_error")
     ]
-
-
-def _says_back(line: BankLine, wrapped: bytes) -> bool:
-    return line.amount > ZERO and rules.says_sent_back(seals.words(wrapped, line.sealed).text)

@@ -18,8 +18,6 @@ class Booked(NamedTuple):
     is_decided: bool
     paid: frozenset[int] | None
     """The payments that it was matched to, also those that came back; None: it is no posting."""
-    says_back: bool
-    """Whether it is an undecided receipt that the bank calls a return."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +51,7 @@ def due_on(handed_on: date | None) -> date:
 def may_be(booked: Booked, one: Attempts) -> bool:
     """Whether a line may be it, going out or coming back: alone or in an order's sum, named or naming nothing.
 
-    A receipt that nothing marks as a return may be anybody's money: it counts once finance has decided it.
+    A receipt that names neither it nor its firm may be anybody's money, whatever it says: it counts once decided.
     """
     line = booked.line
     if booked.paid is not None:
@@ -62,7 +60,7 @@ def may_be(booked: Booked, one: Attempts) -> bool:
         return line.returned_id == one.payment_id
     if line.on < one.since or (line.codes and line.codes.isdisjoint([one.code, *one.orders])):
         return False
-    is_marked = line.codes or line.names & one.names or booked.says_back
+    is_marked = line.codes or line.names & one.names
     if line.amount > ZERO and not (is_marked or booked.is_decided):
         return False
     in_a_sum = bool(line.codes) and line.amount < -one.amount
