@@ -72,3 +72,19 @@ def test_the_words_of_a_receipt_alone_make_it_nobody_s_return(bank: Bank, who: s
         bank.taken_back()
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}")
     bank.taken_back()
+
+
+def test_the_return_of_one_payment_is_not_that_of_an_equal_one(bank: Bank) -> None:
+    bank.to_execution()
+    bank.advanced(2_000, 2_000).with_account().confirmed()
+    first, second = (f"{bank.code}-P{n}" for n in (1, 2))
+    ordered(bank, [first, second])
+    not_paid(bank, 1, first, second)
+    ordered(bank, [first, second])
+    bring(bank, (-2_000, first), (-2_000, second), (2_000, "某人"))
+    says(bank, "3/1", what=f"{match_actions.RETURN_OF}{first}")
+    bank.clock.forward(SHOWN_WITHIN)
+    bank.imported(csv_of([Entry(bank.today(), Money(-1), text="手续费")], Money.yuan(92_000)))
+    with refused("ordered_anew"):
+        bank.taken_back(2)
+    bank.taken_back(1)

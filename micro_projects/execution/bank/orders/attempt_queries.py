@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from datetime import date
+from datetime import date, datetime
 
 from sqlalchemy import and_, or_, select
 
@@ -96,10 +96,9 @@ def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
 def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
     sums = {amount for one in tried for amount in (one.amount, *one.orders.values())}
     accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.above(path)))
-    said = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None) | back_queries.PART_BACK)
     query = (
         select(BankLine, BankMatch, Posting.voucher_id)
-        .outerjoin(BankMatch, said)
+        .outerjoin(BankMatch, BankMatch.line_id == BankLine.id)
         .outerjoin(Posting, and_(Posting.id == BankMatch.posting_id, Posting.act.in_(queries.PAID_OUT)))
         .where(
             BankLine.account_id.in_(accounts),
@@ -111,19 +110,31 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
             ),
         )
     )
-    grounds: dict[BankLine, str] = {}
+    return _as_decided(db.session.execute(query).all())
+
+
+def _as_decided(rows: Sequence[tuple[BankLine, BankMatch | None, int | None]]) -> list[Booked]:
+    """Lines that were set against each other are of the payments whose match was undone by that, and of no other."""
+    said: dict[BankLine, BankMatch] = {}
     paid: dict[BankLine, set[int]] = {}
-    rows: Sequence[tuple[BankLine, BankMatch | None, int | None]] = db.session.execute(query).all()
+    undone: dict[datetime, set[int]] = {}
     for line, match, payment in rows:
-        paid.setdefault(line, set()).update([payment] if payment else [])
-        if match is not None and match.undone_at is None:
-            grounds[line] = match.ground
-    return [
-        Booked(
-            statement_queries.compared(line),
-            line in grounds,
-            frozenset(those) if grounds.get(line) == "" else None,
-        )
-        for line, those in paid.items()
-        if grounds.get(line, "") in ("", "bank_error")
-    ]
+        paid.setdefault(line, set())
+        if match is None:
+            continue
+        if match.undone_at is None:
+            said[line] = match
+        elif payment:
+            undone.setdefault(match.undone_at, set()).add(payment)
+        if payment and (match.undone_at is None or match.sent_back):
+            paid[line].add(payment)
+    made = []
+    for line, those in paid.items():
+        match, shown = said.get(line), statement_queries.compared(line)
+        if match is None or match.said == "bank_error":
+            made.append(Booked(shown, match is not None, None))
+        elif match.sent_back:
+            made.append(Booked(shown, True, frozenset(those | undone.get(match.at, set()))))
+        elif not match.ground:
+            made.append(Booked(shown, True, frozenset(those)))
+    return made

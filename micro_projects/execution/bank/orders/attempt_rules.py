@@ -17,7 +17,7 @@ class Booked(NamedTuple):
     line: Shown
     is_decided: bool
     paid: frozenset[int] | None
-    """The payments that it was matched to, also those that came back; None: it is no posting."""
+    """The payments that it was matched to, also those that came back, or that it brought back; None: nobody said."""
 
 
 @dataclass(frozen=True, slots=True)
