@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from execution.bank.test_paid_once import bring, key, not_paid, ordered_anew
+from execution.bank.test_paid_once import bring, came_back, key, not_paid, ordered_anew, refunds
 from execution.bank.test_repayments import ordered, says
 from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_strikes import struck
@@ -88,3 +88,12 @@ def test_the_return_of_one_payment_is_not_that_of_an_equal_one(bank: Bank) -> No
     with refused("ordered_anew"):
         bank.taken_back(2)
     bank.taken_back(1)
+
+
+@pytest.mark.parametrize("is_named", [False, True])
+def test_so_is_one_that_lets_a_contributor_be_paid_again(bank: Bank, is_named: bool) -> None:
+    _, code = refunds(bank)
+    ordered(bank, [code])
+    bring(bank, (-280, code), (280, code if is_named else "某租户"))
+    assert came_back(bank, "2/1", code)
+    assert flagged(bank) == ([] if is_named else ["FT-LH 2-1"])

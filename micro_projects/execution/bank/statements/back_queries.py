@@ -151,12 +151,9 @@ def may_bring_back(path: str, back: BankLine) -> dict[str, tuple[int, BankMatch,
 
 
 def called_back() -> ColumnElement[bool]:
-    """Of a `BankLine`: it names nothing, and is a payment's return on finance's word alone."""
-    said, out = another(BankMatch, "called back"), another(BankMatch, "called out")
-    paid = another(Posting, "called paid")
-    undone = select(out.undone_at).join(paid, paid.id == out.posting_id)
-    undone = undone.where(out.undone_at.is_not(None), paid.act.in_(PAID_OUT))
-    lines = select(said.line_id).where(said.sent_back, said.undone_at.is_(None), said.at.in_(undone))
+    """Of a `BankLine`: it names nothing, and is the return of a payment or a refund on finance's word alone."""
+    said = another(BankMatch, "called back")
+    lines = select(said.line_id).where(said.sent_back, said.undone_at.is_(None))
     unmarked = and_(BankLine.amount > ZERO, BankLine.returned_id.is_(None), BankLine.codes == "")
     return and_(unmarked, BankLine.id.in_(lines))
 
