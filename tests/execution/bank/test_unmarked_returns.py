@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 import pytest
-from execution.bank.test_paid_once import bring, came_back, key, not_paid, ordered_anew, refunds
-from execution.bank.test_repayments import ordered, says
+from execution.bank.test_paid_once import bring, came_back, key, not_paid, ordered_anew, reads, refunds
+from execution.bank.test_repayments import ordered, says, seen
 from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_strikes import struck
 
 from makers.bank import Bank, Entry, csv_of, refused
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.differences.rules import Foreign
+from micro_projects.execution.bank.orders import receipt_actions
 from micro_projects.execution.bank.rules import SENT_BACK, SHOWN_WITHIN, STRUCK
 from micro_projects.execution.bank.statements import match_actions
+from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
+from micro_projects.web.acting import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
@@ -97,3 +101,24 @@ def test_so_is_one_that_lets_a_contributor_be_paid_again(bank: Bank, is_named: b
     bring(bank, (-280, code), (280, code if is_named else "某租户"))
     assert came_back(bank, "2/1", code)
     assert flagged(bank) == ([] if is_named else ["FT-LH 2-1"])
+
+
+def confirms(bank: Bank) -> None:
+    with act() as now:
+        payment = projects.payment(bank.project.id, 1)
+        receipt_actions.confirm_receipt(bank.as_("contractor1"), bank.project, payment, now)
+
+
+def test_what_the_firm_confirmed_came_back_only_where_it_may_have_gone_out_twice(bank: Bank) -> None:
+    code = ordered_anew(bank)
+    bring(bank, (-4_000, code), (4_000, "某人"))
+    confirms(bank)
+    choice = f"{match_actions.RETURN_OF}{code}"
+    assert "被银行退回" not in reads(bank, "statements/2/1")
+    line = statement_queries.line(bank.place.id, 2, 1).line
+    with refused("not_equal"), act() as now:
+        match_actions.settle(bank.as_("finance"), bank.place, bank.account, line, choice, "见回单", now)
+    bring(bank, (-4_000, f"再付 {code}"))
+    says(bank, "2/1", what=choice)
+    says(bank, "3/1", what=key(bank, code))
+    assert seen(bank) == (4_000, 4_000, 0)

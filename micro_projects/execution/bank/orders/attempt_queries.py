@@ -17,6 +17,7 @@ from micro_projects.execution.bank.models import (
     OrderedPayment,
     PayingAccount,
     PaymentOrder,
+    PaymentReceipt,
 )
 from micro_projects.execution.bank.orders import attempt_rules
 from micro_projects.execution.bank.orders.attempt_rules import Attempts, Booked, Standing
@@ -52,6 +53,18 @@ def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
     doubted = back_queries.in_doubt(accounts) if refunds else set()
     out = {code for code, one in _standings(place.path, payments, refunds).items() if one.not_to_order}
     return shown | out | {code for refund, code in refunds.items() if refund in doubted}
+
+
+def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.WentOut]:
+    """By code, whose return finance may call a receipt. What its firm has confirmed, only if it may have gone twice."""
+    those = back_queries.may_bring_back(path, back)
+    keys = [key for one in those.values() for key in one.payments]
+    query = select(PaymentReceipt.payment_id).where(PaymentReceipt.payment_id.in_(keys))
+    got = statement_queries.payment_codes(db.session.scalars(query).all() if keys else [])
+    codes = {key: rules.payment_code(*one) for key, one in got.items()}
+    twice = {code for code, one in _standings(path, codes, {}).items() if one.has_undecided}
+    arrived = {key for key, code in codes.items() if code not in twice}
+    return {code: one for code, one in those.items() if arrived.isdisjoint(one.payments)}
 
 
 def _standings(path: str, payments: Codes, refunds: Codes) -> dict[str, Standing]:

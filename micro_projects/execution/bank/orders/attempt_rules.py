@@ -41,6 +41,8 @@ class Standing(NamedTuple):
 
     not_to_order: bool
     not_to_reverse: bool
+    has_undecided: bool
+    """Whether an undecided line may show it going out."""
 
 
 def due_on(handed_on: date | None) -> date:
@@ -80,7 +82,9 @@ def standing(one: Attempts, lines: Sequence[Booked], known_until: date) -> Stand
         out = out + 1 if booked.line.amount < ZERO else max(out - 1, 0)
     is_out = out > 0
     on_its_way = one.due_on is not None and len(went) < len(one.orders) and known_until < one.due_on
+    has_undecided = not all(booked.is_decided for booked in went)
     return Standing(
-        not_to_order=is_out and not all(booked.is_decided for booked in went),
+        not_to_order=is_out and has_undecided,
         not_to_reverse=len(one.orders) > 1 and (is_out or on_its_way),
+        has_undecided=has_undecided,
     )

@@ -141,13 +141,22 @@ def went_out_with(back: BankLine) -> tuple[BankMatch, BankLine] | None:
     return _went_out([back.returned_id], back).get(back.returned_id) if back.returned_id else None
 
 
-def may_bring_back(path: str, back: BankLine) -> dict[str, tuple[int, BankMatch, BankLine]]:
-    """The same for a receipt that is not known as a return: by code, each payment that it may be, with its id."""
+class WentOut(NamedTuple):
+    """A line, and those of its matches and payments that a receipt may bring back."""
+
+    line: BankLine
+    matches: list[BankMatch]
+    payments: list[int]
+
+
+def may_bring_back(path: str, back: BankLine) -> dict[str, WentOut]:
+    """The same for a receipt that is not known as a return: by code, each payment that it may be."""
     if back.returned_id is not None or back.amount < ZERO:
         return {}
     named = {code for code in back.codes.split() if not rules.is_order_code(code)}
     codes = {one.id: one.code for one in sent_out(path, [back.amount]) if not named or one.code in named}
-    return {codes[key]: (key, *out) for key, out in _went_out(list(codes), back).items()} if codes else {}
+    out = _went_out(list(codes), back) if codes else {}
+    return {codes[key]: WentOut(line, [match], [key]) for key, (match, line) in out.items()}
 
 
 def called_back() -> ColumnElement[bool]:

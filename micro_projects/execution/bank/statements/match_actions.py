@@ -12,6 +12,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import letters, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAccount, PaymentOrder
+from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements import (
     back_queries,
@@ -106,12 +107,13 @@ def settle(
     if choice in rules.GROUNDS:
         explain_actions.explain(by, line, choice, reason, now)
     elif choice == EARLIER_ATTEMPT:
-        _out_and_back(by, *found(back_queries.went_out_with(line), refusals.NOT_EQUAL), line, reason, now)
+        match, out = found(back_queries.went_out_with(line), refusals.NOT_EQUAL)
+        _out_and_back(by, [match], out, line, reason, now)
     elif choice.startswith(RETURN_OF):
-        those = back_queries.may_bring_back(place.path, line)
-        payment, match, out = found(those.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
-        require_untied_from_payees(by.id, [payment], now)
-        _out_and_back(by, match, out, line, reason, now)
+        those = attempt_queries.may_have_come_back(place.path, line)
+        went = found(those.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
+        require_untied_from_payees(by.id, went.payments, now)
+        _out_and_back(by, went.matches, went.line, line, reason, now)
     elif choice.startswith(CAME_BACK):
         _take_back(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
     else:
@@ -124,11 +126,12 @@ def settle(
 
 
 def _out_and_back(
-    by: Actor, match: BankMatch, out: BankLine, back: BankLine, reason: str, now: datetime
+    by: Actor, matches: Sequence[BankMatch], out: BankLine, back: BankLine, reason: str, now: datetime
 ) -> None:
     """Together two lines paid nothing: the posting waits for another. An order's one sum stays what else it paid."""
-    match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
-    match.sent_back = out.amount != -back.amount
+    for match in matches:
+        match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
+        match.sent_back = out.amount != -back.amount
     db.session.flush()
     for which in (back,) if statement_queries.matches([out.id]) else (out, back):
         explain_actions.explain(by, which, "bank_error", reason, now, sent_back=True)
@@ -138,7 +141,7 @@ def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, 
     """What went back to a contributor came back from the bank: both lines are this, and it can be ordered anew."""
     back = {one.code: one for one in back_queries.refunds_out(place.path, line.amount)}
     one = found(back.get(code), refusals.NOT_EQUAL)
-    _out_and_back(by, one.match, one.line, line, reason, now)
+    _out_and_back(by, [one.match], one.line, line, reason, now)
     if one.ordered is not None:
         order = db.session.get_one(PaymentOrder, one.ordered.order_id)
         if not back_queries.went_by(order, one):

@@ -18,6 +18,7 @@ from micro_projects.execution.bank.answering import answer, mine
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import Reason, Settle, Upload
 from micro_projects.execution.bank.models import PayingAccount
+from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.statements import actions as statement_actions
 from micro_projects.execution.bank.statements import back_queries, line_words, match_actions
 from micro_projects.execution.bank.statements import file as statement_file
@@ -211,8 +212,8 @@ def settle(place: str, number: int, line: int) -> Any:
         ]
     if row.line.amount > ZERO:
         form.what.choices += [
-            SelectChoice(f"{match_actions.RETURN_OF}{code}", line_words.return_of(code, out))
-            for code, (_payment, _match, out) in back_queries.may_bring_back(here.path, row.line).items()
+            SelectChoice(f"{match_actions.RETURN_OF}{code}", line_words.return_of(code, one.line))
+            for code, one in attempt_queries.may_have_come_back(here.path, row.line).items()
         ]
         form.what.choices += [
             SelectChoice(f"{match_actions.CAME_BACK}{one.code}", line_words.came_back(one))
