@@ -89,6 +89,9 @@ ASKED = {
     "what a payment that came back went out with": lambda: back_queries.went_out_with(
         SimpleNamespace(returned_id=1, booked_on=now().date())
     ),
+    "which order may have come back whole": lambda: back_queries._orders_out(
+        "QH/FT/FT-LH/", SimpleNamespace(amount=Money(1), booked_on=now().date())
+    ),
     "whose return was undone": lambda: back_queries.in_doubt([1]),
     "which orders held a payment or a refund": lambda: attempt_queries._attempts({1: "P1"}, {1: "R1"}),
     "which lines may be theirs": lambda: attempt_queries._booked(

@@ -9,6 +9,8 @@ from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_strikes import struck
 
 from makers.bank import Bank, Entry, csv_of, refused
+from makers.projects import tied
+from makers.visits import Visits
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.differences.rules import Foreign
 from micro_projects.execution.bank.orders import receipt_actions
@@ -20,6 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.acting import act
+from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
@@ -122,3 +125,32 @@ def test_what_the_firm_confirmed_came_back_only_where_it_may_have_gone_out_twice
     says(bank, "2/1", what=choice)
     says(bank, "3/1", what=key(bank, code))
     assert seen(bank) == (4_000, 4_000, 0)
+
+
+@pytest.mark.parametrize("words", ["某人", "退汇 FT-LH-F1"])
+def test_an_order_that_was_not_paid_comes_back_as_one_sum(bank: Bank, words: str) -> None:
+    bank.to_execution()
+    bank.advanced(1_000, 2_000).with_account().confirmed()
+    takes_office(bank.founded, "worker2", "finance", "FT-LH")
+    tied(bank, "worker2")
+    codes = [f"{bank.code}-P{n}" for n in (1, 2)]
+    ordered(bank, codes)
+    bring(bank, (-3_000, "FT-LH-F1"), (3_000, words), (3_000, "FT-LH-F7"))
+    visits, at = Visits(bank.app, bank.clock), "/c/FT-LH/bank/statements"
+    said = {"what": f"{match_actions.RETURN_OF}FT-LH-F1", "reason": "见回单"}
+    visits.sends("finance", f"{at}/2/1", 422, **said)
+    says(bank, "1/1/undo")
+    not_paid(bank, 1, *codes)
+    says(bank, "1/1", what="FT-LH-F1")
+    visits.sends("finance", f"{at}/3/1", 422, **said)
+    says(bank, "3/1", what="bank_error")
+    visits.sends("worker2", f"{at}/2/1", 403, **said)
+    says(bank, "2/1", what=said["what"])
+    assert (seen(bank), "FT-LH 2-1" in flagged(bank)) == ((0, 3_000, 0), words == "某人")
+    ordered(bank, codes)
+    bring(bank, (-3_000, "FT-LH-F2"))
+    assert seen(bank) == (3_000, 3_000, 0)
+    with refused("ordered_anew"):
+        bank.taken_back()
+    says(bank, "2/1/undo")
+    assert seen(bank) == (6_000, 0, 2)

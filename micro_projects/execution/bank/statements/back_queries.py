@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import BigInteger, ColumnElement, Executable, and_, exists, or_, select, type_coerce
+from sqlalchemy import BigInteger, ColumnElement, Executable, and_, exists, func, or_, select, type_coerce
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.models import (
     BankLine,
@@ -150,13 +151,42 @@ class WentOut(NamedTuple):
 
 
 def may_bring_back(path: str, back: BankLine) -> dict[str, WentOut]:
-    """The same for a receipt that is not known as a return: by code, each payment that it may be."""
+    """The same for a receipt that is not known as a return: by code, each payment or order that it may be."""
     if back.returned_id is not None or back.amount < ZERO:
         return {}
     named = {code for code in back.codes.split() if not rules.is_order_code(code)}
     codes = {one.id: one.code for one in sent_out(path, [back.amount]) if not named or one.code in named}
     out = _went_out(list(codes), back) if codes else {}
-    return {codes[key]: WentOut(line, [match], [key]) for key, (match, line) in out.items()}
+    alone = {codes[key]: WentOut(line, [match], [key]) for key, (match, line) in out.items()}
+    return alone | _orders_out(path, back)
+
+
+def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
+    """Orders as much as a receipt that went out as one sum, and of which finance called everything not paid."""
+    paid = Posting.act.in_(PAID_OUT)
+    held = Posting.voucher_id == func.coalesce(OrderedPayment.payment_id, OrderedPayment.refund_id)
+    query = (
+        select(Place.code, PaymentOrder.number, OrderedPayment, BankMatch, BankLine)
+        .select_from(Place)
+        .join(PaymentOrder, PaymentOrder.place_id == Place.id)
+        .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
+        .join(Posting, and_(held, paid == OrderedPayment.payment_id.is_not(None)))
+        .join(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
+        .join(BankLine, BankLine.id == BankMatch.line_id)
+        .where(Place.path == path, PaymentOrder.state == "turned_down", PaymentOrder.total == back.amount)
+        .where(BankLine.amount == -back.amount, BankLine.booked_on <= back.booked_on)
+        .order_by(PaymentOrder.number)
+    )
+    parts: dict[tuple[str, BankLine], list[tuple[OrderedPayment, BankMatch]]] = {}
+    for place, number, ordered, match, line in db.session.execute(query):
+        parts.setdefault((rules.order_code(place, number), line), []).append((ordered, match))
+    return {
+        code: WentOut(line, [m for _, m in those], [one.payment_id for one, _ in those if one.payment_id])
+        for (code, line), those in parts.items()
+        if len(those) > 1
+        and Money.sum(one.amount for one, _ in those) == back.amount
+        and (not back.codes or code in back.codes.split())
+    }
 
 
 def called_back() -> ColumnElement[bool]:

@@ -35,7 +35,7 @@ CAME_BACK = "back:"
 EARLIER_ATTEMPT = "earlier"
 """For whoever says that a line is the return of a payment which they called not paid."""
 RETURN_OF = "return:"
-"""Before the code of such a payment, where the bank's line does not say that it is its return."""
+"""Before the code of such a payment, where the bank's line does not say that it is its return; or of a whole order."""
 
 
 def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) -> int:
