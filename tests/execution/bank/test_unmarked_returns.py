@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 from execution.bank.test_paid_once import bring, came_back, key, not_paid, ordered_anew, reads, refunds
 from execution.bank.test_repayments import ordered, says, seen
 from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_strikes import struck
 
-from makers.bank import Bank, Entry, csv_of, refused
+from makers.bank import Bank, Entry, csv_of, name, refused
 from makers.projects import tied
 from makers.visits import Visits
 from micro_projects.execution.bank.differences.queries import comparison
@@ -154,3 +156,18 @@ def test_an_order_that_was_not_paid_comes_back_as_one_sum(bank: Bank, words: str
         bank.taken_back()
     says(bank, "2/1/undo")
     assert seen(bank) == (6_000, 0, 2)
+
+
+@pytest.mark.parametrize("ground", ["other_money", "bank_error"])
+@pytest.mark.parametrize("is_named", [True, False])
+def test_a_payment_that_went_out_twice_is_a_red_flag_whatever_is_said_of_its_line(
+    bank: Bank, is_named: bool, ground: str
+) -> None:
+    code = ordered_anew(bank)
+    bring(bank, (-4_000, f"再付 {code}"), (-4_000, code if is_named else name(1)), (-3_999, "房租"))
+    says(bank, "3/1", what=ground)
+    assert seen(bank) == (8_000, 0, 1)
+    bank.clock.forward(timedelta(days=8))
+    assert flagged(bank) == ["FT-LH 2-1"]
+    says(bank, "2/1", what=ground)
+    assert flagged(bank) == ["FT-LH 2-1"]

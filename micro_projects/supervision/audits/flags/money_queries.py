@@ -7,6 +7,7 @@ from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
+    ColumnElement,
     Executable,
     Select,
     String,
@@ -24,7 +25,14 @@ from sqlalchemy import (
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
+from micro_projects.execution.bank.models import (
+    BankLine,
+    BankMatch,
+    BankStatement,
+    OrderedPayment,
+    PayingAccount,
+    PaymentOrder,
+)
 from micro_projects.execution.bank.statements.back_queries import called_back
 from micro_projects.execution.funds.strikes.queries import is_near
 from micro_projects.execution.funds.strikes.standing_queries import select_struck
@@ -65,7 +73,7 @@ def money(paths: Sequence[str], now: datetime) -> Money:
 
 @built_once
 def _newest(below: Sequence[str], late: datetime) -> Executable:
-    asked = (_bids(below), _payments(below), _struck(below), _lines(below, late))
+    asked = (_bids(below), _payments(below), _struck(below), _dropped(below), _lines(below, late))
     return union_all(
         *(select(one.order_by(one.selected_columns[3].desc()).limit(LOOKED_AT).subquery()) for one in asked)
     )
@@ -137,18 +145,22 @@ def _payments(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     )
 
 
+def _newest_cycle() -> ColumnElement[str]:
+    """Of a `Place`. A community's is found by index."""
+    cycle = another(SubjectRow, "newest cycle")
+    last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
+    own, below = last.where(cycle.place_id == Place.id), last.where(cycle.path.startswith(Place.path))
+    return func.coalesce(own.scalar_subquery(), below.scalar_subquery())
+
+
 def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
     """Lines that nobody explained in time, or that name a payment and were said to have nothing to do with it.
 
     So too a receipt that names none and was said to be one's return: by that the payment can go out again.
     """
-    cycle = another(SubjectRow, "newest cycle")
-    last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
-    own, below = last.where(cycle.place_id == Place.id), last.where(cycle.path.startswith(Place.path))
-    newest = func.coalesce(own.scalar_subquery(), below.scalar_subquery())  # a community's is found by index
     said = exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
     return (
-        _row("line", newest, *_OF_LINE, _NEVER, _NEVER, _NEVER)
+        _row("line", _newest_cycle(), *_OF_LINE, _NEVER, _NEVER, _NEVER)
         .select_from(BankLine)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
@@ -170,6 +182,23 @@ def _struck(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
         .where(within(Place.path, paths), BankLine.amount == struck.c.amount, _DENIED)
+    )
+
+
+def _dropped(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
+    """Lines out, said to be no posting, as much as what was taken out of an order or as that order; with its time.
+
+    If the bank paid it all the same, it was paid twice.
+    """
+    as_much = or_(BankLine.amount == -OrderedPayment.amount, BankLine.amount == -PaymentOrder.total)
+    return (
+        _row("dropped", _newest_cycle(), *_OF_LINE, PaymentOrder.made_at, _NEVER, _NEVER)
+        .select_from(Place)
+        .join(PaymentOrder, PaymentOrder.place_id == Place.id)
+        .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
+        .join(BankLine, BankLine.account_id == PaymentOrder.account_id)
+        .join(BankStatement, BankStatement.id == BankLine.statement_id)
+        .where(within(Place.path, paths), OrderedPayment.dropped_at.is_not(None), as_much, _DENIED)
     )
 
 
