@@ -171,3 +171,15 @@ def test_a_payment_that_went_out_twice_is_a_red_flag_whatever_is_said_of_its_lin
     assert flagged(bank) == ["FT-LH 2-1"]
     says(bank, "2/1", what=ground)
     assert flagged(bank) == ["FT-LH 2-1"]
+
+
+def test_an_order_of_refunds_comes_back_as_one_sum_too(bank: Bank) -> None:
+    codes = refunds(bank)
+    ordered(bank, codes)
+    not_paid(bank, 1, *codes)
+    bring(bank, (-680, "FT-LH-F1"), (680, "退汇"))
+    says(bank, "1/1", what="FT-LH-F1")
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
+    ordered(bank, codes)
+    bring(bank, (-680, "FT-LH-F2"))
+    assert seen(bank) == (680, 680, 0)
