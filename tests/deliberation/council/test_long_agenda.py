@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from sqlalchemy import event, select
 
@@ -16,6 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
 from micro_projects.web.acting import act
+from support.live import seen_is_kept
 from support.register import beside
 from support.statements import counted
 from support.voting import Story
@@ -53,6 +56,34 @@ def test_calling_a_session_asks_nothing_for_each_proposal(story):
         assert len(council.hall.items) == len(some)
         found.append(questions(asked))
     assert found[1] - found[0] < MORE
+
+
+def assessed(story, *authors):
+    """A proposal of each that waits for the council."""
+    made = [story.propose(f"项目{n}", 10_000, who) for n, who in enumerate(authors)]
+    story.deliberate(made)
+    with act() as now:
+        for proposal in made:
+            opine(story.actor("officer"), proposal, proposal.estimate, now)
+    return Council(story.app, story.clock, story.founded)
+
+
+@pytest.mark.each_database
+def test_calling_a_session_writes_its_agenda_at_once_and_asks_for_nothing_that_cannot_have_happened(story):
+    council = assessed(story, "resident01", "resident02")
+    with counted() as asked:
+        session = council.convene("垃圾分类")
+    [at] = [n for n, one in enumerate(asked) if one.startswith("INSERT INTO agenda_item ")]
+    assert not re.search(r"FROM (attendance|motion|council_vote|speech)\b", " ".join(asked[at:]))
+    assert [item.number for item in council.hall.items] == [1, 2, 3]
+    seen_is_kept(session)
+
+
+def test_who_stands_aside_is_seen_as_soon_as_a_session_is_called(story):
+    council = assessed(story, "resident01", "council05")
+    session = council.convene()
+    assert council.member(5).id in council.hall.recused(council.item(2))
+    seen_is_kept(session)
 
 
 def test_a_notice_asks_nothing_for_each_proposal(story):

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import select
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import interested
 from micro_projects.community.letters import actions as inbox
@@ -127,7 +128,7 @@ def convene(
     journal.write(by, "session.convene", session.ref, now, items=len(items), third=third)
     find_all_recusals(session, items, now)
     _tell_called(session, items, [(d, (left_out or {})[d.key]) for d in out], now)
-    live.publish(session, now)
+    live.publish_called(session, items, now)
     return session
 
 
@@ -209,6 +210,8 @@ def add_items(
         new_item(session, number, now, rules.FREE, say(TOPIC, topic=topic), say(AS_TYPED, text=topic))
         for number, topic in enumerate(topics, after + len(items) + 1)
     ]
+    for item, key in zip(items, bulk.numbers(AgendaItem, len(items)), strict=True):
+        item.id = key  # else SQLite is sent one at a time
     db.session.add_all(items)
     db.session.flush()
     _tell_authors(session, due, now)

@@ -18,7 +18,7 @@ from micro_projects.deliberation.council.live import state as live_state
 from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions.hall import Hall
-from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
 from micro_projects.deliberation.council.speaking.queries import Floor
 from micro_projects.extensions import db
@@ -77,6 +77,11 @@ def publish(session: CouncilSession, now: datetime) -> None:
     """Write what is seen of a session, one version higher."""
     db.session.flush()
     _write(halls.hall(session), speaking_queries.floor(session), now)
+
+
+def publish_called(session: CouncilSession, items: list[AgendaItem], now: datetime) -> None:
+    """The same in the act that calls it with this agenda."""
+    _write(halls.as_called(session, items), Floor([], {}), now)
 
 
 def write_missing(now: datetime) -> None:

@@ -286,6 +286,13 @@ def hall(session: CouncilSession) -> Hall:
     )
 
 
+def as_called(session: CouncilSession, items: list[AgendaItem]) -> Hall:
+    """The same in the act that calls it with this agenda: nobody has come, moved or voted yet."""
+    members = member_queries.members_of(session)
+    names = {m.person_id: m.name for m in members}
+    return Hall(session, members, [], items, _recusals(session.id, names), [], {})
+
+
 @built_once
 def _items(session_id: int) -> Select[AgendaItem]:
     return select(AgendaItem).where(AgendaItem.session_id == session_id).order_by(AgendaItem.number)
