@@ -27,6 +27,7 @@ from hypothesis import settings as hypothesis_settings
 
 from micro_projects.kernel.clock import ManualClock
 from support import (
+    announced,
     application,
     asleep,
     belonging,
@@ -78,6 +79,7 @@ def pytest_configure(config: pytest.Config) -> None:
     given = getattr(config, "workerinput", {}).get("run_folder")
     config.stash[_RUN] = Path(given) if given else rundir.make()
     rundir.compile_once(config.stash[_RUN])
+    announced.forget_later_years()
     gc.disable()  # until all is collected
     os.umask(0o022)
 
