@@ -125,7 +125,7 @@ def leave_the_roll(founded, login: str, at: datetime) -> int:
 
 def test_who_was_just_given_an_office_is_not_forgotten(inside, clock, founded):
     person = leave_the_roll(founded, "resident07", clock.now())
-    clock.forward(timedelta(days=3 * 365))
+    clock.forward(timedelta(days=3 * 365 + 1))
 
     def appoint():
         with act() as now:
@@ -167,7 +167,7 @@ def test_by_a_running_clock_one_tick_does_it_all_and_ends(story):
     story.seconded()
     draft = story.draft(who="resident02")
     leave_the_roll(story.founded, "resident07", story.now)
-    story.clock.forward(timedelta(days=3 * 365))
+    story.clock.forward(timedelta(days=3 * 365 + 1))
     began = story.now
     story.app.extensions["clock"] = Running(story.clock)
     tick(story.app)

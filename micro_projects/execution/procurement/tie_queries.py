@@ -38,7 +38,7 @@ from micro_projects.web.show import ZONE
 
 OFFICES = ("officer", "worker", "finance")
 """Those whose holders are compared with firms."""
-REMEMBERED = timedelta(days=365)
+REMEMBERED = timedelta(days=366)
 """An address or an owner that a firm gave up still counts for a year."""
 
 

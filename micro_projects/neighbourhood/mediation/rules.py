@@ -102,8 +102,8 @@ TO_TALK = timedelta(days=60)
 TO_SIGN = timedelta(days=14)
 TO_SAY = timedelta(days=14)
 LONGEST_TERM = timedelta(days=3 * 366)
-FORGOTTEN = timedelta(days=5 * 365)
-"""After its end the key of a case is destroyed."""
+FORGOTTEN = timedelta(days=5 * 365 + 2)
+"""Five full years, with two leap days at most, after its end the key of a case is destroyed."""
 ANSWER_DAYS = 5
 """Working days for a legal question."""
 CODE_LENGTH, CODE_GROUP = 12, 4

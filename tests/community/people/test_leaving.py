@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import date
+
 import pytest
 
 from makers import counter
@@ -14,7 +16,7 @@ from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
-YEARS = 3 * 365
+YEARS = (date(2029, 3, 2) - date(2026, 3, 2)).days
 
 
 def takes_off(visits: Visits, person: int, reason: str) -> None:

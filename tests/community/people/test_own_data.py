@@ -80,7 +80,7 @@ def test_three_years_after_somebody_left_their_name_is_gone(
             entry = queries.entry_of(person)
             assert entry is not None
             entry.removed_at, entry.removed_reason = now, "搬走"
-    clock.forward(timedelta(days=3 * 365 - 1))
+    clock.forward(timedelta(days=3 * 365))
     tick(inside)
     assert queries.secret(people["resident07"], "name")
     clock.forward(timedelta(days=1))
@@ -121,7 +121,7 @@ def test_where_somebody_lived_and_their_account_go_with_the_name(visits: Visits)
     person, stays = counter.person_of("resident05"), counter.person_of("resident06")
     counter.remove(visits, person)
     visits.sends("resident05", "/account/data/close")
-    visits.days(3 * 365)
+    visits.days(3 * 365 + 1)
     entry = db.session.query(RollEntry).filter_by(person_id=person).one()
     assert (entry.household, entry.age_band, entry.sex) == ("", None, None)
     assert queries.entry_of(stays).household

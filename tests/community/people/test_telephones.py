@@ -93,5 +93,5 @@ def test_clues_that_were_left_behind_go_with_the_name(visits):
     with act() as now:
         entry = queries.entry_of(person)
         entry.removed_at, entry.removed_reason, key = now, "搬走", entry.id
-    visits.days(3 * 365)
+    visits.days(3 * 365 + 1)
     assert db.session.query(RollClue).filter_by(entry_id=key).count() == 0

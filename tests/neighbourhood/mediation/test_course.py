@@ -159,7 +159,7 @@ def test_what_stands_still_ends_and_is_forgotten(visits: Visits) -> None:
     left = joined(visits)
     visits.sends("resident05", f"{left}/leave")
     assert "有一方退出" in visits.sees("resident01", left)
-    visits.days(5 * 365 + 1)
+    visits.days(5 * 365 + 3)
     visits.sees("resident01", at, 404)
     assert db.session.scalars(db.text("SELECT count(*) FROM mediation WHERE key IS NOT NULL")).one() == 0
 
@@ -194,7 +194,7 @@ def test_the_counsel_answers_a_question_in_time_or_the_committee_is_told(visits:
     visits.sends("worker3", at, 409, text="再说一遍")
     own = visits.sends("resident02", "/c/FT-LH/legal/new", text="x")
     visits.sends("resident02", own, 403, text="x")
-    visits.days(5 * 365 + 2)
+    visits.days(5 * 365 + 4)
     visits.sees("resident05", at, 404)
     kept = db.text("SELECT count(*) FROM legal_question WHERE answered_at IS NOT NULL AND key IS NOT NULL")
     assert db.session.scalar(kept) == 0
@@ -364,7 +364,7 @@ def test_a_question_that_nobody_answers_is_forgotten_too(visits: Visits) -> None
     at = visits.sends("resident05", "/c/FT-LH/legal/new", text="房东不退押金怎么办")
     visits.days(10)
     assert "2031" not in visits.sees("worker3", "/desk")  # no deadline of the counsel's
-    visits.days(5 * 365 - 1)
+    visits.days(5 * 365 + 1)
     assert "房东不退押金" in visits.sees("resident05", at)
     visits.days(1)
     visits.sees("resident05", at, 404)
@@ -376,7 +376,7 @@ def test_a_late_question_that_was_kept_without_a_limit_is_forgotten_too(visits: 
     at = visits.sends("resident05", "/c/FT-LH/legal/new", text="房东不退押金怎么办")
     with act():  # as an earlier version left it
         db.session.execute(db.text("UPDATE legal_question SET due_at = NULL, late = TRUE"))
-    visits.days(5 * 365 - 1)
+    visits.days(5 * 365 + 1)
     assert "房东不退押金" in visits.sees("resident05", at)
     visits.days(1)
     visits.sees("resident05", at, 404)

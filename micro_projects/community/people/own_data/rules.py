@@ -7,9 +7,12 @@ from datetime import timedelta
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.kernel.refusal import N_, Refusal
 
-KEPT = timedelta(days=3 * 365)
-"""After the last roll and office: objections, accounts and audits of a year they took part in are over by then."""
-FIRMS_LONGER = timedelta(days=3 * 365)
+KEPT = timedelta(days=3 * 365 + 1)
+"""Three full years, a leap day in them or not, after the last roll and office.
+
+Objections, accounts and audits of a year they took part in are over by then.
+"""
+FIRMS_LONGER = timedelta(days=3 * 365 + 1)
 """Who spoke for a firm has the key to its bank account, and retention is paid after a warranty of up to five years."""
 CONTACTS = (*ADDRESSES.values(), "address")
 """What one is reached by: nobody but oneself needs it."""
