@@ -7,6 +7,7 @@ from typing import Any
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
+from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import pack_table
 from micro_projects.cycles import queries as cycles
@@ -110,7 +111,8 @@ def _notes(one: Notice) -> str:
             before=last_minute(longer[0].ended_at),
         )
         notes.append(str(text))
-    if one.provisional:
+    gate = one.gate_unconfirmed_at
+    if one.provisional and gate and places.calendar().provisional_between(one.posted_at, gate):
         notes.append(str(_("工作日历未最后确定，截止时间只会推迟，不会提前。")))
     return "".join(notes)
 

@@ -13,6 +13,7 @@ import pytest
 from sqlalchemy import select
 from sqlalchemy.exc import DBAPIError
 
+from makers import holidays
 from makers.pictures import picture
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.disclosure.checking import printed as checking
@@ -466,3 +467,18 @@ def test_a_period_made_longer_while_a_part_is_withheld_is_printed_whole_once_it_
     print_all(story)
     sheet = read(client.get(ADDRESS["a4"].format(code)).data)
     assert ("测试公示" in sheet, "遮盖" in sheet, "已经顺延" in sheet) == (True, False, True)
+
+
+def test_once_the_holidays_are_entered_a_new_sheet_does_not_call_the_calendar_provisional(
+    story, client
+) -> None:
+    story.at("2027-02-03T09:00+08:00")
+    code = story.post("D1", story.subjects(1), **facts(1))
+    print_all(story)
+    assert "工作日历未最后确定" in read(client.get(ADDRESS["a4"].format(code)).data)
+    holidays.last_day_off(story.notice(code).ends_at)
+    story.tick()
+    print_all(story)
+    sheet = read(client.get(ADDRESS["a4"].format(code)).data)
+    assert "截止时间已经顺延" in sheet
+    assert "工作日历未最后确定" not in sheet
