@@ -205,12 +205,16 @@ def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
 
 
 def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
-    """That an objection to one of a cycle's notices is open, or that its result can still be objected to."""
+    """That an objection to one of a cycle's notices is open, or that its result can still be objected to.
+
+    Or that its first notice of proposals has a gate to come: it may gain days, which are days to appeal (P4).
+    """
     objected = select(Objection.id).join(Notice, Notice.id == Objection.notice_id)
     objected = objected.where(Notice.cycle_id == cycle_id, Objection.state.in_(OPEN_STATES))
     of_it = exists().where(NoticeSubject.notice_id == Notice.id, gate_to_come()).correlate(Notice)
-    result = select(Notice.id).where(Notice.cycle_id == cycle_id, Notice.kind == "D3", of_it)
-    return objected.exists() | result.exists()
+    holds = (Notice.kind == "D3") | ((Notice.kind == "D1") & (Notice.number == 1))
+    running = select(Notice.id).where(Notice.cycle_id == cycle_id, holds, of_it)
+    return objected.exists() | running.exists()
 
 
 def unfinished(cycle_id: int) -> bool:
