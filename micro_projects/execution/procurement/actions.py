@@ -68,15 +68,29 @@ def reinvite(
     before = queries.procurement(project.id)
     require(before is None or before.opened_at is not None, refusals.NOT_OPENED)
     require(may_reinvite(before), refusals.ALREADY_REINVITED)
-    fresh = before is None or _counts_for_nothing(before)
     waiting.meet(project, "award", now)
     kept = {one.what: one.file.id for one in papers_that_hold(before)}
-    return _invite(by, project, text, opens_at, 1 if fresh else 2, now, {**kept, **(papers or {})})
+    return _invite(by, project, text, opens_at, _next_attempt(before), now, {**kept, **(papers or {})})
 
 
 def may_reinvite(before: Procurement | None) -> bool:
     """Firms are invited twice at most, unless the last invitation or its award did not stand, or money was added."""
-    return before is None or before.attempt == 1 or _counts_for_nothing(before) or rescoped_since(before)
+    if before is None or before.attempt == 1:
+        return True
+    return _counts_for_nothing(before) or rescoped_since(before) or cut_short(before)
+
+
+def _next_attempt(before: Procurement | None) -> int:
+    if before is None or _counts_for_nothing(before):
+        return 1
+    return before.attempt if cut_short(before) else 2
+
+
+def cut_short(invitation: Procurement) -> bool:
+    """Whether holidays entered since left the firms less than their working days: it is repeated, not counted."""
+    project = queries.by_id(invitation.project_id)
+    first = places.due_after(invitation.invited_at, pack_of(project).quote_days)
+    return invitation.method == "several" and invitation.opens_at < first
 
 
 def _counts_for_nothing(invitation: Procurement) -> bool:

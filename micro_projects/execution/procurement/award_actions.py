@@ -13,7 +13,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
-from micro_projects.execution.procurement.actions import require_not_suspended
+from micro_projects.execution.procurement.actions import cut_short, require_not_suspended
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.procurement.rules import Tie
 from micro_projects.execution.project import asked_queries, queries, refusals, rules, waiting
@@ -81,6 +81,7 @@ def _require_enough(
 ) -> int:
     """How many quotations there are, those that belong together counted as one."""
     have = procurement_rules.independent([firm.id for _, firm in quoted], ties)
+    require(have >= invitation.need or not cut_short(invitation), refusals.CUT_SHORT)
     enough = rules.enough(have, invitation.need, invitation.attempt)
     refusal = refusals.TOO_FEW if have == len(quoted) else refusals.TOO_FEW_TIED
     require(enough, refusal, have=have, need=invitation.need, came=len(quoted))

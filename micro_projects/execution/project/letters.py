@@ -51,6 +51,7 @@ ACCOUNT_NOBODY = N_(
 )
 ACCOUNT_ANSWERED = N_("您的单位对项目“%(title)s”决算的意见有了答复，请看决算页。")
 PENALTY_WAIVED = N_("项目“%(title)s”的逾期违约金由%(was)s减为%(stands)s，理由见决算页。")
+LONGER_BY_HOLIDAYS = N_("放假安排有变，项目“%(title)s”：您的单位“%(what)s”的期限顺延到%(at)s。")
 TO_SAY_ITS_SIDE = N_("有人提请终止项目“%(title)s”，您的单位可以在%(at)s前说明情况，议事会表决时会看到。")
 TO_SAY_ITS_SIDE_FIRST = N_(
     "有人提请更换项目“%(title)s”的承接单位，您的单位可以在%(at)s前说明情况，财务决定前会看到。"

@@ -18,7 +18,7 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import parties, queries, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import OVERDUE, STILL_YOURS, url
+from micro_projects.execution.project.letters import LONGER_BY_HOLIDAYS, OVERDUE, STILL_YOURS, url
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import (
     AdvanceOwed,
@@ -31,6 +31,7 @@ from micro_projects.execution.project.models import (
 )
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.settlement.rules import reply_days
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -67,6 +68,8 @@ BEHIND = {"contract": "E1", "settle": "E3"}
 """Those that a letter found late still holds, and behind which notice."""
 MOTIONS = {"vary_council": "project.vary", "terminate_council": "project.terminate"}
 """Steps of the council, and the purpose of the motion that takes each."""
+HEARINGS = ("hear_firm", "reply_account")
+"""Turns of a firm after which the matter is decided without its word."""
 
 
 def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
@@ -76,6 +79,8 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
         return
     if wait.what in waiting.ASKS:
         _leave_open(by, project, wait, now)
+        return
+    if wait.what in HEARINGS and _gain_holidays(by, project, wait, now):
         return
     if _move_limit(by, project, wait, now):
         return  # where the new one has passed too, it is due again at once
@@ -94,6 +99,23 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     words = say(LATE, code=project.code, title=project.title, what=what, holder=holder, due=wait.due_at)
     facts = {"due_at": wait.due_at.isoformat(), "holder": held_by, "what": wait.what}
     disclose(project, "overdue", words, now, facts)
+
+
+def _gain_holidays(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
+    """A firm's time to be heard is counted again before it ends: holidays entered since take none of it."""
+    pack, ending = pack_of(project), wait.what == "hear_firm"
+    later = places.due_after(wait.since, pack.answer_days if ending else reply_days(pack.settle_days))
+    if later <= now:
+        return False
+    wait.due_at = later
+    if ending and (made := queries.termination(project.id)):
+        made.hear_until = later
+    elif draft := settlement_queries.draft(project.id):
+        draft.due_at = later
+    journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
+    words = say(LONGER_BY_HOLIDAYS, title=project.title, what=say(rules.WAITS[wait.what]), at=later)
+    inbox.send(_holders(project, wait, now), words, url(project), now)
+    return True
 
 
 def move_limits(by: Actor, project: Project, now: datetime) -> None:

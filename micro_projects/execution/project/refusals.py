@@ -65,6 +65,11 @@ TOO_FEW = Refusal(
     N_("收到%(have)d份报价，规定至少%(need)d份，不能直接确定中选。"),
     N_("请再邀请一次；第二次仍不足的，写明理由后可以从已有报价中确定。"),
 )
+CUT_SHORT = Refusal(
+    "quoting_cut_short",
+    N_("报价不足，而这次报价期间有工作日改为放假，各单位的时间不够，不能确定中选。"),
+    N_("请再邀请一次；时间不够的这一次不计入邀请次数。"),
+)
 TOO_FEW_TIED = Refusal(
     "too_few_independent",
     N_("收到%(came)d份报价，但有关联的单位合算一家，只算%(have)d家，规定至少%(need)d家。"),

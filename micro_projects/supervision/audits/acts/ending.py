@@ -12,7 +12,7 @@ WORDS = {
     "project.answer_impression": N_("答复使用感受"),
     "project.clear_up": N_("了结已终止项目的未完事项"),
     "project.lapse_mending": N_("代修过期没有请款"),
-    "project.limit_anew": N_("暂缓、冻结或分歧结束，重新计算期限"),
+    "project.limit_anew": N_("暂缓、冻结或分歧结束，或者放假安排有变，重新计算期限"),
     "project.order_mending": N_("交给别的单位代修"),
     "project.rectified": N_("整改合格"),
     "project.say_impression": N_("说使用感受"),

@@ -1,0 +1,101 @@
+"""Holidays that are entered while a firm's time runs take nothing of what it may say or offer."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from execution.projects.test_settlement import refused, settle, settling
+
+from makers import holidays
+from makers.projects import Works
+from makers.visits import Visits
+from micro_projects.execution.ending import replacement_actions, termination_actions
+from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.procurement import award_actions
+from micro_projects.execution.project import queries
+from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.settlement import reply_actions
+from micro_projects.kernel.calls import calls
+from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+
+
+def lose_the_last_day(works: Works, until) -> None:
+    """It becomes a holiday, and is over."""
+    holidays.last_day_off(until)
+    works.pass_days((until - works.now) / timedelta(days=1) + 0.1)
+
+
+def late(works: Works, what: str) -> bool:
+    return any(one.what == what and one.overdue_at for one in queries.waits(works.project.id))
+
+
+@pytest.mark.each_database
+def test_a_firm_is_not_replaced_unheard_for_a_day_that_became_a_holiday(works: Works) -> None:
+    works.to_execution()
+    with act() as now:
+        made = replacement_actions.propose_replacement(
+            works.as_("officer"), works.project, "停工", "contractor", now
+        )
+    lose_the_last_day(works, made.hear_until)
+    refused(
+        "still_hearing", lambda now: replacement_actions.replace(works.as_("finance"), works.project, now)
+    )
+    assert not late(works, "hear_firm")
+    assert "放假安排有变" in Visits(works.app, works.clock).sees("contractor1", "/letters")
+    works.pass_days(5)
+    assert late(works, "hear_firm")
+    with act() as now:
+        replacement_actions.replace(works.as_("finance"), works.project, now)
+
+
+def test_the_council_waits_for_the_day_that_the_firm_gained(works: Works) -> None:
+    works.to_execution()
+    with act() as now:
+        made = termination_actions.propose_termination(
+            works.as_("worker1"), works.project, "停工", "contractor", now
+        )
+    lose_the_last_day(works, made.hear_until)
+    assert calls("agenda_due", "project.terminate", works.founded.community, works.now) == []
+    with act() as now:
+        termination_actions.say_its_side(works.as_("contractor1"), works.project, "下周复工", now)
+    [due] = calls("agenda_due", "project.terminate", works.founded.community, works.now)
+    assert "说明见项目页" in due.text.chinese()
+
+
+def test_a_firm_still_answers_its_final_account(works: Works) -> None:
+    lose_the_last_day(works, settlement_queries.draft(settling(works).project.id).due_at)
+    refused("account_not_replied", settle(works))
+    assert not late(works, "reply_account")
+    with act() as now:
+        reply_actions.agree(works.as_("contractor1"), works.project, now)
+
+
+@pytest.mark.parametrize("holiday", [True, False])
+def test_an_invitation_that_lost_a_day_is_not_the_last_one(works: Works, holiday: bool) -> None:
+    works.born(Money.yuan(80_000)).registered().procuring().opened()
+
+    def invite(now) -> None:
+        opens = procurement_actions.usual_opening(works.project, now)
+        procurement_actions.reinvite(works.as_("officer"), works.project, "座椅四张", opens, now)
+
+    def award(now) -> None:
+        firm = queries.contractor_of(works.as_("contractor1").id)
+        award_actions.award(works.as_("officer"), works.project, firm.id, "只有一家", now)
+
+    with act() as now:
+        invite(now)
+        first = procurement_actions.earliest(works.project, now)
+    holidays.last_day_off(first if holiday else first + timedelta(days=30))
+    works.quoted(contractor1=70_000)
+    if holiday:
+        refused("quoting_cut_short", award)
+        with act() as now:
+            invite(now)
+        works.quoted(contractor1=70_000)
+    refused("already_reinvited", invite)
+    with act() as now:
+        award(now)
