@@ -45,8 +45,11 @@ class Application(Flask):
     jinja_environment = Templates
 
     def create_jinja_environment(self) -> Environment:
-        """It keeps all templates: there are more than the 400 that it would."""
-        self.jinja_options = {"cache_size": -1, **self.jinja_options}
+        """It keeps all templates: there are more than the 400 that it would.
+
+        It seeks no constants to work out beforehand: that is a sixth of compiling, and ours have next to none.
+        """
+        self.jinja_options = {"cache_size": -1, "optimized": False, **self.jinja_options}
         return super().create_jinja_environment()
 
     @cached_property

@@ -7,11 +7,13 @@ import pytest
 from flask import Flask
 from hypothesis import given
 from hypothesis import strategies as st
+from jinja2.optimizer import Optimizer
 from markupsafe import Markup, escape
 from wtforms.widgets import html_params
 
 from micro_projects.web.forms import attributes
 from micro_projects.web.templating import Templates
+from support.work import called
 
 IN_A_LOOP = """{% macro line(who) %}<li>{{ _("%(name)s，您好。", name=who) }}</li>{% endmacro %}
 {%- for who in people %}{{ line(who) }}{{ ngettext("%(num)s 人还不知道。", "%(num)s 人还不知道。", loop.index) }}{% endfor %}"""
@@ -83,3 +85,11 @@ def test_somebodys_words_in_the_place_of_a_message_stay_text(app, cookie, typed)
     """A reason or a check's item is one of ours, to be translated, or what somebody typed."""
     with app.test_request_context("/", headers={"Cookie": cookie}):
         assert app.jinja_env.from_string("{{ _(typed) }}").render(typed=typed) == escape(typed)
+
+
+def test_a_template_is_compiled_without_a_search_for_constants(app):
+    """Whoever opens a page first waits for it, in each worker."""
+    with called() as calls:
+        template = app.jinja_env.from_string("{{ rows[-1] | replace(' ', '&nbsp;' | safe) }}")
+    assert not calls[Optimizer.generic_visit.__code__]
+    assert template.render(rows=["", "a <"]) == "a&nbsp;&lt;"
