@@ -133,7 +133,7 @@ def _database(app: Flask) -> None:
 def _engine_options(url: str) -> dict[str, Any]:
     """Errors are logged whole: without the values, among which are ballots' contents and people's words.
 
-    The application has more than a thousand statements, of some 15 kB compiled: all are kept, not the usual 500.
+    The application has more than a thousand statements, of some 50 kB compiled: all are kept, not the usual 500.
     """
     every = {"hide_parameters": True, "execution_options": {"compiled_cache": Compiled(2000)}}
     if url.startswith("sqlite"):
