@@ -174,6 +174,7 @@ def _receive(
         about = None
     require(standing, rules.SAY_HOW)
     same = queries.open_of_person(notice.id, person_id, about)
+    require(same is None or not same.shielded or by.id == person_id, rules.NOT_ENTERED)
     require(same is None, rules.ALREADY_OPEN, code=same.code if same else "")
     number = queries.next_number(notice.id)
     objection = Objection(

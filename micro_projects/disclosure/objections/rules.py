@@ -147,6 +147,12 @@ ALREADY_OPEN = Refusal(
     N_("您对同一项内容已经提过异议%(code)s，正在办理。"),
     N_("请等那一件答复；要补充的话请联系办理人。对别的内容仍可以提。"),
 )
+NOT_ENTERED = Refusal(
+    "not_entered",
+    N_("这一件不能代为登记。"),
+    N_("请告诉本人：可以自己登录查看，也可以直接向街道询问。对别的内容仍可以登记。"),
+)
+"""Said to a worker in the place of `ALREADY_OPEN`, which would tell whose a shielded objection is."""
 BOX_DATE = Refusal(
     "box_date",
     N_("信件投进意见箱的日期不在公示期内，不能登记为异议。"),

@@ -128,6 +128,25 @@ def test_what_was_said_at_the_counter_is_read_by_its_handler_and_by_no_worker(st
         assert (WORDS in page, said.affected in page, "撤回这件异议" in page) == (not helps, not helps, helps)
 
 
+@pytest.mark.parametrize("channel", ["counter", "letter"])
+def test_a_worker_who_enters_the_same_for_them_is_not_told_of_it(story, client, channel):
+    code = story.post("D1", story.subjects(1))
+    said = Said(None, WORDS, shielded=True)
+    made = story.do(objections.file_objection, "resident01", story.notice(code), said)
+    typed = {"about": "procedure", "text": "信里这样写", "channel": channel, "box_on": "2026-03-02"}
+    visit(client, "worker1")
+    resident = people.entry_of(made.person_id).code
+    answer = client.post(f"/notices/{code}/enter", data={**typed, "resident": resident})
+    assert answer.status_code == 409
+    assert (made.code in answer.text, "提过" in answer.text, typed["text"] in answer.text) == (
+        False,
+        False,
+        True,
+    )
+    visit(client, "resident01")
+    assert f"已经提过异议{made.code}" in client.post(f"/notices/{code}/object", data=typed).text
+
+
 def test_log_letters_and_journal_do_not_tell(case):
     first = handler(case)
     case.do(deciding.acknowledge, first, case.made)
