@@ -147,6 +147,7 @@ def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
     review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
     db.session.flush()
     letters.to_office(review, free, letters.APPEALED, now)
+    letters.to([review.author_id], letters.APPEAL_RECEIVED, review, now)
 
 
 def decide_appeal(by: Actor, review: WordsReview, uphold: bool, reason: str, now: datetime) -> None:

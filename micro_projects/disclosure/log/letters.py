@@ -24,6 +24,7 @@ POSTED = N_("“%(subject)s”有新的公示：%(what)s。请您核对；有不
 RECEIVED = N_("您的异议%(code)s已登记，最迟%(due)s受理；办结之前相关事项不会进入下一步。")
 ACKNOWLEDGED = N_("您的异议%(code)s已受理，最迟%(due)s答复。")
 REJECTED = N_("您的异议%(code)s已答复：不成立。不同意的话，%(due)s前可以申请复核；不申请则按答复办结。")
+APPEALED = N_("您对异议%(code)s的答复申请复核已登记，最迟%(due)s受理；办结之前仍然暂缓。")
 TELL_OF_APPEAL = N_(
     "异议%(code)s已答复：不成立。提出人收不到来信，请登记这件异议的同事告诉本人：%(due)s前可以申请复核，窗口可以代办。"
 )

@@ -140,6 +140,8 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
     handling.assign(by, objection, notice, now)
     msgid = APPEALED[objection.office]
     handling.disclose_step(objection, notice, "objection.appealed", msgid, now, due=objection.due_at)
+    told = {"due": objection.due_at, "private": objection.shielded}
+    letters.about([objection.person_id], letters.APPEALED, objection.code, now, **told)
 
 
 def _require_period(notice: Notice, now: datetime) -> None:

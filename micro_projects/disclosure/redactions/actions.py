@@ -191,6 +191,7 @@ def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
     )
     journal.write(by, "redaction.appeal", _ref(row), now, code=row.code)
     _disclose(row, "redaction.appealed", say(APPEALED, code=row.code), now, {"redaction": row.code})
+    _tell([by.id], row, say(APPEAL_RECEIVED, code=row.code), now)
     if not overdue.deciders(row, now):
         overdue.ask_for_another(row, overdue.due_of(queries.open_appeals(row.id)[0]), now)
 
@@ -328,6 +329,7 @@ FILES_HIDDEN = {
 }
 DECLINED = N_("您提出的遮盖%(code)s没有得到确认，内容照常公开。")
 APPEALED = N_("收到对遮盖%(code)s的申诉；裁决以前，原文封存，不销毁。")
+APPEAL_RECEIVED = N_("您对遮盖%(code)s的申诉已登记；有了决定会来信告诉您。")
 UPHELD = N_("对遮盖%(code)s的申诉成立，遮盖的部分已经恢复公开。")
 REJECTED = N_("对遮盖%(code)s的申诉不成立，遮盖的部分不恢复。")
 DESTROYED = N_("遮盖%(code)s的申诉期已过，%(count)d个部分的原文已经销毁；其余部分照常可以核对。")

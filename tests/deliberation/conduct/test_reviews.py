@@ -218,6 +218,17 @@ def test_an_appeal_from_the_affairs_committee_goes_to_the_sub_district(story: St
     assert review.state == "confirmed"
 
 
+def test_an_appeal_has_its_receipt(story: Story) -> None:
+    review, author = (
+        hidden(story, reported(story, said(story, story.deliberating()))),
+        story.as_("resident05"),
+    )
+    with act() as now:
+        actions.appeal(author, review, "说的是事实。", now)
+    theirs = sa.select(Letter.msgid).filter_by(person_id=author.id)
+    assert sum("您的申诉已登记" in one for one in db.session.scalars(theirs)) == 1
+
+
 def test_without_an_appeal_it_stays_and_too_late_is_too_late(story: Story) -> None:
     review = hidden(story, reported(story, said(story, story.deliberating())))
     due = review.due_at

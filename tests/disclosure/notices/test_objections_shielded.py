@@ -202,6 +202,24 @@ def test_no_message_to_the_objector_says_that_they_objected(case):
     assert [json.loads(facts).get("private") for facts in db.session.scalars(theirs)] == [True] * 3
 
 
+@pytest.mark.parametrize("by", ["resident01", "worker1"])
+@pytest.mark.parametrize("shielded", [True, False])
+def test_an_appeal_has_its_receipt_as_private_as_the_objection(story, client, by, shielded):
+    notice, objector = story.notice(story.post("D1", story.subjects(1))), story.actor("resident01").id
+    said = Said(None, WORDS, shielded=shielded)
+    with act() as now:
+        made = story.made = objections.enter_objection(
+            story.actor("worker1"), notice, said, "", "", None, now, person_id=objector
+        )
+    story.do(deciding.acknowledge, handler(story), made)
+    story.do(deciding.decide, handler(story), made, "rejected", "查过了，不成立。")
+    story.do(objections.appeal, by, made, "不服")
+    visit(client, "resident01")
+    assert "申请复核已登记" in client.get("/letters").text
+    theirs = select(Letter.facts).filter_by(person_id=objector, msgid=letters.APPEALED)
+    assert json.loads(db.session.scalars(theirs).one())["private"] is shielded
+
+
 def test_no_message_to_the_objector_names_the_notice_that_ends_or_lasts_longer(case):
     case.at("2026-03-08T09:00+08:00")
     case.tick()

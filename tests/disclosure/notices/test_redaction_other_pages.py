@@ -97,6 +97,7 @@ def test_of_a_proposals_text(inside, clock, founded, pages: Visits) -> None:
     case = leaves(pages, TEXT.problem, at, stays=TEXT.beneficiaries)
     assert proposal.code not in pages.sees("", "/search?q=摔倒")
     pages.sends("resident01", f"{case}/appeal", text="应当公开。")
+    assert "的申诉已登记" in pages.sees("resident01", "/letters")
     pages.sends("officer2", f"{case}/decide", upheld="yes")
     assert [one for one in at if TEXT.problem not in pages.sees("", one)] == []
     leaves(pages, TEXT.problem, at)
