@@ -232,7 +232,7 @@ NOTHING_VARIED = Refusal(
 VERIFIED_ALREADY = Refusal(
     "verified_already",
     N_("“%(milestone)s”已经核实，金额不能再变：追加的没有人核实过，核减的是已经挣得的。"),
-    N_("请把变更写进还没有核实的节点。"),
+    N_("还有节点没有核实的，请把变更写进那个节点；全部节点都已核实的，金额不能再变更，请照现在的金额办理。"),
 )
 TERMINATED = Refusal("terminated", N_("项目已经终止。"), N_("请查看项目页上的最新进展。"))
 SOONER_BY_FIRM = Refusal(

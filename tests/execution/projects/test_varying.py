@@ -105,6 +105,13 @@ def test_nothing_is_added_to_work_that_was_verified_meanwhile(works: Works, page
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
 
 
+def test_nobody_is_sent_to_an_open_milestone_where_all_are_verified(
+    works: Works, pages: ProjectPages
+) -> None:
+    works.to_execution().verified(1, 2)
+    assert "全部节点都已核实的，金额不能再变更" in pages.vary(1_000, status=409)
+
+
 def test_an_amount_is_not_dropped_for_want_of_its_direction(works: Works, pages: ProjectPages) -> None:
     one = queries.milestone(works.to_execution().project.id, 2)
     typed = {"milestone": one.id, "direction": "same", "amount": "500", "days": "5", "reason": "多装一张"}
