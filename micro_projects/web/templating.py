@@ -42,6 +42,17 @@ def _ngettext(evaluated: EvalContext, one: str, many: str, num: int, /, **values
     return _filled(evaluated, found, {"num": num, **values})
 
 
+@pass_eval_context
+def _pgettext(evaluated: EvalContext, context: str, message: str, /, **values: Any) -> str:
+    return _filled(evaluated, str(catalogue().pgettext(context, message)), values)
+
+
+@pass_eval_context
+def _npgettext(evaluated: EvalContext, context: str, one: str, many: str, num: int, /, **values: Any) -> str:
+    found = str(catalogue().npgettext(context, one, many, num))
+    return _filled(evaluated, found, {"num": num, **values})
+
+
 def _filled(evaluated: EvalContext, found: str, values: dict[str, Any]) -> str:
     if type(found) is Counted:
         found = found.agreeing(values)
@@ -96,3 +107,4 @@ def sent_to(endpoint: str, **where: object) -> Mapping[str, str]:
 def init(app: Flask) -> None:
     """After Flask-Babel, whose functions copy the whole context for each message inside a loop."""
     app.jinja_env.globals.update(_=_gettext, gettext=_gettext, ngettext=_ngettext, sent_to=sent_to)
+    app.jinja_env.globals.update(pgettext=_pgettext, npgettext=_npgettext)

@@ -93,3 +93,20 @@ def test_a_template_is_compiled_without_a_search_for_constants(app):
         template = app.jinja_env.from_string("{{ rows[-1] | replace(' ', '&nbsp;' | safe) }}")
     assert not calls[Optimizer.generic_visit.__code__]
     assert template.render(rows=["", "a <"]) == "a&nbsp;&lt;"
+
+
+@pytest.mark.parametrize("cookie", ["", "lang=en"])
+@pytest.mark.parametrize(
+    "call",
+    [
+        "ngettext(typed, typed, 2)",
+        "pgettext('button', typed)",
+        "npgettext('button', typed, typed, 2)",
+        "pgettext('button', '%(name)s', name=typed)",
+        "npgettext('button', '%(name)s', '%(name)s', 2, name=typed)",
+    ],
+)
+def test_so_they_do_with_a_number_or_a_context(app, cookie, call):
+    typed = '<a href="x">点这里</a> & 别的'
+    with app.test_request_context("/", headers={"Cookie": cookie}):
+        assert app.jinja_env.from_string("{{ " + call + " }}").render(typed=typed) == escape(typed)
