@@ -145,6 +145,24 @@ def test_a_session_is_called_without_them_and_votes_all_the_same(
     council.call()
 
 
+def test_a_motion_on_a_proposal_quotes_none_of_its_authors_sentences(
+    inside, clock, founded, pages: Visits
+) -> None:
+    story, council = Story(inside, clock, founded).begin(), Council(inside, clock, founded)
+    proposal = story.deliberating()
+    with act() as now:
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    at, own = f"/sessions/{council.convene().code}", (TEXT.problem, TEXT.wish, TEXT.beneficiaries)
+    for words in own:
+        leaves(pages, words, [f"{at}/papers"], stays="将表决的动议")
+    council.open()
+    council.open_item()
+    council.call()
+    for page in (at, f"{at}/live"):
+        shown = pages.sees("moderator", page)
+        assert (proposal.code in shown, [words for words in own if words in shown]) == (True, [])
+
+
 def test_what_is_withheld_after_the_call_keeps_no_council_from_voting(works: Works, pages: Visits) -> None:
     council = Council(works.app, works.clock, works.founded)
     at = put_to_council(works, "termination")
