@@ -353,6 +353,23 @@ def test_no_page_promises_a_round_when_the_last_text_that_waited_for_it_has_ende
         assert stage(year, code) == "not_funded"
 
 
+@pytest.mark.each_database
+def test_the_vote_that_was_promised_is_called_off_when_the_last_text_has_ended(year: Story) -> None:
+    visits, d2 = frozen_with_one_withdrawn(year)
+    voids.void(year, "roll")
+    year.pass_days(1)
+    assert "重新投票开始时会另行通知" in visits.sees("resident05", "/letters")
+    for code, last in zip(year.codes, (False, True), strict=True):
+        with act() as now:
+            upheld = (d2, "substance", year.actor("district"), now)
+            calls("objection_upheld", "proposal", queries.by_code(code).id, *upheld)
+        year.to(year.clock.now())
+        assert [one.kind for one in entries_of(year.round.ref)].count("round.not_repeated") == last
+        assert ("不再重新投票" in visits.sees("resident05", "/letters")) == last
+        assert "这个文本不能审定" in visits.sees("", f"/proposals/{code}")
+    assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
+
+
 def test_no_round_follows_a_void_one_of_which_no_text_can_be_approved(year: Story) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
     visits.decides(visits.takes_up(visits.letter(d2, "procedure")), "substance")

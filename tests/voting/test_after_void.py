@@ -57,6 +57,7 @@ def test_no_round_is_held_over_less_than_any_proposal_costs(story: Story, sees) 
     log = sees("resident01", "/log/QH/entries")
     assert ("30天内重新投票" in log, "资金池里还剩¥5,000.00" in log) == (False, True)
     assert "剩下的钱不够办您的提案“健身角”，不再重新表决" in sees("resident01", "/letters")
+    assert "不再重新投票" in sees("resident05", "/letters")
     assert not [finding.what for check in CHECKS for finding in check()]
 
 

@@ -30,7 +30,7 @@ from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, budget_o
 from micro_projects.voting.freezing.queries import Candidate
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups import rules as group_rules
-from micro_projects.voting.rounds import enrolment, letters, queries, record_content, rules
+from micro_projects.voting.rounds import enrolment, letters, queries, record_content, rules, telling
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, RoundProject
@@ -95,6 +95,7 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
             letters.no_money(proposal, now, some_left=bool(left))
     words = say(TOO_LITTLE, round=held[-1].code, left=left) if left else say(NO_MONEY, round=held[-1].code)
     disclose_about(held[-1], rules.NOT_REPEATED, words, at=now, facts={"round": held[-1].code})
+    telling.not_repeated(held[-1], now)
 
 
 def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | None = None) -> Round:

@@ -49,6 +49,7 @@ RESOLVED_WITH_OFFICE = N_(
     "%(round)s的项目逐项决定完毕，扣除回避后应到不足五人的由街道代为决定：%(winners)d个项目入选，共%(spent)s。"
 )
 VOIDED = N_("%(round)s作废：%(ground)s。有关提案回到待投票状态，30天内重新投票。")
+NONE_LEFT = N_("%(round)s作废以后，等着重新表决的提案因异议成立都不能审定，不再重新表决。")
 VOIDED_IN_PART = N_(
     "%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，被它们排除的互斥提案不再表决；"
     "其余提案回到待投票状态，30天内重新投票。"
@@ -232,11 +233,20 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Propos
 
 
 def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> None:
-    """An objection was upheld against these texts on the ballot: those that wait for the next round end."""
+    """An objection was upheld against these texts on the ballot: those that wait for the next round end.
+
+    With the last of them ends the promise of that round, in the log and to the roll.
+    """
     frozen = in_standing_round([one.id for one in proposals])
     if waiting := [one for one in proposals if one.id not in frozen]:
         _end(by, waiting, now)
         disclose_not_voted_again(waiting, now)
+        assert waiting[0].cycle_id is not None
+        last = queries.of_cycle(waiting[0].cycle_id)[-1]
+        if last.state == "void" and all(one.state != "on_ballot" for one in queries.proposals_of(last.id)):
+            words = say(NONE_LEFT, round=last.code)
+            disclose_about(last, rules.NOT_REPEATED, words, at=now, facts={"round": last.code})
+            telling.not_repeated(last, now)
 
 
 def _end(by: Actor, faulty: Sequence[Proposal], now: datetime) -> None:

@@ -84,7 +84,7 @@ REPEAT_DAYS = 30
 UNDER_REVIEW = ("refused", "reconsidering")
 """States of a proposal whose money is kept, and may yet come back."""
 NOT_REPEATED = "round.not_repeated"
-"""The disclosure that no round follows a void one, for want of money."""
+"""The disclosure that no round follows a void one, for want of money or of a text that can be approved."""
 UPHELD = "objection"
 """The one ground that no motion names: an objection against D3 was upheld."""
 

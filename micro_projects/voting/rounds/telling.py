@@ -36,6 +36,7 @@ VOIDED = N_("%(place)s第%(number)d轮居民投票已经作废，这一轮的选
 VOIDED_AGAIN = N_(
     "%(place)s第%(number)d轮居民投票已经作废，这一轮的选票都不算数。重新投票开始时会另行通知；投过的，到时也请再投一次。"
 )
+NOT_REPEATED = N_("%(place)s第%(number)d轮居民投票作废以后，这一轮的项目不再重新投票。原因已经公开。")
 LONGER = N_("系统曾经打不开，%(place)s的居民投票延长到%(closes)s截止；还没有投票的，请来投票。")
 VOTERS = "round.need_not_vote"
 """Who is left out: whoever voted, or cannot."""
@@ -75,15 +76,25 @@ def result(round_: Round, winners: int, now: datetime, *, with_office: bool = Fa
 
 
 def voided(round_: Round, again: bool, now: datetime) -> None:
-    """That it is void: to all alike, whether they voted or not. What was told of it before is told no further."""
+    """That it is void: to all alike, whether they voted or not."""
+    _instead(round_, "void", VOIDED_AGAIN if again else VOIDED, now)
+
+
+def not_repeated(round_: Round, now: datetime) -> None:
+    """That nothing of a void round is voted on again."""
+    _instead(round_, "not-repeated", NOT_REPEATED, now)
+
+
+def _instead(round_: Round, occasion: str, words: str, now: datetime) -> None:
+    """What was told of the round before is told no further."""
     earlier = update(Announcement).where(Announcement.subject_id == round_.id, Announcement.until > now)
     db.session.execute(earlier.values(until=now))
     if round_.without_vote:
         return
     place = db.session.get_one(Place, round_.place_id)
-    sentence = say(VOIDED_AGAIN if again else VOIDED, place=place.name, number=round_.number)
+    sentence = say(words, place=place.name, number=round_.number)
     delivery.announce(
-        place, round_.ref, "void", sentence, f"/rounds/{round_.code}", now + RESULT_IS_NEWS, now
+        place, round_.ref, occasion, sentence, f"/rounds/{round_.code}", now + RESULT_IS_NEWS, now
     )
 
 
