@@ -34,3 +34,10 @@ def test_each_word_means_one_thing() -> None:
     words = [word.strip() for row in rows for word in row.split(",") if word.strip() != "code"]
     assert len(words) > 80
     assert sorted(words) == sorted(set(words))
+
+
+def test_in_english_the_council_has_sessions() -> None:
+    folder = ROOT / "micro_projects" / "translations" / "en" / "deliberation"
+    parts = ("convening", "council", "live", "minutes", "motions", "seats_council")
+    lines = [line for part in parts for line in (folder / f"{part}.po").read_text().splitlines()]
+    assert [line for line in lines if re.search(r"\bmeetings?\b", line, re.I)] == []
