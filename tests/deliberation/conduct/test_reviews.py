@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from datetime import datetime, timedelta
 
@@ -11,6 +12,7 @@ from sqlalchemy.exc import DatabaseError
 
 from makers import holidays, outages
 from makers.proposals import Story
+from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
@@ -28,6 +30,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
 
 pytestmark = pytest.mark.founded
 BAD = "他家电话82000000，大家去骂他。"
@@ -247,6 +250,9 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
     db.session.rollback()
     assert (review.state, review.due_at > story.now) == ("hidden", True)
     assert told(story.as_("resident05").id, letters.LONGER) == 1
+    page = Visits(story.app, story.clock).sees("", f"/words/reviews/{review.token}")
+    day = (review.due_at - timedelta(seconds=1)).astimezone(ZONE)
+    assert re.search(rf"写的人可以在[^前]*{day.month}月{day.day}日", page)
     story.clock.move_to(review.due_at)
     tick(story.app)
     db.session.rollback()
