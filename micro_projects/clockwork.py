@@ -266,7 +266,7 @@ def awake() -> list[Job]:
 def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
     """The states are written into the statement: so SQLite takes a tenth of the time, and its partial indexes."""
     asked = [(job, _there(job)) for job in jobs() if job.among is not None]
-    asked.sort(key=lambda pair: not _asks_within(pair[1]))
+    asked.sort(key=lambda pair: _turn(pair[1]))
     question = select(*(one.label(f"j{n}") for n, (_, one) in enumerate(asked)))
     said = text(str(question.compile(db.engine, compile_kwargs={"literal_binds": True})))
     names = [*said.compile().params]
@@ -278,9 +278,13 @@ def _there(job: Job) -> Exists:
     return condition if isinstance(condition, Exists) else exists().where(condition)
 
 
-def _asks_within(there: Exists) -> bool:
-    """Such are put first: SQLite opens an inner question's tables for each row, and then goes through all open ones."""
-    return len({one for one in visitors.iterate(there) if isinstance(one, Select)}) > 1
+def _turn(there: Exists) -> tuple[bool, int]:
+    """Those with inner questions first, the shortest before the others.
+
+    SQLite opens an inner question's tables for each row, and then goes through all open ones.
+    """
+    questions = len({one for one in visitors.iterate(there) if isinstance(one, Select)})
+    return questions <= 1, questions
 
 
 def _do(job: Job, due: Due) -> bool:

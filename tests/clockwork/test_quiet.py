@@ -61,6 +61,12 @@ def test_the_subjects_of_notices_without_a_period_are_passed_by(inside: Flask) -
     assert unreleased == {"INDEX ix_notice_subject_waiting (released_at=? AND gated=?)"}
 
 
+def test_what_past_years_are_done_with_is_passed_by(inside: Flask) -> None:
+    steps = [step for *_ids, step in plan()]
+    assert not {"SCAN supervisor", "SCAN ledger_account"} & set(steps)
+    assert sum("ix_ledger_account_with_money (kind=?)" in step for step in steps) == 2
+
+
 def test_where_nothing_was_due_it_is_asked_again_after_a_change_or_in_the_next_hour(inside, clock) -> None:
     due_of, hour = inspect.unwrap(clockwork.due_of), clock.now().replace(minute=0, second=0)
     asked, waiting, newest = [], [], [1]

@@ -38,7 +38,9 @@ def test_the_clock_asks_no_project_that_is_over_for_its_evaluation(clock):
 
 def test_finance_reads_neither_every_payments_posting_nor_others_lines():
     assert "(act=?)" not in plan(lambda: desk_queries.to_order(FINANCE))
-    assert "SCAN bank_line" not in plan(lambda: desk_queries.to_decide(FINANCE))
+    steps = plan(lambda: desk_queries.to_decide(FINANCE))
+    assert "SCAN bank_line" not in steps
+    assert "(line_id=? AND undone_at=?)" in steps
 
 
 def test_the_sitemap_walks_through_no_keys():

@@ -150,7 +150,7 @@ class NoticeSubject(Base):
 
     __tablename__ = "notice_subject"
     __table_args__ = (
-        Index("ix_notice_subject_subject_id", "subject_id"),
+        Index("ix_notice_subject_subject_id_notice_id", "subject_id", "notice_id"),
         Index("ix_notice_subject_waiting", "released_at", "gated"),
     )
 

@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, case, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, case, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
@@ -54,7 +54,15 @@ class Suspension(HasState, Base):
 
     __tablename__ = "suspension"
     __table_args__ = (
-        UniqueConstraint("project_id", "contractor_id", "ground"),
+        Index(
+            "uq_suspension_once",
+            "project_id",
+            "contractor_id",
+            "ground",
+            unique=True,
+            sqlite_where=text("state <> 'void'"),
+            postgresql_where=text("state <> 'void'"),
+        ),
         Index("ix_suspension_contractor_id_ends_at", "contractor_id", "ends_at"),
         CheckConstraint("state <> 'imposed' OR begins_at IS NOT NULL", name="begins"),
         CheckConstraint("(begins_at IS NULL) = (ends_at IS NULL) AND ends_at > begins_at", name="term"),

@@ -5,7 +5,7 @@ What stands behind some postings (grants, …) has its tables in ``*_models.py``
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
@@ -29,6 +29,13 @@ class LedgerAccount(Base):
     __table_args__ = (
         UniqueConstraint("owner_id", "kind"),
         Index("ix_ledger_account_cycle_id_kind", "cycle_id", "kind"),
+        Index(
+            "ix_ledger_account_with_money",
+            "kind",
+            "owner_id",
+            sqlite_where=text("balance > 0"),
+            postgresql_where=text("balance > 0"),
+        ),
         CheckConstraint(f"kind IN ({_listed(ACCOUNTS)})", name="kind"),
         CheckConstraint(
             f"(balance <= 0 AND kind IN ({_listed(SOURCES)})) OR (balance >= 0 AND kind NOT IN ({_listed(SOURCES)}))",

@@ -221,11 +221,10 @@ def rests() -> Sequence[Rest]:
 
 
 def any_rest() -> Exists:
-    """That there may be `rests`: money is reserved in a cycle with a D3. Sought by cycle, not among all accounts."""
-    its = (LedgerAccount.owner_id == Cycle.id) & (LedgerAccount.kind == "reserved")
-    reserved = select(LedgerAccount.balance).where(its).scalar_subquery()
-    d3 = select(Notice.id).where(Notice.cycle_id == Cycle.id, Notice.kind == "D3").limit(1).scalar_subquery()
-    return select(Cycle.id).where(reserved > ZERO, d3.is_not(None)).exists()
+    """That there may be `rests`: money is reserved in a cycle with a D3. Sought among the accounts with money."""
+    d3 = select(Notice.id).where(Notice.cycle_id == LedgerAccount.owner_id, Notice.kind == "D3").limit(1)
+    reserved = select(LedgerAccount.id).where(LedgerAccount.kind == "reserved", LedgerAccount.balance > ZERO)
+    return reserved.where(d3.scalar_subquery().is_not(None)).exists()
 
 
 def has_rest(cycle_id: int) -> bool:

@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
@@ -70,6 +70,12 @@ class Supervisor(HasState, Base):
         UniqueConstraint("project_id", "person_id"),
         UniqueConstraint("project_id", "rank"),
         Index("ix_supervisor_person_id_state", "person_id", "state"),
+        Index(
+            "ix_supervisor_unreminded",
+            "asked_at",
+            sqlite_where=text("holding_id IS NOT NULL AND reminded_at IS NULL"),
+            postgresql_where=text("holding_id IS NOT NULL AND reminded_at IS NULL"),
+        ),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

@@ -12,6 +12,7 @@ from makers.pressing import Person
 from micro_projects.community.people import actions as people_actions
 from micro_projects.deliberation.council import checks
 from micro_projects.deliberation.council.seats import actions as seat_actions
+from micro_projects.deliberation.council.seats import checks as seat_checks
 from micro_projects.deliberation.council.seats import election_actions, member_actions
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats.models import ByElection
@@ -185,3 +186,16 @@ def test_a_candidate_who_holds_the_by_election_does_not_void_it(council: Council
         done(election_actions.count, council.as_("resident06"), place, row, 100, 40, {1: 20, 2: 20}, "")
     assert "登记无效" not in Person(council.app, "resident06").open(here).text
     assert "登记无效" in Person(council.app, "worker1").open(here).text
+
+
+@pytest.mark.each_database
+def test_a_member_leaves_on_the_day_that_the_one_before_had_named(council: Council) -> None:
+    place, named = council.founded.place(), today(council) + timedelta(days=30)
+    done(member_actions.resign, council.member(5), place, named)
+    leave(council, 5, why="deceased")
+    row = announce(council, 5, "resident05")
+    council.clock.forward(timedelta(days=3))
+    elect(council, row)
+    done(member_actions.resign, council.as_("resident05"), place, named)
+    assert seat_queries.open_vacancy(seat(council, 5).id).since_on == named
+    assert list(seat_checks.vacancies()) == []

@@ -8,8 +8,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from makers import warranty
 from makers.objecting import Objecting
+from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works, credit
+from makers.visits import Visits
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import confirm_letter_box
 from micro_projects.disclosure.objections import actions as objection_actions
@@ -132,6 +135,59 @@ def test_evidence_that_is_not_true_puts_the_firm_on_notice_once(works: Works) ->
     (suspension, _, notice) = firm_queries.suspensions(firm.id)[0]
     assert (suspension.ground, notice.kind) == ("false_evidence", "E7")
     assert len(firm_queries.suspensions(firm.id)) == 1
+
+
+def cleared(works: Works) -> None:
+    """The firm objects to its newest notice, and is found right."""
+    visits = Objecting(works)
+    notice = [one for one in notices.of_subject(works.project.id) if one.kind == "E7"][-1]
+    with act() as now:
+        said = Said(works.project.ref, "不是我们的原因。")
+        made = objection_actions.file_objection(works.as_("contractor1"), notice, said, now)
+    visits.decides(visits.takes_up(f"/objections/{made.code}"), "substance")
+
+
+def states() -> list[str]:
+    """Of the first firm's suspensions, the newest first."""
+    return [one.state for one, _, _ in firm_queries.suspensions(queries.contractor(credit(1)).id)]
+
+
+@pytest.mark.each_database
+def test_a_firm_that_was_cleared_once_is_not_free_to_show_what_is_untrue(works: Works) -> None:
+    def untrue() -> None:
+        works.delivered(1)
+        one = queries.milestone(works.project.id, 1)
+        with act() as now:
+            words = (False, "照片是另一个小区的", now)
+            milestone_actions.inspect(works.as_(SUPERVISOR), works.project, one, *words, untrue=True)
+
+    works.to_execution()
+    untrue()
+    cleared(works)
+    untrue()
+    untrue()
+    assert states() == ["noticed", "void"]
+    works.pass_days(14)
+    assert states() == ["imposed", "void"]
+    columns = "contractor_id, project_id, ground, text, notice_id, state_since"
+    again = f"SELECT {columns}, 'noticed' FROM suspension WHERE state = 'void'"
+    refused("uq_suspension_once|UNIQUE", f"INSERT INTO suspension ({columns}, state) {again}")
+
+
+def test_a_firm_cleared_of_one_defect_goes_on_notice_for_a_later_one_alone(works: Works) -> None:
+    warranty.finished(works)
+    Visits(works.app, works.clock).sends(
+        "resident10", f"/matters/new?about={works.code}", topic="work", text="椅背断裂"
+    )
+    for _ in range(20):
+        if not states():
+            works.pass_days(1)
+    cleared(works)
+    works.pass_days(20)
+    warranty.given_to(ProjectPages(works), 2, 100)
+    assert states() == ["void"]
+    warranty.left_unmended(works, "resident11", "扶手松动")
+    assert states()[1:] == ["void"]
 
 
 def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Works) -> None:

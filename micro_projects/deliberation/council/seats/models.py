@@ -56,7 +56,6 @@ class Vacancy(Base):
 
     __tablename__ = "seat_vacancy"
     __table_args__ = (
-        UniqueConstraint("seat_id", "since_on"),
         CheckConstraint("due_on >= since_on", name="due"),
         Index(
             "uq_seat_vacancy_open",

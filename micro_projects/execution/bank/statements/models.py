@@ -113,7 +113,7 @@ class BankMatch(Base):
             sqlite_where=text("undone_at IS NULL"),
             postgresql_where=text("undone_at IS NULL"),
         ),
-        Index("ix_bank_match_line_id", "line_id"),
+        Index("ix_bank_match_line_id_undone_at", "line_id", "undone_at"),
         CheckConstraint("(posting_id IS NULL) = (ground <> '')", name="what"),
         CheckConstraint(f"ground IN ('', {', '.join(repr(g) for g in GROUNDS)})", name="ground"),
         CheckConstraint("NOT by_hand OR reason <> ''", name="reason"),
