@@ -112,15 +112,12 @@ def demo() -> None:
 def serve() -> None:
     """Serve on 127.0.0.1: web workers and the clockwork, started and stopped together."""
     from micro_projects import starting
-    from micro_projects.community.people.checks import require_own_key
 
     with application() as app:
         if app.extensions["settings"].demo:
             _fill_demo(app)
         else:
-            require_own_key()
-            starting.migrate()
-            starting.note_served()
+            starting.migrate_to_serve()
         starting.check_storage(app)
         starting.check_key()
         _invite(app)

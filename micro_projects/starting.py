@@ -24,6 +24,16 @@ def migrate() -> None:
         derive()
 
 
+def migrate_to_serve() -> None:
+    """The same for a district that is to be served: not under another's key, by which nothing may be derived."""
+    from micro_projects.community.people.checks import require_own_key
+
+    check_database()  # before a row is read
+    require_own_key()
+    migrate()
+    note_served()
+
+
 def upgrade() -> bool:
     """To the newest schema; whether `derive` is still to come."""
     mark, older = _underived(), not schema.is_newest(db.engine)

@@ -181,6 +181,15 @@ def test_what_cannot_be_right_is_named(
     assert len(stopped.output.splitlines()) == 1
 
 
+def test_serve_names_the_owner_of_tables_that_it_may_not_read(
+    district: str, environment: dict[str, str], say: Say
+) -> None:
+    for table in ("place (id int)", "person_key (person_id int, wrapped bytea)"):
+        say(f"CREATE TABLE {table}", database=str(make_url(district).database))
+    stopped = CliRunner().invoke(cli, ["serve"], env=environment | {"MICRO_PROJECTS_DATABASE_URL": district})
+    assert (stopped.exit_code, "REASSIGN OWNED BY tests" in stopped.output) == (2, True), stopped.exception
+
+
 @pytest.mark.parametrize("command", ["init", "doctor", "tick"])
 def test_a_command_without_a_server_is_one_line(
     command: str, environment: dict[str, str], home: Path
