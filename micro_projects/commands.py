@@ -248,7 +248,7 @@ def restore(path: Path) -> None:
     from micro_projects import starting
     from micro_projects.community.files import storage
     from micro_projects.keeping import restore as run
-    from micro_projects.keeping import say_damaged, say_lost, say_newer
+    from micro_projects.keeping import say_damaged, say_lost, say_newer, say_restored
 
     with application() as app:
         starting.check_database()
@@ -258,14 +258,7 @@ def restore(path: Path) -> None:
         say_lost()
         say_newer(path)
         starting.check_key()
-        code = begun.code if begun else None
-    click.echo("restored")
-    if code:
-        click.echo(f"the back-up holds less than was signed: the new log {code} says what is missing")
-    if channels := ", ".join(sorted(app.extensions["settings"].channels)):
-        click.echo(
-            f"once it is served, residents get real messages ({channels}). Only a trial? docs/restoring.md"
-        )
+        say_restored(app, begun)
 
 
 @cli.command()

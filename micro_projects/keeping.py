@@ -129,6 +129,17 @@ def _made_at() -> datetime | None:
     return max(filter(None, last), default=None)
 
 
+def say_restored(app: Flask, begun: Log | None) -> None:
+    """Say that it is done, which log began, and what serving it would send."""
+    click.echo("restored")
+    if begun:
+        click.echo(f"the back-up holds less than was signed: the new log {begun.code} says what is missing")
+    if channels := ", ".join(sorted(app.extensions["settings"].channels)):
+        click.echo(
+            f"once it is served, residents get real messages ({channels}). Only a trial? docs/restoring.md"
+        )
+
+
 def say_lost() -> bool:
     """Say how many files the database names that are not stored; whether the storage never held any."""
     if lost := queries.lost():
