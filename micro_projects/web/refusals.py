@@ -80,6 +80,11 @@ NO_STORE = Refusal(
     503,
 )
 """For whoever types commands."""
+NO_PATH = Refusal(
+    "no_path",
+    N_("这个路径用不了，命令没有做完：%(what)s"),
+    N_("请核对路径，看看它所在的文件夹在不在，再运行一次。"),
+)
 OTHER_KEY = Refusal(
     "other_key",
     N_("服务器上的密钥打不开这份加密的资料，这一步没有办成。"),
@@ -213,9 +218,11 @@ def is_unavailable(error: Exception) -> bool:
 
 
 def cause(error: Exception) -> Refused | None:
-    """A database, disk or key that is not there, for whoever operates it: with what it says itself, in one line."""
+    """A database, disk, path or key that is not there, for whoever operates it: what it says, in one line."""
     if isinstance(error, InvalidTag):
         return Refused(OTHER_KEY)
+    if isinstance(error, FileNotFoundError | NotADirectoryError | IsADirectoryError) and error.filename:
+        return Refused(NO_PATH, what=str(error))
     told = getattr(error, "orig", None) or error
     if not is_unavailable(error) and getattr(told, "sqlite_errorcode", 0) & 0xFF not in _DAMAGED:
         return None

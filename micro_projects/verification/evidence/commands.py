@@ -13,7 +13,11 @@ from micro_projects.verification.evidence import bundle, queries
 @click.command()
 @click.argument("code")
 @click.option(
-    "-o", "output", type=click.Path(path_type=Path), required=True, help="Where to write it: FILE.zip"
+    "-o",
+    "output",
+    type=click.Path(dir_okay=False, path_type=Path),
+    required=True,
+    help="Where to write it: FILE.zip",
 )
 @click.option("--size", type=click.IntRange(min=1), help="At the head signed at this size; else the newest.")
 def evidence(code: str, output: Path, size: int | None) -> None:

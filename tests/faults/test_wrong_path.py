@@ -1,0 +1,27 @@
+"""A command is told to write where nothing can be written: a mistyped folder, a disk that is not mounted."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from micro_projects.commands import attach
+from support import ballot
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.mark.parametrize(
+    ("command", "path"),
+    [("found --template", "mistyped/empty.xlsx"), ("backup", "file/copy"), ("evidence FT-LH/2026 -o", ".")],
+)
+def test_the_path_is_named_without_a_traceback(
+    command: str, path: str, environment: dict[str, str], tmp_path: Path
+) -> None:
+    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    (tmp_path / "file").touch()
+    stopped = CliRunner().invoke(attach(), [*command.split(), str(tmp_path / path)], env=environment)
+    assert isinstance(stopped.exception, SystemExit), stopped.exception
+    assert str(tmp_path / path) in stopped.stderr.splitlines()[-1]
