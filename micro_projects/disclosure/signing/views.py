@@ -18,6 +18,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.tlog import note
 from micro_projects.web import paging
 from micro_projects.web.access import allow
+from micro_projects.web.language import catalogue
 
 WHY_NOT = {
     "fork": N_("签名程序发现，日志里的内容和上次签名时不一致。"),
@@ -87,6 +88,7 @@ def log_entries(log: str) -> Any:
     place = next((one for one in communities if one.code == paging.after("place")), None)
     before = paging.after_id() if paging.after() else None
     rows = page_queries.entries(row.id, before, paging.SIZE + 1, kind, place.path if place else "")
+    say = catalogue().gettext  # found once, for more than a hundred kinds
     return render_template(
         "disclosure/entries.html",
         log=row,
@@ -94,7 +96,7 @@ def log_entries(log: str) -> Any:
         showing=showing,
         first=before is None,
         kind=kind,
-        kinds=[(one.code, _(one.name)) for one in disclosure_kinds],
+        kinds=[(one.code, say(one.name)) for one in disclosure_kinds],
         place=place,
         communities=communities,
     )
