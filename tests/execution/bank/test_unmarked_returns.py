@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from datetime import timedelta
 
 import pytest
@@ -10,9 +11,11 @@ from execution.bank.test_repayments import ordered, says, seen
 from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_strikes import struck
 
-from makers.bank import Bank, Entry, csv_of, name, refused
+from makers.bank import OWN, Bank, Entry, csv_of, name, refused
 from makers.projects import tied
 from makers.visits import Visits
+from micro_projects.execution.bank.accounts import actions as account_actions
+from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.differences.rules import Foreign
 from micro_projects.execution.bank.orders import receipt_actions
@@ -183,3 +186,38 @@ def test_an_order_of_refunds_comes_back_as_one_sum_too(bank: Bank) -> None:
     ordered(bank, codes)
     bring(bank, (-680, "FT-LH-F2"))
     assert seen(bank) == (680, 680, 0)
+
+
+def test_what_went_out_before_an_order_was_made_is_no_red_flag_for_being_as_much(bank: Bank) -> None:
+    code = f"{bank.paid_advance().code}-P1"
+    bring(bank, (-4_000, "房租"))
+    says(bank, "1/1", what="other_money")
+    bank.pass_days(1)
+    ordered(bank, [code])
+    not_paid(bank, 1, code)
+    assert flagged(bank) == []
+
+
+def test_a_second_payment_is_a_red_flag_though_its_account_was_entered_again(bank: Bank) -> None:
+    code = ordered_anew(bank)
+    with act() as now:
+        details = Details(OWN, "工商银行深圳莲花支行")
+        account_actions.open_account(bank.as_("finance"), bank.place, "莲花社区居委会", details, now)
+    bring(bank, (-4_000, f"再付 {code}"), (-4_000, name(1)))
+    says(bank, "2/1", what="other_money")
+    assert flagged(bank) == ["FT-LH 2-1"]
+
+
+@pytest.mark.parametrize(("ground", "lines"), [("other_money", []), ("bank_error", ["FT-LH 2-1"])])
+def test_a_receipt_that_lets_a_payment_be_reversed_as_the_bank_s_error_is_a_red_flag(
+    bank: Bank, ground: str, lines: list[str]
+) -> None:
+    code = ordered_anew(bank)
+    bring(bank, (-4_000, code))
+    confirms(bank)
+    bank.clock.forward(SHOWN_WITHIN)
+    bank.imported(csv_of([Entry(bank.today(), Money.yuan(4_000), text="退汇")], Money.yuan(86_000)))
+    says(bank, "2/1", what=ground)
+    with nullcontext() if lines else refused("ordered_anew"):
+        bank.taken_back()
+    assert flagged(bank) == lines

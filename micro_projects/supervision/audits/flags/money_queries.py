@@ -20,6 +20,7 @@ from sqlalchemy import (
     null,
     or_,
     select,
+    union,
     union_all,
 )
 
@@ -39,9 +40,11 @@ from micro_projects.execution.funds.strikes.standing_queries import select_struc
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest
 from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO
 from micro_projects.statements import another, built_once, starts_with
 from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, Line, Paid
 from micro_projects.supervision.audits.flags.scope import place_name, within
+from micro_projects.web.show import ZONE
 
 LOOKED_AT = 1_500
 """Newest rows of each kind."""
@@ -66,6 +69,8 @@ def money(paths: Sequence[str], now: datetime) -> Money:
             found.payments.append(Paid(code, other, amount, *times))
         else:
             line = _line(code, place, other, name, amount, flag)
+            if kind == "dropped" and line.booked_on < times[0].astimezone(ZONE).date():
+                continue
             if kind == "line" or is_near(line.booked_on, times[0]):
                 lines.setdefault(number, line)
     return found._replace(lines=list(lines.values()))
@@ -186,19 +191,24 @@ def _struck(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
 
 
 def _dropped(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
-    """Lines out, said to be no posting, as much as what was taken out of an order or as that order; with its time.
+    """Lines said to be no posting, as much as what was taken out of an order or as that order; with its time.
 
-    If the bank paid it all the same, it was paid twice.
+    If the bank paid it all the same, it was paid twice. A receipt called the bank's error counts as its return.
     """
-    as_much = or_(BankLine.amount == -OrderedPayment.amount, BankLine.amount == -PaymentOrder.total)
+    orders = select(PaymentOrder.place_id, PaymentOrder.made_at).join_from(PaymentOrder, OrderedPayment)
+    orders = orders.where(OrderedPayment.dropped_at.is_not(None))
+    each = (orders.add_columns(one.label("amount")) for one in (OrderedPayment.amount, PaymentOrder.total))
+    sums = union(*each).subquery()  # listed once, not asked of each line
+    error = exists().where(
+        BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None), BankMatch.ground == "bank_error"
+    )
     return (
-        _row("dropped", _newest_cycle(), *_OF_LINE, PaymentOrder.made_at, _NEVER, _NEVER)
-        .select_from(Place)
-        .join(PaymentOrder, PaymentOrder.place_id == Place.id)
-        .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
-        .join(BankLine, BankLine.account_id == PaymentOrder.account_id)
+        _row("dropped", _newest_cycle(), *_OF_LINE, sums.c.made_at, _NEVER, _NEVER)
+        .select_from(BankLine)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
-        .where(within(Place.path, paths), OrderedPayment.dropped_at.is_not(None), as_much, _DENIED)
+        .join(Place, Place.id == BankStatement.place_id)
+        .join(sums, and_(sums.c.place_id == Place.id, sums.c.amount == func.abs(BankLine.amount)))
+        .where(within(Place.path, paths), _DENIED, or_(BankLine.amount < ZERO, error))
     )
 
 
