@@ -221,3 +221,12 @@ def test_a_receipt_that_lets_a_payment_be_reversed_as_the_bank_s_error_is_a_red_
     with nullcontext() if lines else refused("ordered_anew"):
         bank.taken_back()
     assert flagged(bank) == lines
+
+
+def test_the_refusal_says_why_a_confirmed_payment_is_not_offered_as_come_back(bank: Bank) -> None:
+    code = ordered_anew(bank)
+    bring(bank, (-4_000, code), (4_000, "退汇"))
+    confirms(bank)
+    with refused("ordered_anew") as said:
+        bank.taken_back()
+    assert "已经确认收到的" in str(said.value.refusal)
