@@ -230,3 +230,20 @@ def test_the_refusal_says_why_a_confirmed_payment_is_not_offered_as_come_back(ba
     with refused("ordered_anew") as said:
         bank.taken_back()
     assert "已经确认收到的" in str(said.value.refusal)
+
+
+def test_the_line_of_a_later_order_is_not_offered_as_the_one_that_was_not_paid(bank: Bank) -> None:
+    bank.to_execution()
+    bank.advanced(1_000, 2_000).with_account().confirmed()
+    codes = [f"{bank.code}-P{n}" for n in (1, 2)]
+    ordered(bank, codes)
+    not_paid(bank, 1, *codes)
+    ordered(bank, codes)
+    bring(bank, (-3_000, "FT-LH-F2"), (3_000, "退汇"))
+    assert "（FT-LH-F1）被银行退回" not in reads(bank, "statements/2/1")
+    says(bank, "1/1/undo")
+    not_paid(bank, 2, *codes)
+    says(bank, "1/1", what="FT-LH-F2")
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F2")
+    assert seen(bank) == (0, 3_000, 0)
+    bank.taken_back()

@@ -185,7 +185,7 @@ def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
         for (code, line), those in parts.items()
         if len(those) > 1
         and Money.sum(one.amount for one, _ in those) == back.amount
-        and (not back.codes or code in back.codes.split())
+        and all(code in one.codes.split() for one in (line, back) if one.codes)
     }
 
 
