@@ -70,6 +70,12 @@ MOTIONS = {"vary_council": "project.vary", "terminate_council": "project.termina
 """Steps of the council, and the purpose of the motion that takes each."""
 HEARINGS = ("hear_firm", "reply_account")
 """Turns of a firm after which the matter is decided without its word."""
+AFTER_HEARING = {
+    "replace_finance": "vary_days",
+    "terminate_council": "appeal_council_days",
+    "settle": "settle_days",
+}
+"""Steps that are refused during such a turn, and the rule pack's days for them."""
 
 
 def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
@@ -115,7 +121,21 @@ def _gain_holidays(by: Actor, project: Project, wait: Wait, now: datetime) -> bo
     journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
     words = say(LONGER_BY_HOLIDAYS, title=project.title, what=say(rules.WAITS[wait.what]), at=later)
     inbox.send(_holders(project, wait, now), words, url(project), now)
+    _wait_for_firm(by, project, later, now)
     return True
+
+
+def _wait_for_firm(by: Actor, project: Project, until: datetime, now: datetime) -> None:
+    """Whoever decides after the firm is not late by the days it gained: their limit is counted again too."""
+    pack = pack_of(project)
+    for wait in queries.waits(project.id):
+        if wait.what not in AFTER_HEARING or wait.due_at is None or wait.overdue_at is not None:
+            continue
+        since = wait.since if wait.what == "settle" else until
+        later = places.due_after(since, getattr(pack, AFTER_HEARING[wait.what]))
+        if later > wait.due_at:
+            wait.due_at = later
+            journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
 
 
 def move_limits(by: Actor, project: Project, now: datetime) -> None:

@@ -19,6 +19,7 @@ from micro_projects.execution.settlement import reply_actions
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
 
 pytestmark = pytest.mark.founded
 
@@ -72,6 +73,27 @@ def test_a_firm_still_answers_its_final_account(works: Works) -> None:
     assert not late(works, "reply_account")
     with act() as now:
         reply_actions.agree(works.as_("contractor1"), works.project, now)
+
+
+@pytest.mark.parametrize("step", ["replace_finance", "terminate_council", "settle"])
+def test_who_must_wait_for_the_firm_is_not_called_late_for_its_days(works: Works, step: str) -> None:
+    (settling if step == "settle" else Works.to_execution)(works)
+    with act() as now:
+        if step == "replace_finance":
+            replacement_actions.propose_replacement(
+                works.as_("officer"), works.project, "停工", "nobody", now
+            )
+        elif step == "terminate_council":
+            termination_actions.propose_termination(
+                works.as_("officer"), works.project, "停工", "nobody", now
+            )
+    [due] = [one.due_at for one in queries.waits(works.project.id) if one.what == step]
+    today, days = works.now.astimezone(ZONE).date(), (due - works.now).days + 1
+    holidays.enter({today + timedelta(days=n): False for n in range(1, days + 1)})
+    works.pass_days(days)
+    assert not late(works, step)
+    works.pass_days(60)
+    assert late(works, step)
 
 
 @pytest.mark.parametrize("holiday", [True, False])
