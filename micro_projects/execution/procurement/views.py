@@ -129,8 +129,11 @@ def reinvite(code: str) -> Any:
     """Invite once more."""
     project = queries.project(code)
     form = _invitation(project)
-    kept = procurement_queries.papers_that_hold(queries.procurement(project.id))
+    before = queries.procurement(project.id)
+    kept = procurement_queries.papers_that_hold(before)
     lede = _("家数不足或报价太高时，可以再邀请一次；第二次有一家以上就可以写明理由确定。")
+    if before is not None and procurement_actions.cut_short(before):
+        lede += " " + _("上一次报价期间有工作日改为放假，各单位的时间不够，那一次不计入邀请次数。")
     return answer(
         project,
         "project.reinvite",

@@ -96,6 +96,17 @@ def test_who_must_wait_for_the_firm_is_not_called_late_for_its_days(works: Works
     assert late(works, step)
 
 
+def test_the_officer_reads_that_an_invitation_without_quotations_is_not_counted(works: Works) -> None:
+    works.born(Money.yuan(80_000)).registered().procuring().opened()
+    visits, page = Visits(works.app, works.clock), f"/projects/{works.project.code}/reinvite"
+    assert "不计入邀请次数" not in visits.sees("officer", page)
+    invitation = queries.procurement(works.project.id)
+    holidays.enter(
+        {(invitation.invited_at + timedelta(days=n)).astimezone(ZONE).date(): False for n in range(7)}
+    )
+    assert "不计入邀请次数" in visits.sees("officer", page)
+
+
 @pytest.mark.parametrize("holiday", [True, False])
 def test_an_invitation_that_lost_a_day_is_not_the_last_one(works: Works, holiday: bool) -> None:
     works.born(Money.yuan(80_000)).registered().procuring().opened()
