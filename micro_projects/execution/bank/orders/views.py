@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
@@ -25,6 +26,7 @@ from micro_projects.tables import LARGEST
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import act, me
 from micro_projects.web.downloads import save_as
+from micro_projects.web.paging import after_id, page
 from micro_projects.web.show import named
 from micro_projects.web.unchanged import mark
 
@@ -36,6 +38,8 @@ FILES = {
 """How each form of an order is written, and its type."""
 OWN = "bank"
 """The bank's own form, filled in."""
+AT_ONCE = 12
+"""Orders, and statements, on one page."""
 
 
 @bp.get("/c/<place>/bank")
@@ -46,6 +50,9 @@ def overview(place: str) -> Any:
     account = queries.account_over(here.path)
     own = account is not None and account[0].place_id == here.id
     left = queries.to_order(here.path) if own else []
+    after = {name: after_id(name) for name in ("orders", "statements")}
+    orders = queries.orders(here.id, after["orders"], AT_ONCE + 1)
+    statements = statement_queries.statements(here.id, after["statements"], AT_ONCE + 1)
     return render_template(
         "execution/bank/overview.html",
         place=here,
@@ -56,12 +63,20 @@ def overview(place: str) -> Any:
         checks=desk_queries.to_check(by),
         accounts=(work := desk_queries.accounts(here.id) if own else []),
         undecided=sum(one.undecided for one in work),
-        orders=queries.orders(here.id, limit=12),
-        statements=statement_queries.statements(here.id, limit=12),
+        orders=page(orders, lambda row: row[0].number, AT_ONCE),
+        statements=page(statements, lambda row: row.number, AT_ONCE),
+        after=after,
+        turned=partial(_turned, here.code, after),
         states=rules.ORDER_STATES,
         tones=rules.ORDER_TONES,
         may=lambda name: may(by, name, here.id, here.path),
     )
+
+
+def _turned(place: str, after: dict[str, int], name: str, key: str = "") -> str:
+    """The address at which one list begins after `key`, and the other where it does."""
+    keys: dict[str, Any] = {one: at or None for one, at in {**after, name: key}.items()}
+    return url_for("bank.overview", place=place, _anchor=name, **keys)
 
 
 @bp.route("/c/<place>/bank/orders/new", methods=["GET", "POST"])

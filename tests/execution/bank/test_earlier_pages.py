@@ -1,0 +1,48 @@
+"""Years of orders and statements: the bank's page reads a dozen of each, and leads on to every earlier one."""
+
+from __future__ import annotations
+
+import html
+import re
+
+import pytest
+
+from makers.bank import Bank, Entry, csv_of
+from makers.visits import Visits
+from micro_projects.execution.bank.orders import actions as orders
+from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
+
+pytestmark = pytest.mark.founded
+HERE, MANY = "/c/FT-LH/bank", 14
+
+
+def numbers(page: str, kind: str) -> list[int]:
+    return [int(number) for number in re.findall(rf'href="{HERE}/{kind}/(\d+)"', page)]
+
+
+def onward(page: str) -> list[str]:
+    return [html.unescape(to).partition("#")[0] for to in re.findall(r'href="([^"]+)" rel="next"', page)]
+
+
+def test_every_order_and_statement_is_reached_from_the_banks_page(bank: Bank) -> None:
+    bank.paid_advance()
+    for n in range(MANY):
+        order = bank.ordered(1)
+        with act() as now:
+            orders.call_off(bank.as_("finance"), bank.place, order, "列错了。", now)
+        bank.imported(csv_of([Entry(bank.today(), Money.yuan(1), text="利息")], Money.yuan(100 + n)))
+        bank.pass_days(1)
+    finance, newest = Visits(bank.app, bank.clock).browser("finance"), list(range(MANY, 2, -1))
+
+    def shown(address: str) -> tuple[list[int], list[int], list[str]]:
+        page = finance.get(address).text
+        return numbers(page, "orders"), numbers(page, "statements"), onward(page)
+
+    *first, ways = shown(HERE)
+    assert (first, len(ways)) == ([newest, newest], 2)
+    assert shown(ways[1])[:2] == (newest, [2, 1])
+    *second, [way] = shown(ways[0])
+    assert second == [[2, 1], newest]
+    assert shown(way) == ([2, 1], [2, 1], [])
+    assert "还没有导入对账单" not in finance.get(f"{HERE}?statements=1&orders=x").text
