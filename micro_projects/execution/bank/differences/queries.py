@@ -29,11 +29,31 @@ from micro_projects.web.show import ZONE
 
 
 def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
-    """A cycle's ledger beside the bank, up to now or to an instant: two statements."""
-    rows = [row for row in ledger_queries.of_cycle(cycle.id) if until is None or row.at < until]
-    shown = [row.amount for row in rows if row.shown]
-    open_ = ledger_queries.grouped([row for row in rows if not row.shown], {}, {})
-    return compare(shown, open_, _foreign(cycle, rows[0].at, until) if rows else [])
+    """A cycle's ledger beside the bank, up to now (two statements) or to a day's end, each side by its own dates."""
+    every = ledger_queries.of_cycle(cycle.id)
+    rows = [row for row in every if until is None or row.at < until]
+    apart = _booked_apart(cycle.id, until) if until else {}
+    shown = [row.amount for row in rows if row.shown and row.id not in apart]
+    open_ = ledger_queries.grouped([row for row in rows if not row.shown or row.id in apart], {}, {})
+    later = ledger_queries.grouped(
+        [row for row in every if until and row.at >= until and row.id in apart], {}, {}
+    )
+    early = [Foreign(apart[one.postings[0]], one.amount) for one in later]
+    return compare(shown, open_, [*_foreign(cycle, rows[0].at, until), *early] if rows else [])
+
+
+def _booked_apart(cycle_id: int, until: datetime) -> dict[int, date]:
+    """Postings whose line the bank booked on the other side of a day's end (未达账项), with that line's day."""
+    query = (
+        select(Posting.id, BankLine.booked_on)
+        .join(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
+        .join(BankLine, BankLine.id == BankMatch.line_id)
+        .where(
+            Posting.cycle_id == cycle_id,
+            (Posting.at < until) != (BankLine.booked_on < until.astimezone(ZONE).date()),
+        )
+    )
+    return {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Foreign]:

@@ -1,0 +1,62 @@
+"""December is compared as bank and ledger stood at its end, whatever of January is known by then."""
+
+from __future__ import annotations
+
+import json
+from datetime import date, datetime, timedelta
+
+import pytest
+from sqlalchemy import select
+
+from makers.bank import Bank, Entry, csv_of
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.execution.bank.differences.queries import comparison
+from micro_projects.extensions import db
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.web.show import ZONE
+
+pytestmark = pytest.mark.founded
+ADVANCE = Money.yuan(4_000)
+NEW_YEAR, FEBRUARY = datetime(2027, 1, 1, tzinfo=ZONE), datetime(2027, 2, 1, tzinfo=ZONE)
+
+
+@pytest.fixture
+def clock() -> ManualClock:
+    return ManualClock(datetime(2026, 11, 2, 9, tzinfo=ZONE))
+
+
+def go(bank: Bank, at: datetime) -> None:
+    bank.pass_days((at - bank.now) / timedelta(days=1))
+
+
+def paid(bank: Bank, released: datetime, booked: date) -> None:
+    """The advance, and on 4 January the statement that shows it."""
+    bank.to_execution().with_account()
+    go(bank, released)
+    bank.paid("advance", 4_000)
+    go(bank, datetime(2027, 1, 4, 9, tzinfo=ZONE))
+    bank.imported(csv_of([Entry(booked, -ADVANCE, text=f"{bank.code}-P1")], Money.yuan(90_000)))
+    assert comparison(bank.cycle).bank.paid == ADVANCE
+
+
+@pytest.mark.each_database
+def test_what_the_bank_booked_in_january_it_had_not_paid_by_the_end_of_december(bank: Bank) -> None:
+    paid(bank, NEW_YEAR - timedelta(hours=8), date(2027, 1, 2))
+    december, january = comparison(bank.cycle, NEW_YEAR), comparison(bank.cycle, FEBRUARY)
+    assert (december.ledger.paid, december.bank.paid) == (ADVANCE, ZERO)
+    assert [one.amount for one in december.not_in_bank if one.payment_id] == [-ADVANCE]
+    assert (january.ledger.paid, january.bank.paid) == (ADVANCE, ADVANCE)
+    assert january.count == december.count - 1
+    bank.pass_days(7)
+    query = select(LogEntry.sentence_facts).where(LogEntry.kind == "bank.reconciled")
+    [told] = map(json.loads, db.session.scalars(query))
+    assert (told["year"], told["month"], told["count"]) == (2026, 12, december.count)
+
+
+def test_what_the_bank_booked_in_december_it_had_paid_before_the_ledger_had_it(bank: Bank) -> None:
+    paid(bank, NEW_YEAR + timedelta(hours=1), date(2026, 12, 31))
+    december = comparison(bank.cycle, NEW_YEAR)
+    assert (december.ledger.paid, december.bank.paid) == (ZERO, ADVANCE)
+    assert [(one.on, one.amount) for one in december.not_in_ledger] == [(date(2026, 12, 31), -ADVANCE)]
+    assert comparison(bank.cycle, FEBRUARY).not_in_ledger == []
