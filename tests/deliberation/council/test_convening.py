@@ -171,6 +171,16 @@ def test_a_reason_for_leaving_out_needs_its_tick(council: Council, waiting: Wait
     assert browser.post(new, data=when | {why: "无"}).status_code == 303
 
 
+@pytest.mark.parametrize("venue", ["", "二楼会议室"])
+def test_a_refused_form_shows_nothing_of_what_waits_to_another_community(
+    council: Council, waiting: Waiting, venue: str
+) -> None:
+    browser = council.app.test_client()
+    browser.post("/sign-in", data={"login": "moderator9", "password": PASSWORD, "next": ""})
+    answer = browser.post("/c/FT-LH/sessions/new", data={"starts_at": "2026-03-07T19:00", "venue": venue})
+    assert (answer.status_code, "X-1" in answer.text) == (403, False)
+
+
 def test_pages(council: Council, waiting: Waiting) -> None:
     browsers: dict[str, Any] = {}
 

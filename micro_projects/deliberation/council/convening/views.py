@@ -55,9 +55,14 @@ class Line(NamedTuple):
 @allow("session.convene")
 def convene(place: str) -> Any:
     """The form that calls a session, with the agenda it will have."""
+    community = _own(place)
+    return _convene(community, Convene(request.args if {"committee", "topics"} & set(request.args) else None))
+
+
+def _own(place: str) -> Place:
     community = places.community(place)
     require(may(me(), "session.convene", community.id, community.path), NOT_ALLOWED)
-    return _convene(community, Convene(request.args if {"committee", "topics"} & set(request.args) else None))
+    return community
 
 
 def _convene(community: Place, form: Convene, extra: list[str] | None = None) -> str:
@@ -106,7 +111,7 @@ def _line(due: DueMotion, n: int) -> Line:
 @allow("session.convene")
 def convene_post(place: str) -> Any:
     """Call it."""
-    community = places.community(place)
+    community = _own(place)
     form = Convene()
     return handle_form(
         form,
