@@ -271,7 +271,7 @@ def play_council(watch: Watch) -> None:
             council.declare(number)
         council.close()
         council.draw()
-        minutes.before_signing(council.session)  # as its view does
+        minutes.before_signing(council.as_("moderator"), council.session)  # as its view does
         council.sign()
         story.wait_for("D2", made[:PROJECTS])
 

@@ -104,6 +104,11 @@ def test_what_the_last_signature_puts_on_notice_was_asked_before_its_act(story, 
         if line.part == "member":
             with act() as now:
                 minutes.sign(persons.actor(line.person_id, now), council.session, now)
+    client.post("/sign-in", data={"login": "moderator9", "password": PASSWORD, "next": ""})
+    with counted() as asked:
+        assert client.post(f"/sessions/{council.code}/sign").status_code == 403
+    assert not re.search(r"FROM (comment|question|argument)\b", " ".join(asked))
+    client.post("/sign-out")
     client.post("/sign-in", data={"login": "moderator", "password": PASSWORD, "next": ""})
     with counted() as asked:
         client.post(f"/sessions/{council.code}/sign")

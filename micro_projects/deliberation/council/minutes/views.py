@@ -171,6 +171,6 @@ def sign(code: str) -> Any:
         do,
         lambda refused: _page(code, lines(refused)),
         lambda _: _done(code),
-        ahead=lambda: minutes_actions.before_signing(session),
+        ahead=lambda: minutes_actions.before_signing(me(), session),
         within=publish,
     )
