@@ -28,7 +28,7 @@ from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
 
 Step = Callable[..., object]
 """Of actor, round, now and what was found ahead, where the job looks ahead."""
-UNFUNDED = "unfunded"
+UNFUNDED, EXCLUDED = "unfunded", "excluded"
 
 
 def to_freeze(now: datetime) -> Iterator[Due]:
@@ -41,6 +41,8 @@ def to_freeze(now: datetime) -> Iterator[Due]:
         cycle = cycles.by_id(due.cycle_id)
         candidates = found.get(cycle.id, [])
         if not freeze_actions.may_freeze(cycle, candidates, now):
+            if any(one.standing.back_in_vain for one in candidates):
+                yield Due(f"{cycle.id}:{EXCLUDED}:{due.number}", now)
             continue
         void = queries.of_cycle(cycle.id)[-1] if due.number > 1 else None
         if void and freeze_actions.waits_after_void(void, now):
@@ -58,11 +60,13 @@ def _roll(due: Due) -> enrolment.Listed:
 
 
 def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> None:
-    """Freeze one, or say that there is no money for one."""
+    """Freeze one, or say that there is no money for one, or end what can go on none."""
     cycle_id, what, *_ = due.key.split(":")
     cycle = cycles.by_id(int(cycle_id))
     if what == UNFUNDED:
         freeze_actions.leave_unfunded(CLOCK_ACTOR, cycle, now)
+    elif what == EXCLUDED:
+        freeze_actions.leave_excluded(CLOCK_ACTOR, cycle, now)
     else:
         freeze_actions.freeze(CLOCK_ACTOR, cycle, now, roll)
 

@@ -96,6 +96,27 @@ def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, s
     assert [(one.facts["was"], one.facts["became"]) for one in told if one.about == b][-1:] == [(was, ends)]
 
 
+def test_nor_does_it_wait_for_ever_where_an_earlier_release_put_back_nothing_else(story: Story, sees) -> None:
+    story.open_cycle()
+    a, b = (one.code for one in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000}))
+    with act() as now:
+        group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
+    story.freeze()
+    notice = voids.adopted(story, [[a]] * 20)
+    voids.take_up_last(story, objection := voids.object_to(story, notice, b))
+    story.to(notice.gate_unconfirmed_at)
+    voids.approve(story, a)
+    voids.uphold(story, objection)
+    assert proposals.by_code(b).state == "not_funded"
+    with act() as now:
+        journal.move(proposals.by_code(b), MACHINE, "void", by=CLOCK_ACTOR, at=now)
+    story.pass_days(1)
+    assert (story.round.number, proposals.by_code(b).state) == (1, "not_funded")
+    assert "和它互斥的提案已经立项" in sees("resident01", f"/proposals/{b}")
+    assert "还有提案在等重新表决" not in sees("resident01", "/c/FT-LH/2026")
+    assert not [finding.what for check in CHECKS for finding in check()]
+
+
 def test_voters_are_told_of_a_void_and_never_that_their_ballot_counts(voting: Story, client, sees) -> None:
     own, a, first = f"/rounds/{voting.round.code}", voting.codes[0], voting.round
     voting.cast("resident02", a)

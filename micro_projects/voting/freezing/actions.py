@@ -98,6 +98,14 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
     telling.not_repeated(held[-1], now)
 
 
+def leave_excluded(by: Actor, cycle: Cycle, now: datetime) -> None:
+    """What an earlier release put back though its group's place is taken ends, also where no round follows."""
+    permit(by, "round.freeze", cycle.place_id, cycle.path)
+    out = [c for c in freezing_queries.candidates([cycle.id])[cycle.id] if c.standing.back_in_vain]
+    require(out and not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
+    _leave_off(by, out, now)
+
+
 def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | None = None) -> Round:
     """Put every ready proposal on the ballot, defer what is still held, and fix all of the round (P10).
 

@@ -241,6 +241,11 @@ class Standing:
         """Whether it may still become ready."""
         return not self.ready and not self.excluded and self.state in ("advanced", *WAITING)
 
+    @property
+    def back_in_vain(self) -> bool:
+        """Whether it came back from a void round and can go on no other."""
+        return self.excluded and self.state == "on_ballot"
+
 
 CONDITIONS = frozenset(P10)
 
