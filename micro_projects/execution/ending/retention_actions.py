@@ -131,7 +131,7 @@ def order_mending(
         **({"tied": tie_facts(ties, [firm])} if ties else {}),
     }
     disclose(project, "mending", words, now, facts)
-    suspend(by, project, "defect", reason, now, since=defect.since)
+    suspend(by, project, "defect", reason, now)
     return row
 
 

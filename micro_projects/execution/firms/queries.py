@@ -69,18 +69,14 @@ def own_suspended_until(person_id: int, now: datetime) -> datetime | None:
     return db.session.scalar(query.with_only_columns(func.max(Suspension.ends_at)))
 
 
-def suspension(
-    project_id: int, contractor_id: int, ground: str, since: datetime | None = None
-) -> Suspension | None:
-    """What a kind of fact led to already; one that fell counts for what began, `since`, before it fell."""
-    stands = Suspension.state != "void"
+def suspension(project_id: int, contractor_id: int, ground: str) -> Suspension | None:
+    """What a kind of fact led to already. One that fell counts only for a defect, which lasts and may be reopened."""
     query = select(Suspension).where(
         Suspension.project_id == project_id,
         Suspension.contractor_id == contractor_id,
         Suspension.ground == ground,
-        stands if since is None else stands | (Suspension.state_since > since),
     )
-    return db.session.scalar(query.limit(1))
+    return db.session.scalar(query if ground == "defect" else query.where(Suspension.state != "void"))
 
 
 def to_impose(project_id: int) -> Sequence[tuple[Suspension, Contractor]]:

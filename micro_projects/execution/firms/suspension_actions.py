@@ -32,23 +32,15 @@ VOID = N_("对%(firm)s暂停承接公示的异议成立，不暂停这家单位�
 
 
 def suspend(
-    by: Actor,
-    project: Project,
-    ground: str,
-    text: str,
-    now: datetime,
-    *,
-    told: str = "",
-    since: datetime | None = None,
+    by: Actor, project: Project, ground: str, text: str, now: datetime, *, told: str = ""
 ) -> Suspension | None:
     """A fact of `rules.GROUNDS` was established about the project's firm: it goes on notice, once.
 
     Called within the act that establishes the fact, by this package and by those above it.
     `told` is what the notice says of a `text` that was disclosed before, and may be withheld.
-    `since`: when a fact that lasts began. A firm that was cleared meanwhile does not go on notice for it again.
     """
     contract = queries.newest_contract(project.id)
-    if contract is None or firm_queries.suspension(project.id, contract.contractor_id, ground, since):
+    if contract is None or firm_queries.suspension(project.id, contract.contractor_id, ground):
         return None
     firm = db.session.get_one(Contractor, contract.contractor_id)
     made = Suspension(

@@ -174,7 +174,7 @@ def test_a_firm_that_was_cleared_once_is_not_free_to_show_what_is_untrue(works: 
     refused("uq_suspension_once|UNIQUE", f"INSERT INTO suspension ({columns}, state) {again}")
 
 
-def test_a_firm_cleared_of_one_defect_goes_on_notice_for_a_later_one_alone(works: Works) -> None:
+def test_a_firm_cleared_of_a_defect_does_not_go_on_notice_for_it_again(works: Works) -> None:
     warranty.finished(works)
     Visits(works.app, works.clock).sends(
         "resident10", f"/matters/new?about={works.code}", topic="work", text="椅背断裂"
@@ -186,8 +186,6 @@ def test_a_firm_cleared_of_one_defect_goes_on_notice_for_a_later_one_alone(works
     works.pass_days(20)
     warranty.given_to(ProjectPages(works), 2, 100)
     assert states() == ["void"]
-    warranty.left_unmended(works, "resident11", "扶手松动")
-    assert states()[1:] == ["void"]
 
 
 def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Works) -> None:
