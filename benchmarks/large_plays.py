@@ -23,7 +23,6 @@ from micro_projects.community.people.account_file import RoleLine, in_turns
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import renewal_actions, renewing
 from micro_projects.deliberation.council.convening import actions as convening
-from micro_projects.deliberation.council.minutes import actions as minutes
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.deliberation.forums import draw_actions
 from micro_projects.deliberation.viewpoints import actions as viewpoints
@@ -271,7 +270,6 @@ def play_council(watch: Watch) -> None:
             council.declare(number)
         council.close()
         council.draw()
-        minutes.before_signing(council.as_("moderator"), council.session)  # as its view does
         council.sign()
         story.wait_for("D2", made[:PROJECTS])
 

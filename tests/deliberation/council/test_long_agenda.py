@@ -11,17 +11,13 @@ from makers.conditions import opine
 from makers.council import Council
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
-from micro_projects.community.people import queries as persons
-from micro_projects.deliberation.council.minutes import actions as minutes
 from micro_projects.deliberation.council.motions import vote_actions
 from micro_projects.deliberation.council.recusals import finding
 from micro_projects.deliberation.council.sessions import actions as sessions
-from micro_projects.deliberation.council.sessions import queries
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
 from micro_projects.web.acting import act
-from support.founded import PASSWORD
 from support.live import seen_is_kept
 from support.register import beside
 from support.statements import counted
@@ -88,34 +84,6 @@ def test_who_stands_aside_is_seen_as_soon_as_a_session_is_called(story):
     session = council.convene()
     assert council.member(5).id in council.hall.recused(council.item(2))
     seen_is_kept(session)
-
-
-def test_what_the_last_signature_puts_on_notice_was_asked_before_its_act(story, client):
-    council = assessed(story, "resident01")
-    council.convene()
-    council.open()
-    council.open_item()
-    council.call()
-    council.vote(yes=range(1, 13))
-    council.declare()
-    council.close()
-    council.draw()
-    for line in queries.sign_lines(council.session.id):
-        if line.part == "member":
-            with act() as now:
-                minutes.sign(persons.actor(line.person_id, now), council.session, now)
-    client.post("/sign-in", data={"login": "moderator9", "password": PASSWORD, "next": ""})
-    with counted() as asked:
-        assert client.post(f"/sessions/{council.code}/sign").status_code == 403
-    assert not re.search(r"FROM (comment|question|argument)\b", " ".join(asked))
-    client.post("/sign-out")
-    client.post("/sign-in", data={"login": "moderator", "password": PASSWORD, "next": ""})
-    with counted() as asked:
-        client.post(f"/sessions/{council.code}/sign")
-    signed = next(n for n, one in enumerate(asked) if one.startswith("INSERT INTO minutes_signature "))
-    said = {one for one in asked[signed:] if re.search(r"FROM (comment|question|argument)\b", one)}
-    assert said
-    assert said <= set(asked[:signed])
 
 
 def test_a_notice_asks_nothing_for_each_proposal(story):

@@ -238,14 +238,6 @@ def hash_of(text: str) -> bytes:
     return hashlib.sha256(text.encode()).digest()
 
 
-def before_signing(by: Actor, session: CouncilSession) -> None:
-    """Ask what the last signature may put on notice. Its act asks again, by statements that are compiled by then."""
-    permit(by, "minutes.sign", session.place_id, session.path)
-    ids = [item.subject_id for item in halls.hall(session).items if item.purpose == "proposal.advance"]
-    if ids and calls.knows("disclosed_facts", "proposal"):
-        calls("disclosed_facts", "proposal", ids)
-
-
 def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
     """A signer signs the minutes as corrected; True when with it they stand."""
     permit(by, "minutes.sign", session.place_id, session.path)

@@ -162,15 +162,10 @@ def sign(code: str) -> Any:
     """Sign the minutes as the page showed them."""
     session = queries.session(code)
 
-    def do(at: datetime, _asked: None) -> None:
+    def do(at: datetime) -> None:
         require_unchanged(_accepted(queries.suggestions(session.id)))
         minutes_actions.sign(me(), session, at)
 
     return handle_form(
-        None,
-        do,
-        lambda refused: _page(code, lines(refused)),
-        lambda _: _done(code),
-        ahead=lambda: minutes_actions.before_signing(me(), session),
-        within=publish,
+        None, do, lambda refused: _page(code, lines(refused)), lambda _: _done(code), within=publish
     )
