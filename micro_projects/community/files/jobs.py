@@ -17,7 +17,6 @@ from micro_projects.community.files import queries, storage
 from micro_projects.community.journal import queries as journal
 from micro_projects.extensions import once_written
 from micro_projects.kernel.due import Due, Job
-from micro_projects.web import acting
 from micro_projects.web.show import ZONE
 
 log = logging.getLogger(__name__)
@@ -39,7 +38,7 @@ def unnamed(now: datetime) -> Iterator[Due]:
 
 
 def _listed(due: Due) -> list[str]:
-    return _left(acting.now())
+    return _left(due.due_at)
 
 
 def _left(now: datetime) -> list[str]:
