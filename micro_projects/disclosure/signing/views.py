@@ -88,7 +88,7 @@ def log_entries(log: str) -> Any:
     place = next((one for one in communities if one.code == paging.after("place")), None)
     before = paging.after_id() if paging.after() else None
     rows = page_queries.entries(row.id, before, paging.SIZE + 1, kind, place.path if place else "")
-    say = catalogue().gettext  # found once, for more than a hundred kinds
+    gettext = catalogue().gettext  # found once, for more than a hundred kinds
     return render_template(
         "disclosure/entries.html",
         log=row,
@@ -96,7 +96,7 @@ def log_entries(log: str) -> Any:
         showing=showing,
         first=before is None,
         kind=kind,
-        kinds=[(one.code, say(one.name)) for one in disclosure_kinds],
+        kinds=[(one.code, gettext(one.name)) for one in disclosure_kinds],
         place=place,
         communities=communities,
     )

@@ -116,7 +116,7 @@ def _gain_holidays(by: Actor, project: Project, wait: Wait, now: datetime) -> bo
     wait.due_at = later
     if ending and (made := queries.termination(project.id)):
         made.hear_until = later
-    elif draft := settlement_queries.draft(project.id):
+    if not ending and (draft := settlement_queries.draft(project.id)):
         draft.due_at = later
     journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
     words = say(LONGER_BY_HOLIDAYS, title=project.title, what=say(rules.WAITS[wait.what]), at=later)
