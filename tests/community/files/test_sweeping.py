@@ -18,6 +18,7 @@ from micro_projects.community.journal.models import DueWork
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import succession
 from micro_projects.extensions import db
+from micro_projects.kernel.due import Due
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -77,12 +78,12 @@ def test_after_a_new_log_began_only_what_was_destroyed_is_removed(inside, founde
     assert set(storage.tokens()) == {newer.token}
 
 
-def test_what_a_row_names_since_the_store_was_listed_stays(inside, founded):
+def test_what_a_row_names_since_the_store_was_listed_stays(inside, founded, clock):
     late, left = (prepare(BytesIO(PDF)) for _ in range(2))
     for one in (late, left):
         aged(one.token, 25)
     [job], place = jobs.JOBS, founded.place()
-    listed = job.ahead(None)
+    listed = job.ahead(Due("", clock.now()))
     with act() as now:
         actions.keep(founded.actor("worker1", now), late, None, place.id, place.path, "报价单", now)
     with act() as now:
