@@ -60,6 +60,12 @@ def current(place_id: int) -> Cycle | None:
     return db.session.scalar(query.limit(1))
 
 
+def paying(place_id: int, year: int) -> Cycle | None:
+    """Whose reserve pays in a year: the `current` cycle, but not a later year's while an earlier one is open."""
+    query = _of(place_id).order_by((Cycle.state == "open").desc(), Cycle.year > year, Cycle.year.desc())
+    return db.session.scalar(query.limit(1))
+
+
 def asking(place_id: int, now: datetime) -> Cycle | None:
     """Where a new proposal belongs: the open cycle that asks for ideas now, else the `current` one."""
     query = _of(place_id).join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))

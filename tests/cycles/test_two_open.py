@@ -20,7 +20,8 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.neighbourhood.troubles import proposing_actions
+from micro_projects.kernel.money import Money
+from micro_projects.neighbourhood.troubles import proposing_actions, urgent_actions
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
@@ -130,6 +131,21 @@ def test_a_matter_becomes_a_proposal_of_the_year_that_asks_for_them(
         proposing_actions.price(near.as_("officer"), matter, "要换整条线路。", now)
         draft = proposing_actions.propose(near.as_("resident05"), matter, now)
     assert draft.cycle_id == queries.cycle("FT-LH", 2026).id
+
+
+@pytest.mark.parametrize(("day", "year"), [("2026-12-31T23:50", 2026), ("2027-01-01T00:10", 2027)])
+def test_what_is_urgent_is_paid_out_of_the_reserve_of_the_year_in_which_it_is_ordered(
+    inside: Flask, clock: ManualClock, founded: Founded, day: str, year: int
+) -> None:
+    near = Neighbourhood(inside, clock, founded)
+    near.begin()
+    matter = near.listed().trouble()
+    opened_early(near)
+    clock.move_to(datetime.fromisoformat(f"{day}+08:00"))
+    with act() as now:
+        said = ("水管爆了", "换一段管子", "works", Money.yuan(12_000))
+        made = urgent_actions.order(near.as_("officer"), matter, *said, now)
+    assert made.cycle_id == queries.cycle("FT-LH", year).id
 
 
 def test_the_plan_is_offered_for_a_year_that_has_none(story: Story) -> None:

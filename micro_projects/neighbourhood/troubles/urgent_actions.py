@@ -24,6 +24,7 @@ from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web.access import permit
+from micro_projects.web.show import ZONE
 
 
 def order(
@@ -33,7 +34,7 @@ def order(
     permit(by, "proposal.urge", matter.place_id, matter.path)
     require(matter.about_id is None, rules.NOT_URGENT)
     note(matter, "price", by, now, fit(why), office="officer")
-    cycle = found(cycles.current(matter.place_id), rules.NO_CYCLE)
+    cycle = found(cycles.paying(matter.place_id, now.astimezone(ZONE).year), rules.NO_CYCLE)
     workers = people.holders(matter.home, now, ("worker",))
     carries = found(next((one.person_id for one in workers if one.person_id != by.id), None), rules.NO_WORKER)
     told = words(matter)
