@@ -47,6 +47,7 @@ def project_defects(project_id: int) -> list[Defect]:
             f"/matters/{m.code}",
             rules.to_mend_since(m.topic, m.state_since, passed),
             m.state == "answered" and m.office == "contractor",
+            m.reported_at,
         )
         for m, passed in queries.defects_passed_on(project_id)
     ]

@@ -50,7 +50,7 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
         for one in matters:
             assert one.about_id is not None
             why = say(disclosing.OVERDUE[office], matter=one.code, due=until).chinese()
-            suspend(by, projects.by_id(one.about_id), "defect", why, now)
+            suspend(by, projects.by_id(one.about_id), "defect", why, now, known_at=one.reported_at)
 
 
 def ask_again(by: Actor, matter: Matter, now: datetime) -> None:

@@ -131,7 +131,7 @@ def order_mending(
         **({"tied": tie_facts(ties, [firm])} if ties else {}),
     }
     disclose(project, "mending", words, now, facts)
-    suspend(by, project, "defect", reason, now)
+    suspend(by, project, "defect", reason, now, known_at=defect.reported_at)
     return row
 
 

@@ -15,12 +15,14 @@ from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import BEING_ACCEPTED
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import ZERO, Money
 
 ASKED_WITHIN = timedelta(days=90)
 """So long after it was decided a firm that mends in the contractor's place may ask to be paid."""
 
 
+@unpacks_until("mended")
 class Defect(NamedTuple):
     """Something about a project that is not mended: it keeps the retention. Told by the packages it was reported in."""
 
@@ -32,6 +34,8 @@ class Defect(NamedTuple):
     """When it became somebody's turn to mend it, the last time; None while it is nothing for the contractor to mend."""
     mended: bool = False
     """The contractor says so; whoever reported it has not answered yet."""
+    reported_at: datetime | None = None
+    """The first time, however often it was reopened."""
 
 
 class Open(NamedTuple):

@@ -69,14 +69,18 @@ def own_suspended_until(person_id: int, now: datetime) -> datetime | None:
     return db.session.scalar(query.with_only_columns(func.max(Suspension.ends_at)))
 
 
-def suspension(project_id: int, contractor_id: int, ground: str) -> Suspension | None:
-    """What a kind of fact led to already. One that fell counts only for a defect, which lasts and may be reopened."""
+def suspension(
+    project_id: int, contractor_id: int, ground: str, known_at: datetime | None = None
+) -> Suspension | None:
+    """What a kind of fact led to already. One that fell counts for a lasting fact that was known by then."""
+    stands = Suspension.state != "void"
     query = select(Suspension).where(
         Suspension.project_id == project_id,
         Suspension.contractor_id == contractor_id,
         Suspension.ground == ground,
+        stands if known_at is None else stands | (Suspension.state_since >= known_at),
     )
-    return db.session.scalar(query if ground == "defect" else query.where(Suspension.state != "void"))
+    return db.session.scalar(query.limit(1))
 
 
 def to_impose(project_id: int) -> Sequence[tuple[Suspension, Contractor]]:

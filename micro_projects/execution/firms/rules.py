@@ -96,5 +96,5 @@ GROUNDS = {
 }
 """Facts after which a firm is not to quote for the rule pack's months (`suspension_months`).
 
-Each leads to it, once for each project, but for a notice that fell and was of no defect; nobody chooses whether.
+Each leads to it, once for each project, but for a notice that fell; nobody chooses whether.
 """

@@ -32,15 +32,23 @@ VOID = N_("对%(firm)s暂停承接公示的异议成立，不暂停这家单位�
 
 
 def suspend(
-    by: Actor, project: Project, ground: str, text: str, now: datetime, *, told: str = ""
+    by: Actor,
+    project: Project,
+    ground: str,
+    text: str,
+    now: datetime,
+    *,
+    told: str = "",
+    known_at: datetime | None = None,
 ) -> Suspension | None:
     """A fact of `rules.GROUNDS` was established about the project's firm: it goes on notice, once.
 
     Called within the act that establishes the fact, by this package and by those above it.
     `told` is what the notice says of a `text` that was disclosed before, and may be withheld.
+    `known_at`: when a fact that lasts was first reported. A firm cleared since does not go on notice for it.
     """
     contract = queries.newest_contract(project.id)
-    if contract is None or firm_queries.suspension(project.id, contract.contractor_id, ground):
+    if contract is None or firm_queries.suspension(project.id, contract.contractor_id, ground, known_at):
         return None
     firm = db.session.get_one(Contractor, contract.contractor_id)
     made = Suspension(

@@ -102,7 +102,14 @@ def project_defects(project_id: int) -> list[Defect]:
     last = finding_queries.last_chances(rows)
     since = {f.id: _to_mend_since(f, contract, last.get(f.id)) for f in rows}
     return [
-        Defect(f.id, _("发现事项%(code)s", code=f.code), f"/findings/{f.code}", since[f.id]) for f in rows
+        Defect(
+            f.id,
+            _("发现事项%(code)s", code=f.code),
+            f"/findings/{f.code}",
+            since[f.id],
+            reported_at=f.raised_at,
+        )
+        for f in rows
     ]
 
 

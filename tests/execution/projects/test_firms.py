@@ -30,6 +30,7 @@ from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import rate_queries
+from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.web.acting import act
 from support.plain_sql import refused
 
@@ -174,7 +175,7 @@ def test_a_firm_that_was_cleared_once_is_not_free_to_show_what_is_untrue(works: 
     refused("uq_suspension_once|UNIQUE", f"INSERT INTO suspension ({columns}, state) {again}")
 
 
-def test_a_firm_cleared_of_a_defect_does_not_go_on_notice_for_it_again(works: Works) -> None:
+def test_a_firm_cleared_of_a_defect_goes_on_notice_for_a_later_one_alone(works: Works) -> None:
     warranty.finished(works)
     Visits(works.app, works.clock).sends(
         "resident10", f"/matters/new?about={works.code}", topic="work", text="椅背断裂"
@@ -186,6 +187,29 @@ def test_a_firm_cleared_of_a_defect_does_not_go_on_notice_for_it_again(works: Wo
     works.pass_days(20)
     warranty.given_to(ProjectPages(works), 2, 100)
     assert states() == ["void"]
+    warranty.left_unmended(works, "resident11", "扶手松动")
+    assert states()[1:] == ["void"]
+
+
+def test_a_finding_that_is_reopened_is_no_later_defect(works: Works) -> None:
+    warranty.finished(works)
+    with act() as now:
+        defect = findings.raise_finding(works.as_("affairs"), works.project.subject, "defect", "断了", now)
+        suspend(works.as_("officer"), works.project, "defect", "到期没有修好。", now)
+    cleared(works)
+    works.pass_days(1)
+    with act() as now:
+        findings.answer(works.as_("contractor1"), defect, "已经修好", now)
+    with act() as now:
+        findings.send_back(works.as_("affairs"), defect, "还是断的", now)
+    works.pass_days(20)
+    warranty.given_to(ProjectPages(works), 2, 100)
+    assert states() == ["void"]
+    with act() as now:
+        findings.raise_finding(works.as_("affairs"), works.project.subject, "defect", "扶手松动", now)
+    works.pass_days(20)
+    warranty.given_to(ProjectPages(works), 2, 100)
+    assert states() == ["noticed", "void"]
 
 
 def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Works) -> None:
