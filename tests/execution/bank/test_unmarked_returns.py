@@ -7,11 +7,12 @@ from datetime import timedelta
 
 import pytest
 from execution.bank.test_paid_once import bring, came_back, key, not_paid, ordered_anew, reads, refunds
-from execution.bank.test_repayments import ordered, says, seen
+from execution.bank.test_repayments import ordered, refunds_to_order, says, seen
 from execution.funds.test_pledges import agreed, arrived
 from execution.funds.test_strikes import struck
 
 from makers.bank import OWN, Bank, Entry, csv_of, name, refused
+from makers.project_pages import ProjectPages
 from makers.projects import tied
 from makers.visits import Visits
 from micro_projects.execution.bank.accounts import actions as account_actions
@@ -183,9 +184,24 @@ def test_an_order_of_refunds_comes_back_as_one_sum_too(bank: Bank) -> None:
     bring(bank, (-680, "FT-LH-F1"), (680, "退汇"))
     says(bank, "1/1", what="FT-LH-F1")
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
+    told = ProjectPages(bank).letters("worker1")
+    assert [f"出资¥{yuan}.00被银行退回" in told for yuan in (400, 280)] == [True, True]
     ordered(bank, codes)
     bring(bank, (-680, "FT-LH-F2"))
     assert seen(bank) == (680, 680, 0)
+
+
+def test_nobody_is_asked_to_check_the_account_of_a_refund_that_was_ordered_anew(bank: Bank) -> None:
+    codes = refunds(bank)
+    ordered(bank, codes)
+    not_paid(bank, 1, *codes)
+    ordered(bank, codes[:1])
+    bring(bank, (-680, "FT-LH-F1"), (680, "退汇"))
+    says(bank, "1/1", what="FT-LH-F1")
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
+    told = ProjectPages(bank).letters("worker1")
+    assert [f"出资¥{yuan}.00被银行退回" in told for yuan in (400, 280)] == [False, True]
+    assert refunds_to_order(bank) == codes[1:]
 
 
 def test_what_went_out_before_an_order_was_made_is_no_red_flag_for_being_as_much(bank: Bank) -> None:

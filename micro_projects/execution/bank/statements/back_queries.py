@@ -137,6 +137,24 @@ def _refunds_out(path: str, amount: Money) -> Executable:
     )
 
 
+def refunds_waiting(matches: Sequence[BankMatch]) -> Sequence[tuple[Pledge, str, str, Money]]:
+    """The refunds among these that stand in no order: whose each is, its project's code and title, its sum."""
+    debit = another(LedgerAccount, "debit")
+    ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
+    query = (
+        select(Pledge, SubjectRow.code, Project.title, Posting.amount)
+        .select_from(Posting)
+        .join(debit, and_(debit.id == Posting.debit_id, debit.kind == "contributed"))
+        .join(PledgeMove, and_(PledgeMove.id == Posting.voucher_id, PledgeMove.act == Posting.act))
+        .join(Pledge, Pledge.id == PledgeMove.pledge_id)
+        .join(Project, Project.id == Pledge.project_id)
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .where(Posting.id.in_([one.posting_id for one in matches]), ~ordered)
+        .order_by(Posting.id)
+    )
+    return [(row[0], row[1], row[2], row[3]) for row in db.session.execute(query)]
+
+
 def went_out_with(back: BankLine) -> tuple[BankMatch, BankLine] | None:
     """The line that shows the payment which came back with this one, when finance has called it not paid."""
     return _went_out([back.returned_id], back).get(back.returned_id) if back.returned_id else None

@@ -21,11 +21,12 @@ from micro_projects.execution.bank.statements import (
     ledger_queries,
 )
 from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.execution.procurement.tie_queries import require_untied_from_payees, tied_firms
 from micro_projects.execution.project.refusals import TIED_TO_FIRM
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
@@ -114,6 +115,9 @@ def settle(
         went = found(those.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
         require_untied_from_payees(by.id, went.payments, now)
         _out_and_back(by, went.matches, went.line, line, reason, now)
+        with inbox.together():
+            for refund in back_queries.refunds_waiting(went.matches):
+                _tell_came_back(*refund, now)
     elif choice.startswith(CAME_BACK):
         _take_back(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
     else:
@@ -150,8 +154,12 @@ def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, 
             journal.move(order, rules.ORDER, "send", by=by, at=now)
         one.ordered.dropped_at, one.ordered.unpaid = now, reason
         db.session.flush()
-    words = say(letters.REFUND_CAME_BACK, title=one.title, name=one.pledge.name, amount=line.amount)
-    inbox.send([one.pledge.agreed_by], words, f"/projects/{one.project}/sources", now)
+    _tell_came_back(one.pledge, one.project, one.title, line.amount, now)
+
+
+def _tell_came_back(pledge: Pledge, project: str, title: str, amount: Money, now: datetime) -> None:
+    words = say(letters.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
+    inbox.send([pledge.agreed_by], words, f"/projects/{project}/sources", now)
 
 
 def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: datetime) -> None:
