@@ -263,3 +263,42 @@ def test_the_line_of_a_later_order_is_not_offered_as_the_one_that_was_not_paid(b
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F2")
     assert seen(bank) == (0, 3_000, 0)
     bank.taken_back()
+
+
+def three_ordered(bank: Bank) -> list[str]:
+    bank.to_execution()
+    bank.advanced(1_000, 2_000, 500).with_account().confirmed()
+    codes = [f"{bank.code}-P{n}" for n in (1, 2, 3)]
+    ordered(bank, codes)
+    return codes
+
+
+@pytest.mark.parametrize("words", ["某人", "退汇 FT-LH-F1"])
+def test_what_the_bank_refused_of_an_order_comes_back_as_one_sum(bank: Bank, words: str) -> None:
+    *codes, _ = three_ordered(bank)
+    not_paid(bank, 1, *codes)
+    bring(bank, (-3_500, "FT-LH-F1"), (3_000, words), (2_500, words))
+    assert "被银行退回" not in reads(bank, "statements/3/1")  # one of the two was paid
+    says(bank, "3/1", what="bank_error")
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
+    assert (seen(bank), "FT-LH 2-1" in flagged(bank)) == ((500, 3_000, 0), words == "某人")
+    ordered(bank, codes)
+    bring(bank, (-3_000, "FT-LH-F2"))
+    assert seen(bank) == (3_500, 3_000, 0)
+    with refused("ordered_anew"):
+        bank.taken_back()
+    says(bank, "2/1/undo")
+    assert seen(bank) == (6_500, 0, 2)
+
+
+def test_so_does_the_rest_that_went_out_without_it(bank: Bank) -> None:
+    codes = three_ordered(bank)
+    not_paid(bank, 1, codes[2])
+    bring(bank, (-3_000, "FT-LH-F1"), (3_000, "退汇 FT-LH-F1"))
+    says(bank, "1/1/undo")
+    not_paid(bank, 1, *codes[:2])
+    says(bank, "1/1", what="FT-LH-F1")
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
+    ordered(bank, codes)
+    bring(bank, (-3_500, "FT-LH-F2"))
+    assert seen(bank) == (3_500, 3_000, 0)

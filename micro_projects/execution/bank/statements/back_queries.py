@@ -180,7 +180,7 @@ def may_bring_back(path: str, back: BankLine) -> dict[str, WentOut]:
 
 
 def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
-    """Orders as much as a receipt that went out as one sum, and of which finance called everything not paid."""
+    """Orders that went out as one sum, of which finance called several not paid: together as much as a receipt."""
     paid = Posting.act.in_(PAID_OUT)
     held = Posting.voucher_id == func.coalesce(OrderedPayment.payment_id, OrderedPayment.refund_id)
     query = (
@@ -191,8 +191,9 @@ def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
         .join(Posting, and_(held, paid == OrderedPayment.payment_id.is_not(None)))
         .join(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
         .join(BankLine, BankLine.id == BankMatch.line_id)
-        .where(Place.path == path, PaymentOrder.state == "turned_down", PaymentOrder.total == back.amount)
-        .where(BankLine.amount == -back.amount, BankLine.booked_on <= back.booked_on)
+        .where(Place.path == path, PaymentOrder.state.in_(("sent", "turned_down")))
+        .where(PaymentOrder.total >= back.amount, OrderedPayment.dropped_at.is_not(None))
+        .where(BankLine.amount <= -back.amount, BankLine.booked_on <= back.booked_on)
         .order_by(PaymentOrder.number)
     )
     parts: dict[tuple[str, BankLine], list[tuple[OrderedPayment, BankMatch]]] = {}

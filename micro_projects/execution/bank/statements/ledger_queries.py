@@ -250,21 +250,23 @@ def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
 def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = False) -> list[Movement]:
     """Orders none of whose payments the bank has shown: it may book them as one sum, with what came back of that.
 
-    What finance called not paid may be missing from that sum, or have gone out with it and come back.
+    What finance called not paid may be missing from that sum, or have gone out with it and come back: all of it, or
+    what it called so from some time on.
     `sure`: without orders of which nothing was paid. Their sum may come back whole, as no payment's return.
     """
     paid = {
         (m.payment_id, m.refund_id): m for m in open_ if (m.payment_id or m.refund_id) and m.amount < Money(0)
     }
-    orders: dict[str, list[tuple[Movement | None, bool]]] = {}
-    for place, number, payment, refund, went in db.session.execute(*_whole_orders(account_id)):
-        orders.setdefault(rules.order_code(place, number), []).append((paid.get((payment, refund)), went))
+    orders: dict[str, list[tuple[Movement | None, datetime | None]]] = {}
+    for place, number, payment, refund, left_at, went in db.session.execute(*_whole_orders(account_id)):
+        part = (paid.get((payment, refund)), None if went else left_at)
+        orders.setdefault(rules.order_code(place, number), []).append(part)
     made = []
     for code, rows in orders.items():
-        rest, every = [m for m, went in rows if went], [m for m, _ in rows]
+        rest, times = [m for m, at in rows if at is None], sorted({at for _, at in rows if at}, reverse=True)
         if sure and not rest:
             continue
-        for those in (rest, every) if len(rest) < len(every) else (every,):
+        for those in (rest, *([m for m, at in rows if at is None or at >= since] for since in times)):
             known = [m for m in those if m is not None]
             if len(known) == len(those) > 1:
                 postings = tuple(posting for m in known for posting in m.postings)
@@ -274,8 +276,8 @@ def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = Fal
 
 
 @built_once
-def _whole_orders(account_id: int) -> Select[str, int, int | None, int | None, bool]:
-    ordered = (OrderedPayment.payment_id, OrderedPayment.refund_id)
+def _whole_orders(account_id: int) -> Select[str, int, int | None, int | None, datetime | None, bool]:
+    ordered = (OrderedPayment.payment_id, OrderedPayment.refund_id, OrderedPayment.dropped_at)
     this = aliased(PayingAccount)
     accounts = select(PayingAccount.id).join(this, this.place_id == PayingAccount.place_id)
     lines = select(BankLine.id).where(BankLine.account_id.in_(accounts.where(this.id == account_id)))
