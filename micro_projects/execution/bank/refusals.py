@@ -156,6 +156,9 @@ NOT_SHOWN = Refusal(
 NO_RECEIPT = Refusal(
     "no_receipt", N_("承接单位还没有确认收款，没有收据可以打印。"), N_("请承接单位登录后在请款页确认。"), 404
 )
+NO_RECEIPT_OF_RETURNED = Refusal(
+    "no_receipt", N_("这笔款已经退回，没有收据可以打印。"), N_("请查看付款页上的最新进展。"), 404
+)
 NO_LINE_FOR_RECEIPT = Refusal(
     "no_receipt",
     N_("这笔付款和银行流水的核对已经撤销，现在没有收据可以打印。"),

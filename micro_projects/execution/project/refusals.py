@@ -288,6 +288,14 @@ ORDERED_ANEW = Refusal(
         "银行拒付的，请在那张付款单上登记“银行没有付”；还没有交给银行的，请先作废。"
     ),
 )
+ORDERED_ANEW_AND_CONFIRMED = Refusal(
+    "ordered_anew",
+    N_("这笔款重新列过付款单，银行可能已经付出或者正在付；再冲回就会付两次。"),
+    N_(
+        "承接单位已经确认收到的款，请先向它和银行查明。确实退回了的，把对账单导到交给银行%(days)d天以后，核对完同额的流水；"
+        "退回的进账没有写明是哪笔款的，先认定为“银行记错，已由银行更正”，冲回以后再把它改对到这次冲回上。"
+    ),
+)
 NO_REVERSAL = Refusal("no_reversal", N_("没有等着确认的冲回。"), N_("请查看付款页上的最新进展。"))
 REVERSAL_SAME_PERSON = Refusal(
     "reversal_same_person",

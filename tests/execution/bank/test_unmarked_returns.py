@@ -20,7 +20,7 @@ from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.differences.rules import Foreign
 from micro_projects.execution.bank.orders import receipt_actions
-from micro_projects.execution.bank.rules import SENT_BACK, SHOWN_WITHIN, STRUCK
+from micro_projects.execution.bank.rules import GROUNDS, SENT_BACK, SHOWN_WITHIN, STRUCK
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.project import queries as projects
@@ -302,3 +302,34 @@ def test_so_does_the_rest_that_went_out_without_it(bank: Bank) -> None:
     ordered(bank, codes)
     bring(bank, (-3_500, "FT-LH-F2"))
     assert seen(bank) == (3_500, 3_000, 0)
+
+
+@pytest.mark.parametrize("words", ["某人", "退汇 {code}"])
+def test_a_firm_that_confirmed_by_mistake_reads_what_to_do_and_is_paid(bank: Bank, words: str) -> None:
+    code, pages = f"{bank.paid_advance().code}-P1", ProjectPages(bank)
+    ordered(bank, [code])
+    bring(bank, (-4_000, code))
+    assert "确认后不能撤回" in pages.read("contractor1", "/payments/1")
+    confirms(bank)
+    assert ["其实没有到" in pages.read(who, "/payments/1") for who in ("contractor1", "")] == [True, False]
+    bring(bank, (4_000, words.format(code=code)))
+    bank.taken_back().paid("advance", 4_000)
+    assert "已收到" not in pages.read("", "/payments/1")
+    assert bank.app.test_client().get(f"/projects/{bank.code}/payments/1/receipt.pdf").status_code == 404
+
+
+def test_the_refusal_names_the_way_where_such_a_payment_was_ordered_anew(bank: Bank) -> None:
+    code = ordered_anew(bank)
+    bring(bank, (-4_000, code))
+    confirms(bank)
+    bank.clock.forward(SHOWN_WITHIN)
+    bank.imported(csv_of([Entry(bank.today(), Money.yuan(4_000), text="退汇")], Money.yuan(86_000)))
+    with refused("ordered_anew") as said:
+        bank.taken_back()
+    assert GROUNDS["bank_error"] in str(said.value.refusal)
+    says(bank, "2/1", what="bank_error")
+    bank.taken_back()
+    says(bank, "2/1/undo")
+    (reversal,) = (one for one in match_actions.open_movements(bank.account) if one.act == "reverse")
+    says(bank, "2/1", what=reversal.key)
+    assert (seen(bank)[2], [one.act for one in comparison(bank.cycle).not_in_bank]) == (0, ["open"])

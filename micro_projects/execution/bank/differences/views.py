@@ -20,7 +20,7 @@ from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import PAYMENT_KINDS
 from micro_projects.kernel.money_words import in_words
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import found, require
 from micro_projects.web import paper
 from micro_projects.web.access import allow, may
 from micro_projects.web.acting import act, me, me_or_none, now
@@ -79,6 +79,7 @@ def _receipt(code: str, number: int) -> Document:
     whole = page_queries.whole(code)
     request = projects.payment(whole.project.id, number)
     way = found(order_payments.way(request.id), refusals.NO_RECEIPT)
+    require(way.came_back_on is None and not way.is_reversed, refusals.NO_RECEIPT_OF_RETURNED)
     received_at = found(way.received_at, refusals.NO_RECEIPT)
     found(way.booked_on, refusals.NO_LINE_FOR_RECEIPT)
     pieces = [
