@@ -12,6 +12,7 @@ from sqlalchemy import select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles import actions, queries
+from micro_projects.cycles.desk import empty_offices
 from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -92,5 +93,6 @@ ANSWERS = {
     ("motion_decided", "cycle.open"): motion_decided,
     ("interested", "cycle"): interested,
     ("desk", "cycles"): desk,
+    ("desk", "cycles.offices"): empty_offices,
 }
 LISTENS = ()

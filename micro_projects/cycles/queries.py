@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
+from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, exists, select
+from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, exists, or_, select
 
 from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.journal.waiting import Moment
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.people.queries import above, in_force
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.pack import Pack
-from micro_projects.cycles.rules import NO_CYCLE
+from micro_projects.cycles.rules import NEEDED, NO_CYCLE
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import another, built_once
+from micro_projects.statements import another, built_once, in_or_below
 
 
 def cycle(community: str, year: int) -> Cycle:
@@ -193,3 +196,31 @@ def phases(cycle_id: int) -> dict[str, Phase]:
 @built_once
 def _phases(cycle_id: int) -> Select[Phase]:
     return select(Phase).where(Phase.cycle_id == cycle_id).order_by(Phase.starts_at)
+
+
+class Staffed(NamedTuple):
+    """A place, whether it ever had a cycle, and an office held in it; None where none is."""
+
+    path: str
+    code: str
+    name: str
+    has_cycle: bool
+    role: str | None
+
+
+def staffed(paths: Sequence[str], today: date) -> list[Staffed]:
+    """Which needed offices are held in these places, above and below them, by path: one statement."""
+    upper = sorted({one for path in paths for one in above(path)})
+    return [Staffed(*row) for row in db.session.execute(*_staffed(paths, upper, today))]
+
+
+@built_once
+def _staffed(below: Sequence[str], upper: Sequence[str], today: date) -> Executable:
+    has_cycle = exists().where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
+    held = and_(RoleHolding.place_id == Place.id, RoleHolding.role.in_(tuple(NEEDED)), in_force(today))
+    return (
+        select(Place.path, Place.code, Place.name, has_cycle, RoleHolding.role)
+        .outerjoin(RoleHolding, held)
+        .where(Place.level != "grid", or_(in_or_below(Place.path, below), Place.path.in_(upper)))
+        .order_by(Place.path)
+    )

@@ -33,6 +33,16 @@ PHASES = {
     "voting": N_("决议"),
     "executing": N_("实施"),
 }
+NEEDED = {
+    "moderator": "community",
+    "worker": "community",
+    "affairs": "community",
+    "officer": "subdistrict",
+    "finance": "subdistrict",
+    "district": "district",
+    "auditor": "district",
+}
+"""Offices that an administrator gives and some step waits for (invariant 14), with where each is usually held."""
 
 NO_CYCLE = Refusal("no_cycle", N_("没有这个周期。"), N_("请从社区主页选择年份。"), 404)
 CYCLE_EXISTS = Refusal("cycle_exists", N_("这个社区这一年的周期已经建好。"), N_("请打开已有的周期。"))

@@ -1,0 +1,92 @@
+"""An office that the procedure needs and nobody holds is on the desk of whoever appoints, and of who waits for it."""
+
+from __future__ import annotations
+
+import pytest
+
+from makers import cycles
+from makers.visits import Visits
+from micro_projects.community.places import queries as places
+from micro_projects.cycles import actions, desk
+from micro_projects.cycles.pack import Pack
+from micro_projects.demo.founding import OTHER
+from micro_projects.web.acting import act
+from support.desks import desk_lines
+from support.statements import counted
+from support.terms import leaves, takes_office
+
+pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
+NOBODY = "现在没有人担任"
+
+
+@pytest.fixture
+def empty(founded, clock):
+    """What somebody's desk says of offices, in a community with a cycle."""
+    cycles.opened(founded, clock.now())
+
+    def said(login):
+        lines = desk_lines(founded.actor(login, clock.now()), clock.now(), NOBODY)
+        return [(line["what"].partition("：")[0], line["url"], line["waits"]) for line in lines]
+
+    return said
+
+
+@pytest.mark.each_database
+def test_from_the_day_the_last_term_ends_until_a_successors_begins(inside, founded, clock, empty):
+    leaves(founded, "moderator", "moderator")
+    leaves(founded, "moderator2", "moderator", in_days=1)
+    takes_office(founded, "resident01", "moderator", "FT-LH", in_days=2)
+    assert empty("admin") == []
+    Visits(inside, clock).days(1)
+    said = "莲花社区现在没有人担任“议事会召集人”"
+    assert empty("admin") == [(said, "/people/FT-LH", False)]
+    assert empty("officer") == empty("district") == [(said, "/c/FT-LH", True)]
+    assert empty("worker9") == empty("resident02") == []
+    assert said in Visits(inside, clock).sees("admin", "/desk")
+    english = Visits(inside, clock)
+    english.sends("admin", "/preferences", lang="en", next="/desk")
+    assert "Nobody holds the role “Moderator” in Lianhua" in english.sees("admin", "/desk")
+    Visits(inside, clock).days(1)
+    assert empty("admin") == []
+
+
+@pytest.mark.parametrize(
+    ("role", "logins", "place"),
+    [
+        ("worker", "worker1 worker2 worker3", "FT-LH"),
+        ("affairs", "affairs", "FT-LH"),
+        ("officer", "officer officer2", "FT"),
+        ("finance", "finance", "FT"),
+        ("district", "district", "QH"),
+        ("auditor", "auditor", "QH"),
+    ],
+)
+def test_each_leads_to_where_it_is_usually_held(founded, empty, role, logins, place):
+    for login in logins.split():
+        leaves(founded, login, role)
+    assert [url for _said, url, _waits in empty("admin")] == [f"/people/{place}"]
+    takes_office(founded, "resident01", role, "FT-LH")
+    assert empty("admin") == []
+
+
+def test_an_administrator_is_asked_only_where_they_can_appoint(founded, empty):
+    takes_office(founded, "resident01", "admin", "FT-LH")
+    leaves(founded, "finance", "finance")
+    leaves(founded, "affairs", "affairs")
+    assert {url: waits for _said, url, waits in empty("resident01")} == {
+        "/c/FT-LH": True,
+        "/people/FT-LH": False,
+    }
+
+
+def test_two_communities_are_one_statement_and_their_sub_district_one_line(founded, clock, empty):
+    with act() as now:
+        actions.plan(
+            founded.actor("moderator9", now), places.place(OTHER), 2026, Pack(), cycles.dates(now), now
+        )
+    leaves(founded, "finance", "finance")
+    admin = founded.actor("admin", clock.now())
+    with counted() as asked:
+        items = desk.empty_offices(admin, clock.now())
+    assert len(asked) == 1
+    assert [item.facts["role"].msgid for item in items] == ["财务", "居务监督委员会"]
