@@ -24,6 +24,8 @@ from micro_projects.web.sentence import Sentence, fill
 from micro_projects.web.show import ZONE
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
+_COMING = 5
+"""Of so many communities an empty desk shows the cycle, those that run first."""
 _STOPPED = STEPS["proposal.stop"]
 
 
@@ -43,6 +45,7 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
         "today": sum(line["today"] for line in lines),
         "roles": sorted({_(ROLES[h.role]) for h in who.holdings if h.role in ROLES}),
         "is_firm": "contractor" in who.roles,
+        "belongs": bool(who.rolls or who.bound_by),
         "coming": _coming(who, now) if not lines else [],
         "mine": [
             {
@@ -79,8 +82,13 @@ def _filled(msgid: str, item: DeskItem) -> str:
 
 def _coming(who: Actor, now: datetime) -> list[Any]:
     """With an empty desk: where the cycles of one's places stand, and what comes."""
-    here = {r.path for r in who.rolls} | {h.path for h in who.holdings}
-    mine = [p for p in places.communities() if any(p.path.startswith(path) for path in here)][:5]
+    here = {r.path for r in who.rolls} | {h.path for h in who.bound_by}
+    mine = [
+        p for p in places.communities() if any(p.path.startswith(h) or h.startswith(p.path) for h in here)
+    ]
+    if len(mine) > _COMING:
+        runs = queries.begun()
+        mine = sorted((p for p in mine if p.id in runs), key=lambda p: not runs[p.id])[:_COMING]
     years = queries.newest_cycles([p.id for p in mine])
     cycle_ids = [y.cycle.id for y in years.values()]
     shown = queries.notices(cycle_ids, "", now) if years else []

@@ -7,10 +7,17 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
+from makers import cycles
+from makers.visits import Visits
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.actions import add_place
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.money import Money
+from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.register import beside
+from support.terms import leaves, takes_office
 
 pytestmark = pytest.mark.founded
 
@@ -57,6 +64,31 @@ def test_an_empty_desk_says_what_comes(client, founded):
     page = client.get("/desk").get_data(as_text=True)
     assert "现在没有等您办的事" in page
     assert "周期启动以后" in page
+
+
+def test_whose_term_has_ended_is_not_told_that_no_cycle_runs(inside, founded, clock):
+    cycles.opened(founded, clock.now())
+    leaves(founded, "moderator", "moderator")
+    page = Visits(inside, clock).sees("moderator", "/desk")
+    assert "还没有在办的周期" not in page
+    assert "您现在没有任职" in page
+
+
+def test_who_works_in_a_grid_sees_their_communitys_cycle(inside, founded, clock):
+    cycles.opened(founded, clock.now())
+    leaves(founded, "committee", "committee")
+    takes_office(founded, "committee", "worker", "FT-LH-G1")
+    assert "看这个周期接下来的日程" in Visits(inside, clock).sees("committee", "/desk")
+
+
+def test_a_cycle_is_not_hidden_by_communities_that_have_none(inside, founded, clock):
+    cycles.opened(founded, clock.now())
+    with act() as now:
+        for number in range(5):
+            add_place(
+                CLOCK_ACTOR, places.place("FT"), "community", f"FT-A{number}", f"新{number}社区", "New", now
+            )
+    assert "看这个周期接下来的日程" in Visits(inside, clock).sees("finance", "/desk")
 
 
 def test_a_visitor_is_asked_to_sign_in(client, founded):
