@@ -170,6 +170,7 @@ def unfinished(cycle_id: int) -> bool:
         appeals_closed=str(cycle_id) in queries.done_keys(rules.APPEALS_CLOSED),
         appeal_open=queries.appeal_open(cycle_id),
         result=due_queries.has_result(cycle_id),
+        void=due_queries.is_void(cycle_id),
     )
 
 

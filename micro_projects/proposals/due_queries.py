@@ -137,7 +137,8 @@ def asking_with_office(ids: Collection[int]) -> dict[int, datetime]:
 
 def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """`rules.round_over` as a condition."""
-    return (_result(cycle_id) | _some(cycle_id, rules.AFTER_BALLOT)) & ~_some(cycle_id, ("on_ballot",))
+    to_come = _some(cycle_id, ("on_ballot",)) | (_some(cycle_id, rules.UNDER_WAY) & _void(cycle_id))
+    return (_result(cycle_id) | _some(cycle_id, rules.AFTER_BALLOT)) & ~to_come
 
 
 def is_counted(cycle_id: int) -> bool:
@@ -157,6 +158,18 @@ def _result(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
         JournalEntry.act == "round.void",
     )
     return exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D3", ~void.correlate(Notice))
+
+
+def is_void(cycle_id: int) -> bool:
+    """Whether a cycle's last round is void."""
+    return bool(db.session.scalar(select(_void(literal(cycle_id)))))
+
+
+def _void(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    held = another(SubjectRow, "last round")
+    last = select(func.max(held.id)).where(held.cycle_id == cycle_id, held.kind == "round")
+    of_it = JournalEntry.subject_id == last.correlate_except(held).scalar_subquery()
+    return exists().where(of_it, JournalEntry.act == "round.void").correlate_except(JournalEntry)
 
 
 def has_deferred(cycle_id: int) -> bool:

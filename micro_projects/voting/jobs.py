@@ -28,7 +28,7 @@ from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
 
 Step = Callable[..., object]
 """Of actor, round, now and what was found ahead, where the job looks ahead."""
-UNFUNDED, EXCLUDED = "unfunded", "excluded"
+UNFUNDED, EXCLUDED, UNREADY = "unfunded", "excluded", "unready"
 
 
 def to_freeze(now: datetime) -> Iterator[Due]:
@@ -43,6 +43,9 @@ def to_freeze(now: datetime) -> Iterator[Due]:
         if not freeze_actions.may_freeze(cycle, candidates, now):
             if any(one.standing.back_in_vain for one in candidates):
                 yield Due(f"{cycle.id}:{EXCLUDED}:{due.number}", now)
+            elif due.number > 1 and (out := freeze_actions.waited_out(cycle, candidates, now)):
+                first = out[0].proposal
+                yield Due(f"{cycle.id}:{UNREADY}:{first.id}:{first.state_since.isoformat()}", now)
             continue
         void = queries.of_cycle(cycle.id)[-1] if due.number > 1 else None
         if void and freeze_actions.waits_after_void(void, now):
@@ -67,6 +70,8 @@ def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> Non
         freeze_actions.leave_unfunded(CLOCK_ACTOR, cycle, now)
     elif what == EXCLUDED:
         freeze_actions.leave_excluded(CLOCK_ACTOR, cycle, now)
+    elif what == UNREADY:
+        freeze_actions.leave_unready(CLOCK_ACTOR, cycle, now)
     else:
         freeze_actions.freeze(CLOCK_ACTOR, cycle, now, roll)
 

@@ -190,6 +190,8 @@ def same_text(hashes: Iterable[bytes | None]) -> bool:
 
 
 BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "deferred", "advanced")
+UNDER_WAY = ("screened_in", "deliberating", "advanced")
+"""Those of them that a round after a void one may still take up, and that no later cycle carries on."""
 MAY_OWE = ("screened_in", "deliberating", "deferred", "advanced")
 """States in which the new version that an upheld objection asks for can be written."""
 MAY_BE_APPROVED = ("on_ballot", "selected", "not_funded", "refused", "reconsidering")
@@ -211,7 +213,13 @@ NOT_RATIFIED = Refusal(
 
 
 def unfinished(
-    states: Iterable[str], *, disclosed: bool, appeals_closed: bool, appeal_open: bool, result: bool = False
+    states: Iterable[str],
+    *,
+    disclosed: bool,
+    appeals_closed: bool,
+    appeal_open: bool,
+    result: bool = False,
+    void: bool = False,
 ) -> bool:
     """Whether something of a cycle's proposals is not final (C3).
 
@@ -220,12 +228,17 @@ def unfinished(
     there = set(states)
     if not disclosed or not appeals_closed or appeal_open or there & set(UNFINISHED):
         return True
-    return not round_over(there, result=result) and bool(there & set(BEFORE_BALLOT))
+    return not round_over(there, result=result, void=void) and bool(there & set(BEFORE_BALLOT))
 
 
-def round_over(states: Iterable[str], *, result: bool = False) -> bool:
-    """Whether a cycle's vote is counted: some are past the ballot, or its `result` is disclosed, and none is on it."""
+def round_over(states: Iterable[str], *, result: bool = False, void: bool = False) -> bool:
+    """Whether a cycle's vote is counted: some are past the ballot, or its `result` is disclosed, and none is on it.
+
+    Where the last round is `void` another can follow, so not while some are under way.
+    """
     there = set(states)
+    if void and there & set(UNDER_WAY):
+        return False
     return (result or bool(there & set(AFTER_BALLOT))) and "on_ballot" not in there
 
 

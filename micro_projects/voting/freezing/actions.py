@@ -12,6 +12,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
@@ -103,6 +104,26 @@ def leave_excluded(by: Actor, cycle: Cycle, now: datetime) -> None:
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     out = [c for c in freezing_queries.candidates([cycle.id])[cycle.id] if c.standing.back_in_vain]
     require(out and not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
+    _leave_off(by, out, now)
+
+
+def waited_out(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> list[Candidate]:
+    """Where nothing is ready: what its D2 let go, and has had as long as a ballot would wait for it."""
+    if any(c.standing.ready for c in candidates):
+        return []
+    let_go = [(c, c.standing.d2_at) for c in candidates if c.standing.state == "advanced" and c.standing.gate]
+    if not let_go:
+        return []
+    calendar, days = places.calendar(), cycle.pack.freeze_days
+    return [c for c, posted in let_go if posted and add_working_days(posted, days, calendar) <= now]
+
+
+def leave_unready(by: Actor, cycle: Cycle, now: datetime) -> None:
+    """After a void round that is deferred, as a freezing would: the wait has an end (invariant 14)."""
+    permit(by, "round.freeze", cycle.place_id, cycle.path)
+    out = waited_out(cycle, freezing_queries.candidates([cycle.id])[cycle.id], now)
+    held = queries.of_cycle(cycle.id)
+    require(out and held and held[-1].state == "void", rules.NOT_ROUND_YET)
     _leave_off(by, out, now)
 
 
