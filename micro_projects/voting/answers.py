@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.disclosure.log.models import Lot, Notice
-from micro_projects.disclosure.log.queries import entries_of, newest_of_each
+from micro_projects.disclosure.log.queries import newest_of_each
 from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -23,7 +23,7 @@ from micro_projects.proposals.proposal.disclosure_actions import objection_uphel
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import restoring, week
 from micro_projects.voting.entry import desk as paper_desk
-from micro_projects.voting.freezing.queries import never_rewritten, review_until, roll_until
+from micro_projects.voting.freezing.queries import is_not_repeated, never_rewritten, review_until, roll_until
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.keepers.queries import to_vote_or_kept
@@ -224,7 +224,7 @@ def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
     if never_rewritten([proposal.id]):
         return {"now": _("对它内容的异议成立，这个文本不能审定，所以这一轮作废以后不再表决。")}
     came_back = proposal.state_since >= round_.state_since
-    if came_back and any(entry.kind == rules.NOT_REPEATED for entry in entries_of(round_.ref)):
+    if came_back and is_not_repeated(round_):
         return {"now": _("这一轮作废以后，资金池里已经没有钱办它，不再重新表决。")}
     return {"now": _("这一轮作废时，和它互斥的提案已经立项或者还可能经复议立项，所以它不参加重新表决。")}
 

@@ -11,6 +11,7 @@ from makers.objecting import newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal.machine import MACHINE
@@ -82,3 +83,31 @@ def test_what_never_gets_ready_holds_the_cycle_no_longer_than_a_ballot_would_wai
     story.to(until)
     assert (late.state, story.cycle.state) == ("lapsed", "ended")
     assert "顺延" in sees("resident01", "/letters")
+
+
+def too_little_left(story: Story) -> tuple[Proposal, Proposal]:
+    """The winner is approved and the round void; what is left pays neither for the loser nor for one deliberated."""
+    story.open_cycle(pool=100_000_00, caps=dict.fromkeys(("service", "goods", "works"), 90_000_00))
+    costs = {"长者饭堂": 85_000, "健身角": 15_000, "夜间照明": 20_000}
+    wins, loses, late = made = [story.propose(title, yuan) for title, yuan in costs.items()]
+    story.deliberate(made)
+    advance(story, wins)
+    story.to(places.due_after(advance(story, loses).posted_at, story.pack.freeze_days))
+    notice = voids.adopted(story, [[wins.code]] * 17)
+    voids.take_up_last(story, objection := voids.object_to(story, notice, loses.code))
+    story.to(notice.gate_unconfirmed_at)
+    voids.approve(story, wins.code)
+    voids.uphold(story, objection)
+    return loses, late
+
+
+def test_that_a_round_is_not_repeated_is_disclosed_once(story: Story, sees) -> None:
+    loses, late = too_little_left(story)
+    story.pass_days(1)
+    assert (loses.state, late.state) == ("not_funded", "deliberating")
+    story.to(advance(story, late).gate_unconfirmed_at)
+    assert (late.state, story.round.number) == ("deferred", 1)
+    assert [one.kind for one in entries_of(story.round.ref)].count("round.not_repeated") == 1
+    assert "剩下的钱不够办您的提案“夜间照明”" in sees("resident01", "/letters")
+    page = sees("resident02", f"/proposals/{late.code}")
+    assert ("剩下的钱不够办它，所以顺延" in page, "表决条件还没有齐" in page) == (True, False)

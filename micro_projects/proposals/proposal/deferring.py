@@ -21,6 +21,7 @@ RESULT_UPHELD = N_("对决议公开的异议成立，所以顺延；钱留在资
 OBJECTED = N_("定投票名单时，异议%(codes)s还没有办结，所以顺延。")
 ON_NOTICE = N_("定投票名单时，商议公开还没有期满，所以顺延。")
 EXCLUDED = N_("定投票名单时，和它互斥的提案已经立项或者还可能经复议立项，所以顺延。")
+NO_MONEY = N_("上一轮作废以后，剩下的钱不够办它，所以顺延。")
 INCOMPLETE = N_("定投票名单时，表决条件还没有齐，所以顺延。")
 
 
@@ -33,6 +34,8 @@ def why(proposal: Proposal) -> Sentence | None:
     facts: Any = canonical.load(steps[-1].facts.encode()) if steps else {}
     if facts.get("excluded"):
         return say(EXCLUDED)
+    if facts.get("no_money"):
+        return say(NO_MONEY)
     before = facts.get("from")
     if before == "selected":
         return say(RESULT_UPHELD)

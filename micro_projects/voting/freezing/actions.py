@@ -91,9 +91,11 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
     _leave_off(by, [c for c in candidates if not c.standing.ready], now)
     with together():
         take_each([p for p in ready if p.state == "on_ballot"], "not_fund", by=by, at=now, holder=rules.COUNT)
-        take_each([p for p in ready if p.state == "advanced"], "defer", by=by, at=now)
+        take_each([p for p in ready if p.state == "advanced"], "defer", by=by, at=now, no_money=True)
         for proposal in ready:
             letters.no_money(proposal, now, some_left=bool(left))
+    if freezing_queries.is_not_repeated(held[-1]):  # these came later: their own entries tell of them
+        return
     words = say(TOO_LITTLE, round=held[-1].code, left=left) if left else say(NO_MONEY, round=held[-1].code)
     disclose_about(held[-1], rules.NOT_REPEATED, words, at=now, facts={"round": held[-1].code})
     telling.not_repeated(held[-1], now)

@@ -15,6 +15,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -26,7 +27,15 @@ from micro_projects.voting.freezing.facts import most_for_one
 from micro_projects.voting.groups.queries import place_taken
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round, RoundProject
-from micro_projects.voting.rounds.rules import ROLL_DAYS, RUNNING, UNDER_REVIEW, WAITING, Standing, repeat_by
+from micro_projects.voting.rounds.rules import (
+    NOT_REPEATED,
+    ROLL_DAYS,
+    RUNNING,
+    UNDER_REVIEW,
+    WAITING,
+    Standing,
+    repeat_by,
+)
 from micro_projects.web.show import ZONE
 
 
@@ -86,6 +95,11 @@ def lacks_money(void: Round) -> bool:
         return False
     most, opined = most_for_one(db.session.get_one(Cycle, void.cycle_id)), opinions.in_force(ready)
     return not most or all(cost_of(text, opined.get(key)) > most for key, text in versions(ready).items())
+
+
+def is_not_repeated(void: Round) -> bool:
+    """Whether it was disclosed that nothing of a void round is voted on again."""
+    return any(entry.kind == NOT_REPEATED for entry in entries_of(void.ref))
 
 
 def cost_of(version: ProposalVersion, opined: opinions.InForce | None) -> Money:
