@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
+from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
@@ -111,3 +112,17 @@ def test_that_a_round_is_not_repeated_is_disclosed_once(story: Story, sees) -> N
     assert "剩下的钱不够办您的提案“夜间照明”" in sees("resident01", "/letters")
     page = sees("resident02", f"/proposals/{late.code}")
     assert ("剩下的钱不够办它，所以顺延" in page, "表决条件还没有齐" in page) == (True, False)
+
+
+@pytest.mark.each_database
+def test_a_cycle_does_not_end_while_a_notice_of_deliberation_runs(story: Story) -> None:
+    first, late = frozen_without(story)
+    d2 = advance(story, late)
+    voids.void(story)
+    uphold(story, first)
+    with act() as now:
+        actions.withdraw(story.actor("resident01"), late, now)
+    story.to(d2.ends_at - timedelta(minutes=1))
+    assert story.cycle.state == "open"
+    story.to(d2.gate_unconfirmed_at)
+    assert story.cycle.state == "ended"

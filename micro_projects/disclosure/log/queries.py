@@ -205,15 +205,14 @@ def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
 
 
 def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
-    """That an objection to one of a cycle's notices is open, or that its result can still be objected to.
+    """That an objection to one of a cycle's notices is open, or that a D1, D2 or D3 of it has a gate to come.
 
-    Or that its first notice of proposals has a gate to come: it may gain days, which are days to appeal (P4).
+    Until then it can be objected to and may gain days; those of the first D1 are days to appeal (P4).
     """
     objected = select(Objection.id).join(Notice, Notice.id == Objection.notice_id)
     objected = objected.where(Notice.cycle_id == cycle_id, Objection.state.in_(OPEN_STATES))
     of_it = exists().where(NoticeSubject.notice_id == Notice.id, gate_to_come()).correlate(Notice)
-    holds = (Notice.kind == "D3") | ((Notice.kind == "D1") & (Notice.number == 1))
-    running = select(Notice.id).where(Notice.cycle_id == cycle_id, holds, of_it)
+    running = select(Notice.id).where(Notice.cycle_id == cycle_id, Notice.kind.in_(("D1", "D2", "D3")), of_it)
     return objected.exists() | running.exists()
 
 
