@@ -146,7 +146,12 @@ def extend_unposted(due: Due, now: datetime) -> None:
 
 JOBS = (
     Job("notice.after_outage", outages, after_outage, among=Outage.seconds.is_not(None)),
-    Job("notice.holidays", holidays, after_holidays, among=any_of(extension_queries.select_counted_before())),
+    Job(
+        "notice.holidays",
+        holidays,
+        after_holidays,
+        among=lambda: any_of(extension_queries.select_counted_before()),
+    ),
     Job(
         "notice.unposted",
         never_posted,

@@ -197,6 +197,8 @@ ANSWERS = {
     ("has_interest", "proposal"): author_queries.has_written,
     ("goes_on_in", "proposal"): goes_on_in,
     ("waits_for", "proposal"): waits_for,
+    ("appealable", "notice"): due_queries.select_appealable,
+    ("may_appeal", "notice"): due_queries.may_appeal,
     ("site", "proposal"): site,
     ("owns_file", "proposal"): photo_queries.is_authors,
     ("file_only_for", "proposal"): photo_queries.only_for,

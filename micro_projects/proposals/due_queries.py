@@ -226,13 +226,38 @@ def d1_over(now: datetime) -> list[tuple[int, datetime]]:
 
 
 def select_d1_over(now: Moment) -> Select[int, datetime | None]:
-    """The statement for it."""
+    """The statement for it. One that has only appeals to wait for may gain days until its last gate."""
+    over = case((_only_appeals(), Notice.gate_unconfirmed_at), else_=Notice.ends_at)
+    return _first_d1().with_only_columns(Notice.cycle_id, over).where(Notice.ends_at <= now, over <= now)
+
+
+def select_appealable() -> Select[int]:
+    """First D1s with nobody screened in, that those screened out may still appeal under."""
+    return _first_d1().where(_only_appeals())
+
+
+def _first_d1() -> Select[int]:
+    """Of open cycles whose appeals are not closed."""
     noted = exists().where(DueWork.job == rules.APPEALS_CLOSED, DueWork.key == cast(Cycle.id, Text))
     return (
-        select(Notice.cycle_id, Notice.ends_at)
+        select(Notice.id)
         .join(Cycle, Cycle.id == Notice.cycle_id)
-        .where(Cycle.state == "open", Notice.kind == "D1", Notice.number == 1, Notice.ends_at <= now, ~noted)
+        .where(Cycle.state == "open", Notice.kind == "D1", Notice.number == 1, ~noted)
     )
+
+
+def _only_appeals() -> ColumnElement[bool]:
+    holds = exists().where(NoticeSubject.notice_id == Notice.id).correlate(Notice)
+    return ~holds & _some(Notice.cycle_id, ("screened_out",))
+
+
+def may_appeal(notice: Notice) -> set[int]:
+    """Authors whose time to appeal against screening ends with this notice, and who have not appealed."""
+    if (notice.kind, notice.number) != ("D1", 1):
+        return set()
+    query = select(Proposal.author_id).join(SubjectRow, SubjectRow.id == Proposal.id)
+    query = query.where(SubjectRow.cycle_id == notice.cycle_id, Proposal.state == "screened_out")
+    return set(db.session.scalars(query.where(~exists().where(ScreeningAppeal.proposal_id == Proposal.id))))
 
 
 def owed_last() -> ColumnElement[bool]:

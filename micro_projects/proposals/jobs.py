@@ -9,6 +9,7 @@ from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.cycles import queries as cycles
+from micro_projects.disclosure.periods.queries import unsettled
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals import due_queries, postponing
@@ -88,7 +89,9 @@ def appeals_over(now: datetime) -> Iterator[Due]:
 def close_appeals(due: Due, now: datetime) -> None:
     """Note it for one; the claim itself is what the cycle's end asks for."""
     cycle, notice = cycles.by_id(int(due.key)), queries.first_notice(int(due.key), "D1")
-    require_due(cycle.state == "open" and notice and notice.ends_at == due.due_at)
+    require_due(notice and due.due_at in (notice.ends_at, notice.gate_unconfirmed_at))
+    assert notice is not None
+    require_due(cycle.state == "open" and not unsettled(notice, now))
     disclosure_actions.close_appeals(CLOCK_ACTOR, cycle, now)
 
 

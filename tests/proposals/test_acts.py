@@ -309,6 +309,9 @@ def test_an_appeal_has_an_end_and_so_has_the_cycle(story: Story) -> None:
     story.clock.move_to(d1.ends_at)
     refused("appeal_over", lambda now: screening_actions.appeal(story.as_("resident01"), proposal, "请", now))
     story.pass_days(1)
+    assert story.cycle.state == "open"  # the notice may still gain days
+    story.clock.move_to(d1.gate_unconfirmed_at)
+    story.pass_days(1)
     assert not any(calls.emit("cycle_unfinished", "cycle", story.cycle_id)[:2])  # notices, proposals
     story.pass_days(1)
     assert story.cycle.state == "ended"

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import pytest
 
-from makers import holidays
+from makers import holidays, outages
 from makers.proposals import Story
+from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.cycles import queries as cycles
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions
 from micro_projects.web.acting import act
 
@@ -44,3 +47,48 @@ def test_the_cycle_does_not_end_before_the_appeals(inside, clock, founded, appea
     assert cycles.by_id(story.cycle_id).state == "open"
     go(story.now + timedelta(days=14))
     assert (cycles.by_id(story.cycle_id).state == "open") == appeals
+
+
+def to(story: Story, at: datetime) -> None:
+    db.session.rollback()
+    story.clock.move_to(at)
+    tick(story.app)
+    db.session.rollback()
+
+
+def nobody_screened_in(story: Story) -> tuple[Proposal, Notice]:
+    proposal = story.screened(False)
+    to(story, cycles.phases(story.cycle_id)["proposing"].ends_at)
+    return proposal, queries.first_notice(story.cycle_id, "D1")
+
+
+@pytest.mark.parametrize("lost", ["holiday", "holiday told late", "outage", "lasting outage"])
+def test_a_notice_with_nobody_screened_in_gains_days_to_appeal(story: Story, lost: str) -> None:
+    proposal, notice = nobody_screened_in(story)
+    ended = notice.ends_at
+    to(story, ended + timedelta(hours=9 if lost == "holiday told late" else -5))
+    if lost.startswith("holiday"):
+        holidays.last_day_off(ended)
+    elif lost == "outage":
+        outages.down(story.clock, ended + timedelta(hours=1))
+    else:
+        outages.down(story.clock, notice.gate_unconfirmed_at + timedelta(hours=1), served=False)
+        to(story, story.now)
+        outages.look(served=True)
+    to(story, story.now)
+    to(story, max(story.now, ended))
+    assert (notice.ends_at > story.now, story.cycle.state) == (True, "open")
+    assert "截止时间顺延到" in Visits(story.app, story.clock).sees("resident01", "/letters")
+    with act() as now:
+        actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
+
+
+def test_and_none_once_its_last_gate_has_passed(story: Story) -> None:
+    proposal, notice = nobody_screened_in(story)
+    ended = notice.ends_at
+    with act() as now:
+        actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
+    to(story, notice.gate_unconfirmed_at)
+    holidays.last_day_off(ended)
+    to(story, story.now)
+    assert (notice.ends_at, story.cycle.state) == (ended, "open")

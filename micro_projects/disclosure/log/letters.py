@@ -86,8 +86,8 @@ def interested(notice: Notice) -> set[int]:
 
 
 def extended(notice: Notice, reason: str, now: datetime) -> None:
-    """A period became longer: those with a part, open objectors, and where the sheet is missing the workers."""
-    people = interested(notice)
+    """A period became longer: who has a part, may appeal or objects, and where the sheet is missing the workers."""
+    people = interested(notice) | calls("may_appeal", "notice", notice)
     if reason == "unposted":
         people |= {h.person_id for h in holders(notice.path, now, ("worker",))}
     of_end(people, objections.open_objectors(notice.id), EXTENDED[reason], notice, now)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, Text, cast, exists, func, select
+from sqlalchemy import ColumnElement, Select, Text, cast, exists, func, select, union_all
 
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.places import queries as places
@@ -18,6 +18,7 @@ from micro_projects.disclosure.periods import rules
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import UtcDateTime, db
+from micro_projects.kernel.calls import calls
 from micro_projects.statements import built_once
 
 
@@ -46,7 +47,7 @@ def owed(notice_id: int | None = None) -> Sequence[Owed]:
         .join(Outage, (Outage.starts_at < Notice.ends_at) & (Outage.ends_at > Notice.posted_at))
         .where(
             Outage.seconds >= rules.COUNTS_ON_LAST_DAY.total_seconds(),
-            _waiting(),
+            _owed_days(),
             ~exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.outage_id == Outage.id),
         )
         .order_by(Outage.id, Notice.id)
@@ -77,7 +78,7 @@ def select_counted_before() -> Select[Notice]:
     return select(Notice).where(
         Notice.gate_unconfirmed_at > newest.with_only_columns(CalendarVersion.made_at).scalar_subquery(),
         Notice.calendar_version != cast(newest.with_only_columns(CalendarVersion.id).scalar_subquery(), Text),
-        _waiting(),
+        _owed_days(),
     )
 
 
@@ -143,4 +144,14 @@ def reported(notice_id: int) -> bool:
 
 
 def _waiting() -> ColumnElement[bool]:
-    return Notice.id.in_(select(NoticeSubject.notice_id).where(NoticeSubject.waits()))
+    return Notice.id.in_(_holding())
+
+
+def _owed_days() -> ColumnElement[bool]:
+    """That outages and holidays count for a `Notice`: it holds something back, or a time to appeal ends with it."""
+    appealable: Select[int] = calls("appealable", "notice")
+    return Notice.id.in_(union_all(_holding(), appealable.correlate(None)))
+
+
+def _holding() -> Select[int]:
+    return select(NoticeSubject.notice_id).where(NoticeSubject.waits())
