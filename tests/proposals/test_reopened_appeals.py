@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 import pytest
 
 from makers import holidays, outages
+from makers.objecting import Objecting
 from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.clockwork import tick
@@ -92,3 +93,16 @@ def test_and_none_once_its_last_gate_has_passed(story: Story) -> None:
     holidays.last_day_off(ended)
     to(story, story.now)
     assert (notice.ends_at, story.cycle.state) == (ended, "open")
+
+
+def test_a_timely_letter_against_it_is_an_objection_until_the_cycle_has_ended(story: Story) -> None:
+    _proposal, notice = nobody_screened_in(story)
+    to(story, notice.ends_at + timedelta(hours=9))
+    visits = Objecting(story)
+    at = visits.letter(notice, "procedure")
+    to(story, notice.gate_unconfirmed_at)
+    assert story.cycle.state == "open"
+    visits.sends("worker2", f"{at}/withdraw")
+    to(story, story.now)
+    assert story.cycle.state == "ended"
+    assert "请按信访来信登记" in visits.letter(notice, "procedure", 409)

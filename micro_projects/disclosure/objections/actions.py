@@ -8,7 +8,9 @@ from datetime import date, datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log import letters
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import corrections, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
@@ -101,6 +103,8 @@ def enter_objection(
 
 
 def _moved_on(notice: Notice, about: Subject | None) -> bool:
+    if notice.kind == "D1" and not notices.subjects(notice.id):  # nobody screened in: only the cycle goes on
+        return cycles.by_id(notice.cycle_id).state == "ended"
     if notice.kind == "E7":  # a project's stand side by side: only its own correction is in its place
         notice = corrections.corrected_by(notice, queries.owner_row(notice).id) or notice
     return queries.moved_on(notice.id, about.id if about else None)
