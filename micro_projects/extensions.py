@@ -99,8 +99,12 @@ db = SQLAlchemy(model_class=Base, session_options={"expire_on_commit": False, "c
 
 def index_of_given(name: str, *columns: str) -> sa.Index:
     """An index of the rows in which the first of `columns` is not NULL."""
-    given = sa.text(f"{columns[0]} IS NOT NULL")
-    return sa.Index(name, *columns, sqlite_where=given, postgresql_where=given)
+    return index_where(name, f"{columns[0]} IS NOT NULL", *columns)
+
+
+def index_where(name: str, condition: str, *columns: str) -> sa.Index:
+    """An index of the rows of which `condition` holds."""
+    return sa.Index(name, *columns, sqlite_where=sa.text(condition), postgresql_where=sa.text(condition))
 
 
 def by_thousands(*columns: QueryableAttribute[Any]) -> None:

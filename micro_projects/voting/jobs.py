@@ -9,6 +9,7 @@ from functools import partial
 
 from sqlalchemy import ColumnElement, and_
 
+from micro_projects.community.journal.queries import moved_lately
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.cycles import queries as cycles
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -221,13 +222,15 @@ JOBS = (
         only=[queries.HAS_KEY],
         piece=count_actions.drop_some,
     ),
-    _job(
-        "round.result",
-        ("adopted",),
-        lambda r: r.state_since,
-        result_actions.post_result,
-        queries.without_notice,
-        ahead=round_files.attachments,
-        only=[queries.WITHOUT_NOTICE],
+    replace(
+        _job(
+            "round.result",
+            ("adopted",),
+            lambda r: r.state_since,
+            result_actions.post_result,
+            queries.without_notice,
+            ahead=round_files.attachments,
+        ),
+        turns_on=moved_lately(Round),
     ),
 )

@@ -33,7 +33,7 @@ def plan() -> list[tuple[int, int, int, str]]:
 
 def test_the_clock_walks_through_no_large_table(inside: Flask) -> None:
     walked = {re.sub(r"_\d+$", "", step.split()[1]) for *_ids, step in plan() if step.startswith("SCAN")}
-    assert "question" in walked  # so the plan does say it
+    assert "announcement" in walked  # so the plan does say it
     assert sorted(walked & LARGE) == []
 
 

@@ -25,6 +25,7 @@ def watch() -> None:
     def asleep(found: list[Job]) -> set[str]:
         return {job.name for job in clockwork.jobs()} - {job.name for job in found}
 
+    @wraps(awake)
     def watched() -> list[Job]:
         found = awake()
         if next(asked) % EVERY == 0 and (missed := due(asleep(found))):

@@ -2,21 +2,35 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from datetime import datetime
+from collections.abc import Callable, Sequence
+from datetime import datetime, timedelta
 
-from sqlalchemy import func, select
+from sqlalchemy import Executable, column, func, select
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import HasState, JournalEntry, SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
+from micro_projects.statements import built_once
 
 _NEWEST = select(func.max(JournalEntry.id))
+LATELY = timedelta(hours=2)
+"""Longer than the hour after which the clock asks again anyway."""
 
 
 def newest_act(now: datetime) -> int | None:
     """The last row of the journal: work `turns_on` it that a step which is not disclosed can make due."""
     return db.session.scalar(_NEWEST)
+
+
+def moved_lately(model: type[HasState]) -> Callable[[datetime], object]:
+    """Work `turns_on` this that only a step of such a row makes due. Its `state_since` needs an index."""
+    return lambda now: {tuple(row) for row in db.session.execute(*_moved(now - LATELY, now, model=model))}
+
+
+@built_once
+def _moved(since: datetime, now: datetime, *, model: type[HasState]) -> Executable:
+    query = select(column("id"), model.state, model.state_since)
+    return query.where(model.state_since > since, model.state_since <= now)
 
 
 def was_done(act: str, since: datetime) -> bool:

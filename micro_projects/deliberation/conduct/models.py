@@ -45,6 +45,7 @@ class WordsReview(HasState, Base):
         CheckConstraint(_one_of("office", OFFICES), name="office"),
         UniqueConstraint("kind", "said_id", "edition"),
         Index("ix_words_review_place_id_state", "place_id", "state"),
+        Index("ix_words_review_state_since", "state_since"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

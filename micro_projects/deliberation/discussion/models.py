@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, append_only, guard, never_deleted
+from micro_projects.extensions import Base, append_only, guard, index_where, never_deleted
 from micro_projects.proposals.proposal.models import HasText
 
 
@@ -27,6 +27,7 @@ class Merge(HasText, Base):
     __tablename__ = "merge_offer"
     __table_args__ = (
         CheckConstraint("outcome IN ('open','agreed','declined','stale','expired')", name="outcome"),
+        index_where("ix_merge_offer_open", "outcome = 'open'", "survivor_id"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from functools import partial
 
+from micro_projects.community.journal.queries import moved_lately
 from micro_projects.deliberation.viewpoints import closing_actions, queries, rules
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.groups import results
@@ -96,6 +97,7 @@ JOBS = (
         piece=lambda due, now: closing_actions.cut_some(int(due.key)),
         piece_first=lambda due: partial(closing_actions.write_cut, int(due.key)),
         ahead=lambda due: closing_actions.commitment(int(due.key)),
-        among=queries.BEING_CUT,
+        among=Conversation.state == "closed",
+        turns_on=moved_lately(Conversation),
     ),
 )

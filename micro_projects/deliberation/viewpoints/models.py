@@ -6,13 +6,7 @@ and the link is destroyed: `stance` and `participant` rows go, `stance_kept` row
 
 from datetime import datetime
 
-from sqlalchemy import (
-    CheckConstraint,
-    ForeignKey,
-    ForeignKeyConstraint,
-    Index,
-    UniqueConstraint,
-)
+from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
@@ -30,6 +24,7 @@ class Conversation(IsSubject, HasState, Base):
     __table_args__ = (
         CheckConstraint("closes_at > opens_at", name="period"),
         CheckConstraint("participants >= 0 AND answers >= participants", name="counted"),
+        Index("ix_conversation_state_since", "state_since"),
     )
     KIND = "conversation"
 

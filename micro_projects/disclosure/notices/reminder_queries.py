@@ -44,7 +44,7 @@ def select_unposted(now: Moment) -> Select[Notice]:
         Notice.posted_at > now - LONGEST_HOLIDAY,
         ~exists().where(PostingReport.notice_id == Notice.id),
     )
-    return query.order_by(Notice.id)
+    return query.order_by(Notice.ends_at, Notice.id)
 
 
 def unconfirmed(now: datetime) -> Sequence[Notice]:

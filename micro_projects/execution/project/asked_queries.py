@@ -284,4 +284,4 @@ def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
     back = and_(or_(owed, replaced), ~overdue)
     going = or_(Project.state.not_in(MACHINE.finals), back, asks, asked)
     query = select(Project.id).join(SubjectRow, SubjectRow.id == Project.id)
-    return query.where(SubjectRow.cycle_id == cycle_id, going).exists()
+    return query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == Project.KIND, going).exists()

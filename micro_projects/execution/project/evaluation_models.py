@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, guard, never_deleted
+from micro_projects.extensions import Base, guard, index_where, never_deleted
 
 
 class Evaluation(Base):
@@ -32,6 +32,7 @@ class Evaluation(Base):
             name="own_counts",
         ),
         CheckConstraint("(yes IS NULL) = (solved IS NULL)", name="judged"),
+        index_where("ix_evaluation_open", "closed_at IS NULL", "closed_at"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

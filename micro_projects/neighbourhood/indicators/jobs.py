@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from micro_projects.community.journal.waiting import any_of
+from micro_projects.community.journal.queries import moved_lately
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
 from micro_projects.neighbourhood.indicators import actions, queries
 from micro_projects.neighbourhood.indicators.actions import Counted
 from micro_projects.voting.rounds import queries as rounds
+from micro_projects.voting.rounds.models import Round
 
 
 def over(now: datetime) -> Iterator[Due]:
@@ -29,4 +30,6 @@ def keep(due: Due, now: datetime, counted: Counted) -> None:
     actions.keep_turnout(CLOCK_ACTOR, rounds.by_id(int(due.key)), counted, now)
 
 
-JOB = Job("round.turnout", over, keep, ahead=count, among=any_of(queries.select_uncounted()))
+JOB = Job(
+    "round.turnout", over, keep, ahead=count, among=Round.mark_root.is_not(None), turns_on=moved_lately(Round)
+)

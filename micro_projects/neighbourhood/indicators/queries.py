@@ -286,19 +286,15 @@ def _cells(code: str) -> Executable:
     )
 
 
-def select_uncounted() -> Select[int, datetime]:
-    """Rounds that are over, whose turnout was not counted."""
+def uncounted() -> Sequence[tuple[int, datetime]]:
+    """Rounds that are over, whose turnout was not counted, with when they closed."""
     counted = select(TurnoutCell.round_id).where(TurnoutCell.round_id == Round.id).exists()
-    return (
+    query = (
         select(Round.id, Round.closes_at)
         .where(Round.mark_root.is_not(None), Round.state != "void", Round.imported.is_(False), ~counted)
         .order_by(Round.id)
     )
-
-
-def uncounted() -> Sequence[tuple[int, datetime]]:
-    """They, with when they closed: one statement."""
-    return [(row[0], row[1]) for row in db.session.execute(select_uncounted())]
+    return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def turnout(round_: Round) -> dict[str, dict[str, Cell]]:

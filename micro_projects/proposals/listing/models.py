@@ -3,7 +3,7 @@
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, add_trigger
+from micro_projects.extensions import Base, add_trigger, index_where
 
 
 class ProposalNumber(Base):
@@ -21,6 +21,7 @@ class ProposalCount(Base):
     """How many submitted proposals of a cycle are in a state."""
 
     __tablename__ = "proposal_count"
+    __table_args__ = (index_where("ix_proposal_count_some", "proposals > 0", "in_state"),)
 
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"), primary_key=True)
     in_state: Mapped[str] = mapped_column(primary_key=True)

@@ -8,7 +8,15 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.community.journal.models import HasState, IsSubject, SubjectRow
 from micro_projects.disclosure.log.models import not_let_go
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted, only_steps
+from micro_projects.extensions import (
+    Base,
+    append_only,
+    guard,
+    index_of_given,
+    index_where,
+    never_deleted,
+    only_steps,
+)
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.text_fields import Text
@@ -120,7 +128,10 @@ class Rerun(Base):
     """What an upheld objection of substance asks for: a new version, then the step anew."""
 
     __tablename__ = "rerun"
-    __table_args__ = (Index("ix_rerun_proposal_id", "proposal_id"),)
+    __table_args__ = (
+        Index("ix_rerun_proposal_id", "proposal_id"),
+        index_where("ix_rerun_open", "settled_at IS NULL", "settled_at"),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
@@ -167,6 +178,7 @@ class ScreeningAppeal(Base):
     """The one appeal of a screened-out author to the council (P4)."""
 
     __tablename__ = "screening_appeal"
+    __table_args__ = (index_where("ix_screening_appeal_open", "decided_at IS NULL", "decided_at"),)
 
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"), primary_key=True)
     text: Mapped[str]

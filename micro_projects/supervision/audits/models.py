@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base, append_only, guard, index_where, never_deleted, only_steps
 from micro_projects.supervision.audits.flags.unmask_models import Unmasking
 from micro_projects.supervision.audits.machine import AUDIT
 
@@ -147,6 +147,7 @@ class FollowUp(Base):
         CheckConstraint("outcome IS NULL OR outcome IN ('kept','relapsed')", name="outcome"),
         CheckConstraint("(outcome IS NULL) = (done_at IS NULL)", name="done"),
         Index("ix_audit_follow_up_due_on", "due_on"),
+        index_where("ix_audit_follow_up_open", "done_at IS NULL", "due_on"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date, datetime, time, timedelta
 
-from sqlalchemy import ColumnElement, Executable, or_, select
+from sqlalchemy import ColumnElement, Executable, Select, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log.models import Lot
@@ -130,13 +131,18 @@ def _without_number(now: datetime) -> Executable:
 
 def to_remind(now: datetime) -> Sequence[Evaluation]:
     """Evaluations half over whose silent are not reminded yet."""
+    return db.session.scalars(select_to_remind(now)).all()
+
+
+def select_to_remind(now: Moment) -> Select[Evaluation]:
+    """The statement for it."""
     query = select(Evaluation).where(
         Evaluation.closed_at.is_(None),
         Evaluation.reminded_at.is_(None),
         Evaluation.opens_at <= now - timedelta(days=rules.REMIND_AFTER),
         Evaluation.closes_at > now,
     )
-    return db.session.scalars(query.order_by(Evaluation.id)).all()
+    return query.order_by(Evaluation.id)
 
 
 def to_close(now: datetime) -> Sequence[Evaluation]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal.waiting import NOW
+from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.log.queries import disclosed
 from micro_projects.execution.project import queries as projects
@@ -111,6 +111,11 @@ JOBS = (
         among=Lot.drawn_at.is_(None) & (Lot.number_due_at <= NOW),
     ),
     Job("evaluation.begin", openings, begin, among=EvaluationDraw.asks_at <= NOW, turns_on=disclosed),
-    Job("evaluation.remind", reminders, remind, among=Evaluation.closed_at.is_(None)),
-    Job("evaluation.close", closings, close, among=Evaluation.closed_at.is_(None)),
+    Job("evaluation.remind", reminders, remind, among=any_of(clock_queries.select_to_remind(NOW))),
+    Job(
+        "evaluation.close",
+        closings,
+        close,
+        among=Evaluation.closed_at.is_(None) & (Evaluation.closes_at <= NOW),
+    ),
 )

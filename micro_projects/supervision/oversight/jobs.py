@@ -89,8 +89,18 @@ def ask_report(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("oversight.lot_overdue", late_lots, disclose_late_lot, among=Supervision.lot_due_at.is_not(None)),
-    Job("oversight.finding_overdue", late_findings, disclose_late_finding, among=Finding.state != "closed"),
+    Job(
+        "oversight.lot_overdue",
+        late_lots,
+        disclose_late_lot,
+        among=(Supervision.lot_due_at <= NOW) & Supervision.overdue_at.is_(None),
+    ),
+    Job(
+        "oversight.finding_overdue",
+        late_findings,
+        disclose_late_finding,
+        among=any_of(finding_queries.select_overdue(NOW)),
+    ),
     Job("oversight.discharge", over, discharge, among=Supervisor.state == "serving", turns_on=newest_act),
     Job("oversight.report", reports, ask_report, among=any_of(report_queries.select_owing(NOW))),
 )

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, guard, never_deleted
+from micro_projects.extensions import Base, guard, index_where, never_deleted
 
 
 class KeySplit(Base):
@@ -14,6 +14,7 @@ class KeySplit(Base):
     __tablename__ = "key_split"
     __table_args__ = (
         CheckConstraint("restored_at IS NULL OR given_up_at IS NOT NULL", name="given_up_before"),
+        index_where("ix_key_split_open", "restored_at IS NULL", "restored_at"),
     )
 
     round_id: Mapped[int] = mapped_column(ForeignKey("round.id"), primary_key=True)

@@ -6,7 +6,15 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.extensions import Base, append_only, by_thousands, guard, never_deleted, only_steps
+from micro_projects.extensions import (
+    Base,
+    append_only,
+    by_thousands,
+    guard,
+    index_where,
+    never_deleted,
+    only_steps,
+)
 from micro_projects.kernel.money import Money
 from micro_projects.voting.codes import models as code_models  # noqa: F401
 from micro_projects.voting.groups import models as group_models  # noqa: F401
@@ -23,6 +31,13 @@ class Round(IsSubject, HasState, Base):
         CheckConstraint("closes_at > opens_at", name="dates"),
         CheckConstraint("budget >= 0", name="budget"),
         CheckConstraint("resolve_by IN ('residents','council')", name="resolve_by"),
+        index_where(
+            "ix_round_with_key",
+            "public_key IS NOT NULL AND key_destroyed_at IS NULL",
+            "state",
+            "key_destroyed_at",
+        ),
+        Index("ix_round_state_since", "state_since"),
     )
     KIND = "round"
 

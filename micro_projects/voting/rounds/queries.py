@@ -137,7 +137,7 @@ def unfinished(cycle_id: int) -> bool:
 
 def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
     """The same as a condition, for the clock."""
-    query = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
+    query = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).where(SubjectRow.kind == Round.KIND)
     return query.where(SubjectRow.cycle_id == cycle_id, Round.state.in_(RUNNING)).exists()
 
 

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, guard, never_deleted
+from micro_projects.extensions import Base, guard, index_where, never_deleted
 
 
 class PersonRequest(Base):
@@ -18,6 +18,7 @@ class PersonRequest(Base):
         CheckConstraint("(decided_at IS NULL) = (outcome IS NULL)", name="decided"),
         CheckConstraint("outcome <> 'refused' OR reason IS NOT NULL", name="reason"),
         Index("ix_person_request_place_id_decided_at", "place_id", "decided_at"),
+        index_where("ix_person_request_open", "decided_at IS NULL", "decided_at"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

@@ -13,6 +13,7 @@ from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat, Vacancy
+from micro_projects.disclosure.log.queries import disclosed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, require_due
@@ -81,7 +82,7 @@ def settle(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("seat.vacant", empty, note, among=any_of(seat_queries.select_unnoted(TODAY))),
+    Job("seat.vacant", empty, note, among=CouncilSeat.from_on <= TODAY, turns_on=disclosed),
     Job("seat.overdue", late, disclose_late, among=Vacancy.filled_at.is_(None)),
     Job(
         "seat.remind",

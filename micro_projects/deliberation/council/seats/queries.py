@@ -138,7 +138,12 @@ class Empty(NamedTuple):
 
 def unnoted(on: date) -> list[Empty]:
     """Seats of every council without a member on a day, or one to come, that no vacancy notes yet: one statement."""
-    return [Empty(*row) for row in db.session.execute(select_unnoted(on))]
+    return [Empty(*row) for row in db.session.execute(*_unnoted(on))]
+
+
+@built_once
+def _unnoted(on: date) -> Select[int, date]:
+    return select_unnoted(on)
 
 
 def select_unnoted(on: Day) -> Select[int, date]:
@@ -194,7 +199,8 @@ def select_terms_ending(on: Day, until: Day) -> Select[int, int, date | None, st
         select(RoleHolding.id, RoleHolding.person_id, RoleHolding.until_on, Place.code)
         .join(CouncilMember, CouncilMember.holding_id == RoleHolding.id)
         .join(Place, Place.id == RoleHolding.place_id)
-        .where(in_force(on), RoleHolding.until_on <= until, CouncilMember.left_why == "")
+        .where(RoleHolding.from_on <= on, RoleHolding.until_on > on, RoleHolding.until_on <= until)
+        .where(CouncilMember.left_why == "")
         .order_by(RoleHolding.until_on, RoleHolding.id)
     )
 

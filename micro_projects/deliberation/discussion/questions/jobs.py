@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from sqlalchemy import select
-
+from micro_projects.community.journal.queries import moved_lately
+from micro_projects.community.journal.waiting import NOW
+from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.deliberation.discussion.questions import actions, queries
-from micro_projects.deliberation.discussion.questions.models import Answer, Question
+from micro_projects.deliberation.discussion.questions.models import Question
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals.proposal.queries import done_keys
@@ -47,5 +48,9 @@ def note_late(due: Due, now: datetime) -> None:
     actions.note_unanswered(CLOCK_ACTOR, *queries.by_id(int(due.key)), now)
 
 
-_UNANSWERED = Question.id.not_in(select(Answer.question_id))
-JOBS = (Job(SOON, near, remind, among=_UNANSWERED), Job(LATE, over, note_late, among=_UNANSWERED))
+_SHOWN_AGAIN = moved_lately(WordsReview)
+"""Deadlines are midnights, a day ahead at least: within an hour only a question that was hidden can become due."""
+JOBS = (
+    Job(SOON, near, remind, among=Question.due_at <= NOW + LAST_DAY, turns_on=_SHOWN_AGAIN),
+    Job(LATE, over, note_late, among=Question.due_at <= NOW, turns_on=_SHOWN_AGAIN),
+)

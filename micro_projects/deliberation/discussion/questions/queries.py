@@ -153,13 +153,17 @@ def _owed_by(actor: Actor, most: int) -> Executable:
 
 def waiting() -> list[tuple[int, datetime, datetime]]:
     """Unanswered questions that are not hidden: id, asked, due. For the clock."""
-    query = (
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_waiting())]
+
+
+@built_once
+def _waiting() -> Executable:
+    return (
         select(Question.id, Question.at, Question.answer_by)
         .outerjoin(Answer, Answer.question_id == Question.id)
         .where(Answer.question_id.is_(None), Question.id.not_in(conduct.hidden_ids("question")))
         .order_by(Question.answer_by, Question.id)
     )
-    return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
 
 
 def said(ids: Sequence[int]) -> dict[int, Said]:

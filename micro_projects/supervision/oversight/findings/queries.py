@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, ScalarSelect, Select, func, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people.models import Person
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.models import Contract, Contractor
@@ -17,6 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import built_once
 from micro_projects.supervision.oversight import rules
+from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, FindingReview, PaymentHold
 
 Shown = tuple[Finding, str]
@@ -173,10 +175,17 @@ def holds_of(person_id: int, project_id: int) -> int:
 
 def overdue(now: datetime) -> Sequence[Finding]:
     """Findings whose next word is late and not disclosed as such yet."""
+    return db.session.scalars(select_overdue(now)).all()
+
+
+def select_overdue(now: Moment) -> Select[Finding]:
+    """The statement for it."""
     query = select(Finding).where(
-        Finding.state != "closed", Finding.due_at <= now, Finding.overdue_at.is_(None)
+        Finding.state.in_(sorted(FINDING.states - {"closed"})),
+        Finding.due_at <= now,
+        Finding.overdue_at.is_(None),
     )
-    return db.session.scalars(query.order_by(Finding.due_at, Finding.id)).all()
+    return query.order_by(Finding.due_at, Finding.id)
 
 
 def contracts_for(person_id: int, project_id: int) -> bool:

@@ -57,7 +57,7 @@ def _to_ask() -> Executable:
 def to_remind(now: datetime) -> Sequence[Supervisor]:
     """Who was asked a week ago and has not written."""
     asked = Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS)
-    query = select(Supervisor).where(asked, Supervisor.reminded_at.is_(None), _nothing_written())
+    query = select(Supervisor).where(_served(), asked, Supervisor.reminded_at.is_(None), _nothing_written())
     return db.session.scalars(query.order_by(Supervisor.id)).all()
 
 

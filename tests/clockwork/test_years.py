@@ -1,0 +1,127 @@
+"""A tick with nothing due costs the same whatever is over: counted in SQLite's own steps, not in time."""
+
+from __future__ import annotations
+
+import inspect
+import sqlite3
+from contextlib import closing
+from datetime import timedelta
+from itertools import count
+
+import pytest
+from flask import Flask
+
+from micro_projects import clockwork
+from micro_projects.extensions import db
+from micro_projects.web.acting import now
+
+PAST = "2020-01-01 00:00:00.000000"
+OWN = object()
+"""The row's number, which is also the key of the rows that belong to it."""
+ADOPTED = {"state": "adopted", "imported": 0, "mark_root": b"-", "public_key": b"-", "key_destroyed_at": PAST}
+OVER = {
+    "rounds": {
+        "round": ADOPTED,
+        "notice": {"kind": "D3"},
+        "notice_subject": {"released_at": PAST},
+        "turnout_cell": {},
+        "key_split": {"restored_at": PAST},
+    },
+    "conversations": {
+        "conversation": {"state": "closed"},
+        "log_entry": {"kind": "conversation.closed", "subject_kind": "conversation", "subject_id": OWN},
+    },
+    "questions": {"question": {}, "answer": {}, "words_review": {"state": "kept"}},
+    "proposals": {
+        "proposal_count": {"in_state": "submitted", "proposals": 0},
+        "rerun": {"settled_at": PAST},
+        "screening_appeal": {"decided_at": PAST},
+        "merge_offer": {"outcome": "agreed"},
+    },
+    "seats": {
+        "council_seat": {"until_on": "2021-01-01"},
+        "council_member": {},
+        "role_holding": {"until_on": "2025-01-01"},
+    },
+    "requests": {"person_request": {"decided_at": PAST}},
+    "supervision": {
+        "supervision": {},
+        "finding": {"state": "closed"},
+        "audit_follow_up": {"done_at": PAST},
+        "evaluation": {"closed_at": PAST},
+    },
+}
+
+
+def put(numbers: range, tables: dict[str, dict[str, object]]) -> None:
+    """Rows in bulk, past every guard: what is not said and must be given is long ago, or the row's number."""
+    db.session.rollback()
+    with closing(sqlite3.connect(str(db.engine.url.database))) as connection, connection:
+        connection.execute("PRAGMA ignore_check_constraints = ON")
+        connection.execute("BEGIN")
+        guards = connection.execute("SELECT name, tbl_name FROM sqlite_master WHERE type = 'trigger'")
+        for name in [name for name, table in guards if table in tables]:
+            connection.execute(f'DROP TRIGGER "{name}"')
+        for table, said in tables.items():
+            columns = connection.execute(f'PRAGMA table_info("{table}")').fetchall()
+            long_ago = {"DATETIME": PAST, "DATE": PAST[:10]}
+            row = {name: long_ago.get(kind, OWN) for _, name, kind, needed, *_ in columns if needed} | said
+            names, marks = '", "'.join(row), ", ".join("?" * len(row))
+            connection.executemany(
+                f'INSERT INTO "{table}" ("{names}") VALUES ({marks})',
+                [[n if value is OWN else value for value in row.values()] for n in numbers],
+            )
+
+
+def due() -> list[tuple[str, str]]:
+    """What a tick finds, without the tests' own second look."""
+    awake, due_of = inspect.unwrap(clockwork.awake), inspect.unwrap(clockwork.due_of)
+    return [(job.name, one.key) for job in awake() for one in due_of(job, now())]
+
+
+def steps() -> int:
+    """Of the second tick of an hour."""
+    assert due() == []
+    connection, taken = db.session.connection().connection.driver_connection, count()
+    connection.set_progress_handler(lambda: next(taken) < 0, 1)
+    try:
+        assert due() == []
+    finally:
+        connection.set_progress_handler(None, 1)
+    return next(taken)
+
+
+@pytest.mark.parametrize("what", OVER)
+def test_what_is_over_costs_a_quiet_tick_no_step(inside: Flask, clock, what: str) -> None:
+    put(range(1, 3), OVER[what])
+    few = steps()
+    put(range(3, 300), OVER[what])
+    clock.forward(timedelta(hours=1))
+    assert 1_000 < steps() <= few
+
+
+@pytest.mark.parametrize(
+    ("job", "table", "row"),
+    [
+        ("round.result", "round", ADOPTED),
+        ("round.turnout", "round", ADOPTED),
+        ("conversation.cut", "conversation", {"state": "closed"}),
+    ],
+)
+class TestAmongWhatIsOver:
+    @pytest.fixture(autouse=True)
+    def years(self, inside: Flask) -> None:
+        put(range(1, 9), OVER["rounds"] | OVER["conversations"])
+        put(range(9, 10), {"subject": {}})
+
+    def test_what_was_left_undone_long_ago_is_found(self, job, table, row) -> None:
+        put(range(9, 10), {table: row})
+        assert job in dict(due())
+
+    def test_a_step_is_found_at_once_also_by_a_clock_that_was_behind_it(self, clock, job, table, row) -> None:
+        assert due() == []
+        soon = clock.now() + timedelta(seconds=1)
+        put(range(9, 10), {table: row | {"state_since": f"{soon:%Y-%m-%d %H:%M:%S.%f}"}})
+        due()
+        clock.move_to(soon)
+        assert job in dict(due())
