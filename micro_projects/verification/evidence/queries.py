@@ -27,6 +27,7 @@ from micro_projects.verification.evidence.refusals import (
     NOTHING_YET,
     WITHHELD_MEANWHILE,
 )
+from micro_projects.web.numbers import as_typed, within_reach
 
 ALWAYS = ("calendar.%", "log.%", "uptime.%")
 """Kinds that belong to no subject and that checks rest on."""
@@ -59,7 +60,7 @@ def scope(code: str) -> Scope:
     )
     place, slash, year = code.partition("/")
     if slash:
-        named = and_(Place.code == place, Cycle.year == (int(year) if year.isdecimal() else -1))
+        named = and_(Place.code == place, Cycle.year == (as_typed(year) or -1))
         rows = db.session.execute(query.where(SubjectRow.kind == "cycle", named)).all()
     else:
         kinds = ("proposal", "project")
@@ -114,7 +115,7 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     require(rows, NOT_SIGNED)
     if size is not None:
         log = rows[-1][0]
-        rows[-1] = (log, found(db.session.get(LogCheckpoint, (log.id, size)), NO_SIZE))
+        rows[-1] = (log, found(db.session.get(LogCheckpoint, (log.id, within_reach(size) or -1)), NO_SIZE))
     log_id, redacted = _last_redaction()
     covered = (log_id, redacted) < (rows[-1][0].id, rows[-1][1].size)
     require(covered or size is not None, NOT_SIGNED)

@@ -37,6 +37,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.evidence.commands import evidence
+from micro_projects.verification.evidence.refusals import NO_SIZE, NO_SUCH
 from micro_projects.web.acting import act
 
 pytestmark = pytest.mark.founded
@@ -265,6 +266,18 @@ def test_a_bundle_written_anew_keeps_no_cosignatures_of_the_one_before(
     beside.write_text("of an earlier head")
     assert CliRunner().invoke(evidence, [YEAR, "-o", str(tmp_path / "b.zip")]).exit_code == 0
     assert not beside.exists()
+
+
+@pytest.mark.each_database
+def test_a_size_or_a_year_that_no_column_holds_is_refused_like_any_that_is_not_there(
+    works: Works, inside, tmp_path: Path
+) -> None:
+    sign_due(inside)
+    for many in (10, 23):
+        for asked, why in (([YEAR, "--size", "9" * many], NO_SIZE), ([f"FT-LH/{'9' * many}"], NO_SUCH)):
+            error = CliRunner().invoke(evidence, [*asked, "-o", str(tmp_path / "b.zip")]).exception
+            assert isinstance(error, Refused)
+            assert error.refusal == why
 
 
 def test_what_was_disclosed_between_two_seconds_verifies_also_as_it_was_dated_earlier(
