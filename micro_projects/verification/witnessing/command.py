@@ -19,6 +19,7 @@ from micro_projects.verification.witnessing.watching import leave, look
 STATE = (
     Path(os.environ.get("XDG_STATE_HOME", "") or Path.home() / ".local" / "state") / "micro-projects-witness"
 )
+LONGEST_PAUSE = 366 * 24 * 3600
 
 
 @click.command()
@@ -29,7 +30,7 @@ STATE = (
 @click.option(
     "--print", "only_print", is_flag=True, help="Print the cosignature instead of leaving it there."
 )
-@click.option("--every", type=click.IntRange(1), help="Look again every so many seconds.")
+@click.option("--every", type=click.IntRange(1, LONGEST_PAUSE), help="Look again every so many seconds.")
 @click.option(
     "--serve", "port", type=click.IntRange(0, 65535), help="Wait for logs: tlog-witness on this port."
 )
@@ -86,7 +87,10 @@ def _look(memory: Memory, url: str, key: str, only_print: bool, lang: str) -> in
 
 
 def _serve(memory: Memory, port: int, lang: str) -> None:
-    waiting = answering.server(memory, port, _seconds)
+    try:
+        waiting = answering.server(memory, port, _seconds)
+    except OSError as taken:
+        raise click.BadParameter(f"{port}: {taken.strerror}; give another", param_hint="--serve") from None
     click.echo(words.say(words.SERVING, lang, f"http://127.0.0.1:{waiting.server_port}"), err=True)
     waiting.serve_forever()
 
