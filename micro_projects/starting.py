@@ -20,8 +20,7 @@ SERVED = "district_served"
 def migrate() -> None:
     """Bring the database up to this release, if it is not, or if that was broken off."""
     check_database()
-    if upgrade() or _is_renewed():
-        derive()
+    _bring_up()
 
 
 def migrate_to_serve() -> None:
@@ -30,8 +29,13 @@ def migrate_to_serve() -> None:
 
     check_database()  # before a row is read
     require_own_key()
-    migrate()
+    _bring_up()
     note_served()
+
+
+def _bring_up() -> None:
+    if upgrade() or _is_renewed():
+        derive()
 
 
 def upgrade() -> bool:
