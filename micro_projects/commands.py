@@ -120,7 +120,7 @@ def serve() -> None:
             starting.migrate_to_serve()
         starting.check_storage(app)
         starting.check_key()
-        _invite(app)
+        starting.invite(app)
     from micro_projects.serving import serve as run
 
     sys.exit(run(app))
@@ -279,15 +279,6 @@ def move(url: str) -> None:
     click.echo("next: set MICRO_PROJECTS_DATABASE_URL to the new address and restart the program")
 
 
-def _invite(app: Flask) -> None:
-    """A database without a district is founded in the browser, by whoever reads this terminal."""
-    from micro_projects.founding import opening, queries
-
-    if not queries.is_founded():
-        with app.test_request_context():
-            click.echo(opening.invitation(app.extensions["settings"].base_url))
-
-
 def _fill_demo(app: Flask) -> None:
     from micro_projects import starting
     from micro_projects.demo import filling
@@ -313,6 +304,8 @@ def _instant(typed: str) -> datetime:
         raise click.UsageError(f"{typed} is no time; give 2026-03-02T09:00+08:00") from wrong
     if at.tzinfo is None:
         raise click.UsageError("the time needs its zone, as in 2026-03-02T09:00+08:00")
+    if not 1900 <= at.year < 2300:
+        raise click.UsageError(f"{typed} is too far off; give a year from 1900 to 2299")
     return at
 
 

@@ -102,6 +102,15 @@ def check_key() -> None:
         click.echo(finding.what, err=True)
 
 
+def invite(app: Flask) -> None:
+    """A database without a district is founded in the browser, by whoever reads this terminal."""
+    from micro_projects.founding import opening, queries
+
+    if not queries.is_founded():
+        with app.test_request_context():
+            click.echo(opening.invitation(app.extensions["settings"].base_url))
+
+
 def derive() -> None:
     """What is only derived and a migration cannot compute."""
     from micro_projects.deliberation.council.live import now as live

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import threading
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import pytest
 from click.testing import CliRunner
@@ -44,6 +44,21 @@ def test_missed_work_is_done_once_and_both_times_are_kept(inside, founded, clock
     released = [row for row in history(cycle.ref) if row.act == "notice.release"]
     assert len(released) == 1
     assert released[0].person_id is None
+
+
+def test_the_command_does_what_is_due_until_the_time_it_is_told(inside, founded, clock, environment):
+    def until(typed: str, **more: str) -> tuple[int, list[datetime]]:
+        said = CliRunner().invoke(cli, ["tick", "--until", typed], env=environment | more)
+        db.session.rollback()
+        return said.exit_code, [work.done_at for work in done_work("notice.gate")]
+
+    due = notices.newest(opened(founded, clock.now()).id, "C1")[0].gate_unconfirmed_at
+    real = {"MICRO_PROJECTS_PRODUCTION": "1", "MICRO_PROJECTS_BASE_URL": "https://projects.example.cn"}
+    assert until(due.isoformat(), **real) == (2, [])
+    for wrong in ("soon", "2026-04-01T09:00", "0001-01-02T00:00Z", "9999-12-31T23:59-08:00"):
+        assert until(wrong) == (2, [])
+    assert until((due - timedelta(seconds=1)).isoformat()) == (0, [])
+    assert until(due.isoformat()) == (0, [due])
 
 
 def test_a_clock_set_back_changes_nothing(inside, founded, clock):
