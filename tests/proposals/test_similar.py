@@ -6,9 +6,11 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 import pytest
-from sqlalchemy import select
+from click.testing import CliRunner
+from sqlalchemy import delete, select
 
 from makers.proposals import OTHER, TEXT, Story
+from micro_projects.commands import attach
 from micro_projects.extensions import db
 from micro_projects.proposals import checks
 from micro_projects.proposals.proposal import queries
@@ -131,3 +133,17 @@ def test_what_became_of_it_says_what_to_do(story: Story, state: str, open_: bool
         (shown,) = similar_showing.lines([one], story.as_("resident05"))
     assert shown.way == way
     assert shown.second == (way == "看全文、附议")
+
+
+@pytest.mark.founded
+def test_the_command_has_proposals_found_again_however_often_it_is_run(
+    story: Story, environment: dict[str, str]
+) -> None:
+    proposal = story.submitted()
+    db.session.execute(delete(SimilarTerm))
+    db.session.commit()
+    for _ in range(2):
+        said = CliRunner().invoke(attach(), ["index-similar"], env=environment)
+        db.session.rollback()
+        found = similar_queries.similar(proposal.place_id, TEXT.title, "")
+        assert (said.output, [one.code for one in found]) == ("1 proposals\n", [proposal.code])
