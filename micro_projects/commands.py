@@ -131,6 +131,7 @@ def serve() -> None:
 def tick(until: str | None) -> None:
     """Do all due work now, once."""
     from micro_projects.clockwork import Unasked, by_hand, tick
+    from micro_projects.community.people.checks import require_own_key
     from micro_projects.kernel.clock import ManualClock
 
     with application() as app:
@@ -138,6 +139,7 @@ def tick(until: str | None) -> None:
             if app.extensions["settings"].production:
                 raise click.UsageError("--until is for demo clocks, not for production")
             app.extensions["clock"] = ManualClock(_instant(until))
+        require_own_key()  # in another's folder a round's key would be taken for lost, publicly
         try:
             click.echo(f"{tick(app) if until else by_hand(app)} done")
         except Unasked as kind:

@@ -9,6 +9,7 @@ from datetime import timedelta
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 from sqlalchemy import select
 
 from config import Settings
@@ -16,6 +17,7 @@ from makers import outages
 from micro_projects import keeping
 from micro_projects.app import create_app
 from micro_projects.clockwork import tick
+from micro_projects.commands import cli
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
@@ -168,6 +170,17 @@ def test_a_lost_key_is_named_by_doctor_and_puts_the_void_on_the_agenda(voting, s
     assert (voting.close().state, moved(voting)) == ("reconciled", "key")
     assert "开票钥匙找不回来" in sees("resident01", f"/rounds/{voting.round.code}")
     assert "只能作废重投" in sees("moderator", "/desk")
+
+
+def test_a_tick_by_hand_under_a_mistyped_home_moves_to_void_no_round(voting, environment, tmp_path):
+    voting.cast_many([[voting.codes[0]]] * 16)
+    mistyped = environment | {"MICRO_PROJECTS_HOME": str(tmp_path / "mistyped")}
+    after = (voting.round.closes_at + timedelta(minutes=1)).isoformat()
+    for words, more in ((["tick", "--until", after], {}), (["tick"], {"MICRO_PROJECTS_CLOCK": after})):
+        said = CliRunner().invoke(cli, words, env=mistyped | more)
+        db.session.rollback()
+        assert (moved(voting), voting.round.state) == (None, "open")
+        assert (said.exit_code, "MICRO_PROJECTS_HOME" in said.output) == (2, True)
 
 
 def test_a_key_that_comes_back_finds_too_few_voters_still_given_their_days(voting, sees):
