@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 
 import click
-from flask import Flask, current_app
+from flask import Flask, current_app, request
 
 from micro_projects import schema
 from micro_projects.extensions import db
@@ -100,6 +101,26 @@ def check_key() -> None:
 
     for finding in own_key():
         click.echo(finding.what, err=True)
+
+
+def guard_pages(app: Flask) -> None:
+    """For another's server: no page under a key that opens nobody. It is asked until it does, then never again.
+
+    Not while loading: the database may be away then, and `restore` and `doctor` run under any key.
+    """
+    from cryptography.exceptions import InvalidTag
+
+    from micro_projects.community.people.checks import require_own_key
+
+    once = cache(require_own_key)
+
+    @app.before_request
+    def under_own_key() -> None:
+        if request.endpoint not in ("static", "front.healthz"):
+            try:
+                once()
+            except WrongSetting as wrong:
+                raise InvalidTag from wrong  # the page of whatever the key does not open
 
 
 def invite(app: Flask) -> None:

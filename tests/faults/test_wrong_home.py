@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import os
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -12,6 +15,7 @@ from config import Settings
 from micro_projects.commands import attach
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
+from micro_projects.layout import top
 from support import ballot
 
 pytestmark = pytest.mark.founded
@@ -57,6 +61,23 @@ def test_nothing_is_served_from_it_and_no_other_command_brings_people(mistyped, 
         stopped = run(mistyped, *words)
         assert (stopped.exit_code, len(stopped.output.splitlines())) == (2, 1)
         assert "MICRO_PROJECTS_HOME" in stopped.output
+
+
+ASKED = """
+from wsgi import app
+ask = lambda path: print(app.test_client().get(path).status_code)
+ask("/register"), ask("/register"), ask("/healthz")
+(app.extensions["settings"].home / "people_key_lost").touch()
+ask("/register")
+"""
+
+
+def test_nor_does_another_server_give_a_page_from_it_until_the_key_is_said_to_be_lost(mistyped):
+    done = subprocess.run(
+        [sys.executable, "-c", ASKED], env=os.environ | mistyped, cwd=top(), capture_output=True, text=True
+    )
+    assert done.stdout.split() == ["503", "503", "200", "200"], done.stderr
+    assert "people_key_lost" in done.stderr
 
 
 def test_a_district_whose_key_is_lost_for_good_goes_on_as_the_refusal_says(mistyped, bring):
