@@ -274,8 +274,8 @@ def test_a_size_or_a_year_that_no_column_holds_is_refused_like_any_that_is_not_t
 ) -> None:
     sign_due(inside)
     for many in (10, 23):
-        for asked, why in (([YEAR, "--size", "9" * many], NO_SIZE), ([f"FT-LH/{'9' * many}"], NO_SUCH)):
-            error = CliRunner().invoke(evidence, [*asked, "-o", str(tmp_path / "b.zip")]).exception
+        for words, why in (([YEAR, "--size", "9" * many], NO_SIZE), ([f"FT-LH/{'9' * many}"], NO_SUCH)):
+            error = CliRunner().invoke(evidence, [*words, "-o", str(tmp_path / "b.zip")]).exception
             assert isinstance(error, Refused)
             assert error.refusal == why
 
