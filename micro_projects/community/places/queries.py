@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from datetime import datetime
 from functools import lru_cache
 from operator import attrgetter
+from typing import Any
 from zoneinfo import ZoneInfo
 
 from sqlalchemy import Executable, Select, func, select
 
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places import calendar_rules, naming
 from micro_projects.community.places.calendar_file import Day, Standing
 from micro_projects.community.places.calendar_rules import Calendar
@@ -18,7 +20,7 @@ from micro_projects.community.places.naming import Key
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.kernel.text import told_apart
-from micro_projects.statements import built_once, in_or_below, starts_with
+from micro_projects.statements import another, built_once, in_or_below, starts_with
 from micro_projects.web.show import ZONE
 
 NO_PLACE = Refusal("no_place", N_("没有这个辖区。"), N_("请从首页选择您的社区。"), 404)
@@ -131,7 +133,18 @@ def choices(every: Sequence[Place], name: Callable[[Place], str] = attrgetter("n
 
 def ids_below(path: str) -> Select[int]:
     """For another statement: the places in or below a path. By these an index is used; by a row's own path none is."""
-    return select(Place.id).where(starts_with(Place.path, path)).correlate(None)
+    return ids_within([path])
+
+
+def ids_within(paths: Iterable[Any]) -> Select[int]:
+    """The same of several paths."""
+    return select(Place.id).where(in_or_below(Place.path, paths)).correlate(None)
+
+
+def subjects_below(kind: str, paths: Iterable[Any]) -> Select[int]:
+    """Their subjects of a kind that belongs to no grid; no other place's are read."""
+    its = another(SubjectRow, "at or below")
+    return select(its.id).where(its.place_id.in_(ids_within(paths)), its.kind == kind).correlate(None)
 
 
 def below(paths: Sequence[str], *, grids: bool = True) -> Sequence[Place]:

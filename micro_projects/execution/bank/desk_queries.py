@@ -11,6 +11,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
+from micro_projects.community.places.queries import subjects_below
 from micro_projects.execution.bank.accounts.queries import counts, last_entered, working
 from micro_projects.execution.bank.models import (
     BankLine,
@@ -133,8 +134,9 @@ def _to_order(actor: Actor) -> Executable:
     until = func.coalesce(limit.correlate(PaymentRequest).scalar_subquery(), PaymentRequest.due_at)
     due = case((~freezes.was_in_force(until, SubjectRow.id, SubjectRow.cycle_id), until)).label("due_at")
     free = ~freezes.in_force(SubjectRow.id, SubjectRow.cycle_id)
+    theirs = PaymentRequest.project_id.in_(subjects_below("project", actor.paths("finance")))
     left = union_all(
-        left_to_order().with_only_columns(*where, due).where(free).order_by(None),
+        left_to_order(theirs).with_only_columns(*where, due).where(free).order_by(None),
         refunds_to_order().with_only_columns(*where, null()).where(free).order_by(None),
     ).subquery()
     office, other = aliased(Place), aliased(PayingAccount)

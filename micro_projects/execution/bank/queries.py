@@ -13,6 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
 from micro_projects.community.places.models import Place
+from micro_projects.community.places.queries import subjects_below
 from micro_projects.execution.bank.accounts.queries import usable, working
 from micro_projects.execution.bank.models import (
     BankMatch,
@@ -183,12 +184,12 @@ class ToOrder(NamedTuple):
         return self.account_id is not None and not self.is_frozen
 
 
-def left_to_order() -> Select[*tuple[Any, ...]]:
-    """Payments as the ledger sent them out, with what an order needs; those settled otherwise are left out."""
+def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
+    """Payments as the ledger sent them out, with what an order needs; of `only` some; none settled otherwise."""
     account, waiting, back = aliased(PayeeAccount), aliased(PayeeAccount), aliased(Posting)
-    debit = aliased(LedgerAccount)
+    debit, released = aliased(LedgerAccount), PaymentRequest.state == "released"
     ordered = (OrderedPayment.payment_id == PaymentRequest.id) & OrderedPayment.dropped_at.is_(None)
-    left = select(PaymentRequest.id).where(PaymentRequest.state == "released", ~exists().where(ordered))
+    left = select(PaymentRequest.id).where(*only, ~exists().where(ordered))  # these first, not the ledger
     reversed_ = exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id)
     changes = exists().where(waiting.contractor_id == Contractor.id, waiting.state == "entered")
     return (
@@ -213,7 +214,7 @@ def left_to_order() -> Select[*tuple[Any, ...]]:
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
         .outerjoin(account, (account.contractor_id == Contractor.id) & usable(account, Contractor.name))
-        .where(PaymentRequest.id.in_(left.correlate(None)), ~reversed_, ~SHOWN)  # these first, not the ledger
+        .where(PaymentRequest.id.in_(left.correlate(None)), released, ~reversed_, ~SHOWN)
         .order_by(PaymentRequest.due_at, PaymentRequest.id)
     )
 
@@ -269,7 +270,7 @@ def to_order(path: str) -> Sequence[ToOrder]:
 
 @built_once
 def _to_pay(path: str) -> Executable:
-    return left_to_order().where(starts_with(SubjectRow.path, path))
+    return left_to_order(PaymentRequest.project_id.in_(subjects_below("project", [path])))
 
 
 @built_once

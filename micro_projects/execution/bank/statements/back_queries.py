@@ -211,9 +211,9 @@ def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
 def called_back() -> ColumnElement[bool]:
     """Of a `BankLine`: it names nothing, and is the return of a payment or a refund on finance's word alone."""
     said = another(BankMatch, "called back")
-    lines = select(said.line_id).where(said.sent_back, said.undone_at.is_(None))
+    is_back = exists().where(said.line_id == BankLine.id, said.sent_back, said.undone_at.is_(None))
     unmarked = and_(BankLine.amount > ZERO, BankLine.returned_id.is_(None), BankLine.codes == "")
-    return and_(unmarked, BankLine.id.in_(lines))
+    return and_(unmarked, is_back)
 
 
 def _went_out(payments: Sequence[int], back: BankLine) -> dict[int, tuple[BankMatch, BankLine]]:

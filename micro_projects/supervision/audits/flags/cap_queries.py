@@ -15,7 +15,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import another, built_once
 from micro_projects.supervision.audits.flags import rules
-from micro_projects.supervision.audits.flags.scope import within
+from micro_projects.supervision.audits.flags.scope import is_district, subjects, within
 
 LOOKED_AT = 5_000
 """Newest pairs looked at."""
@@ -40,7 +40,8 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
     """Estimates from 97 % of their kind's cap, where the same cycle has others alike: one statement."""
     caps = {(kind, cap) for pack in by_cycle.values() for kind, cap in pack.caps.items()}
     found: dict[str, NearCap] = {}
-    for p, code, title in db.session.execute(*_pairs(paths, caps=tuple(sorted(caps)))):
+    pairs = _pairs(paths, caps=tuple(sorted(caps)), whole=is_district(paths))
+    for p, code, title in db.session.execute(*pairs):
         if p.cycle_id not in by_cycle or not rules.titles_alike(p.title, title):
             continue
         cap = by_cycle[p.cycle_id].cap(p.kind)
@@ -54,7 +55,7 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
 
 
 @built_once
-def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...]) -> Executable:
+def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bool) -> Executable:
     near = [
         and_(
             Proposal.kind == kind,
@@ -64,6 +65,8 @@ def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...]) -> Execut
         for kind, cap in caps
     ]
     dear = select(Proposal.id).where(or_(false(), *near))  # these first, else every pair of a cycle is read
+    if not whole:
+        dear = dear.join(SubjectRow, SubjectRow.id == Proposal.id).where(subjects("proposal", below, whole))
     other, its = another(Proposal, "other"), another(SubjectRow, "its")
     same = and_(its.cycle_id == SubjectRow.cycle_id, its.id != SubjectRow.id)
     return (

@@ -19,7 +19,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found
 from micro_projects.supervision.audits import rules
-from micro_projects.supervision.audits.flags.scope import overlapping, within
+from micro_projects.supervision.audits.flags.scope import is_district, overlapping, within
 from micro_projects.supervision.audits.models import Audit, Unmasking
 
 FEW = 1000
@@ -145,8 +145,8 @@ def _lines(paths: Sequence[str]) -> Any:
         .outerjoin(SubjectRow, SubjectRow.id == JournalEntry.about_id)
         .outerjoin(Place, Place.id == JournalEntry.place_id)
     )
-    if any(path.count("/") == 1 for path in paths):
-        return query  # the district itself: everything
+    if is_district(paths):
+        return query
     return query.where(or_(within(SubjectRow.path, paths), within(Place.path, paths)))
 
 

@@ -26,6 +26,7 @@ from sqlalchemy import (
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
+from micro_projects.community.places.queries import ids_within
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -43,7 +44,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.statements import another, built_once, starts_with
 from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, Line, Paid
-from micro_projects.supervision.audits.flags.scope import place_name, within
+from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
 from micro_projects.web.show import ZONE
 
 LOOKED_AT = 1_500
@@ -60,7 +61,8 @@ class Money(NamedTuple):
 
 def money(paths: Sequence[str], now: datetime) -> Money:
     """All three, over the places audited: one statement."""
-    found, rows = Money([], [], []), db.session.execute(*_newest(paths, now - UNEXPLAINED))
+    rows = db.session.execute(*_newest(paths, now - UNEXPLAINED, whole=is_district(paths)))
+    found = Money([], [], [])
     lines: dict[int, Line] = {}
     for kind, code, place, number, other, name, amount, flag, *times in rows:
         if kind == "bid":
@@ -77,8 +79,18 @@ def money(paths: Sequence[str], now: datetime) -> Money:
 
 
 @built_once
-def _newest(below: Sequence[str], late: datetime) -> Executable:
-    asked = (_bids(below), _payments(below), _struck(below), _dropped(below), _lines(below, late))
+def _newest(below: Sequence[str], late: datetime, *, whole: bool) -> Executable:
+    projects = subjects("project", below, whole)
+    here = within(Place.path, below) if whole else BankStatement.place_id.in_(ids_within(below))
+    denied, orders = _DENIED, _DROPPED
+    if not whole:
+        denied = denied.where(
+            BankMatch.line_id.in_(select(BankLine.id).join(BankStatement).where(here).correlate(None))
+        )
+        orders = orders.where(PaymentOrder.place_id.in_(ids_within(below)))
+    listed = BankLine.id.in_(denied)
+    of_bank = (_struck(below, listed), _dropped(below, listed, orders), _lines(listed, late).where(here))
+    asked = (_bids().where(projects), _payments().where(projects), *of_bank)
     return union_all(
         *(select(one.order_by(one.selected_columns[3].desc()).limit(LOOKED_AT).subquery()) for one in asked)
     )
@@ -93,15 +105,19 @@ def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
 _NEVER = cast(null(), PaymentRequest.requested_at.type)
 _WORDS = cast(BankLine.booked_on, String) + " " + BankLine.codes
 _OF_LINE = (Place.code, BankLine.id, BankStatement.number, _WORDS, BankLine.amount, BankLine.number)
-_DENIED = BankLine.id.in_(
-    select(BankMatch.line_id).where(
-        BankMatch.undone_at.is_(None), BankMatch.ground != "", ~BankMatch.sent_back
-    )
+_DENIED = select(BankMatch.line_id).where(
+    BankMatch.undone_at.is_(None), BankMatch.ground != "", ~BankMatch.sent_back
 )
-"""Said to be no posting. They are few: listed once, not asked of each line."""
+"""Lines said to be no posting. They are few: listed once, not asked of each line."""
+_DROPPED = (
+    select(PaymentOrder.place_id, PaymentOrder.made_at)
+    .join_from(PaymentOrder, OrderedPayment)
+    .where(OrderedPayment.dropped_at.is_not(None))
+)
+"""What was taken out of an order."""
 
 
-def _bids(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
+def _bids() -> Select[*tuple[Any, ...]]:
     """Quotations opened, and who won: also a firm that signed and was replaced."""
     signed = exists().where(Contract.project_id == Award.project_id, Contract.award_id == Award.id)
     won = exists().where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None) | signed)
@@ -120,14 +136,14 @@ def _bids(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .join(Contractor, Contractor.id == Quotation.contractor_id)
         .join(SubjectRow, SubjectRow.id == Procurement.project_id)
         .join(Place, Place.id == SubjectRow.place_id)
-        .where(within(SubjectRow.path, paths), Quotation.amount.is_not(None), Procurement.void_at.is_(None))
+        .where(Quotation.amount.is_not(None), Procurement.void_at.is_(None))
         .order_by(
             Quotation.procurement_id.desc(), Quotation.id
         )  # as an index has them: the older are not read
     )
 
 
-def _payments(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
+def _payments() -> Select[*tuple[Any, ...]]:
     """Payments released, with the time of each step."""
     request = PaymentRequest
     steps = (request.requested_at, request.verified_at, request.released_at)
@@ -146,7 +162,7 @@ def _payments(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .select_from(request)
         .join(SubjectRow, SubjectRow.id == request.project_id)
         .join(Place, Place.id == SubjectRow.place_id)
-        .where(within(SubjectRow.path, paths), request.released_at.is_not(None))
+        .where(request.released_at.is_not(None))
     )
 
 
@@ -158,7 +174,7 @@ def _newest_cycle() -> ColumnElement[str]:
     return func.coalesce(own.scalar_subquery(), below.scalar_subquery())
 
 
-def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
+def _lines(denied: ColumnElement[bool], late: datetime) -> Select[*tuple[Any, ...]]:
     """Lines that nobody explained in time, or that name a payment and were said to have nothing to do with it.
 
     So too a receipt that names none and was said to be one's return: by that the payment can go out again.
@@ -169,14 +185,11 @@ def _lines(paths: Sequence[str], late: datetime) -> Select[*tuple[Any, ...]]:
         .select_from(BankLine)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
-        .where(
-            within(Place.path, paths),
-            or_(and_(~said, BankStatement.at < late), and_(_DENIED, BankLine.codes != ""), called_back()),
-        )
+        .where(or_(and_(~said, BankStatement.at < late), and_(denied, BankLine.codes != ""), called_back()))
     )
 
 
-def _struck(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
+def _struck(paths: Sequence[str], denied: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
     """Lines that were said to be no posting and are as much as something struck, with when that was recorded."""
     struck = select_struck().add_columns(SubjectRow.code, SubjectRow.path).subquery()
     accounts = select(PayingAccount.id).where(starts_with(struck.c.path, PayingAccount.path))
@@ -186,17 +199,17 @@ def _struck(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .join(BankLine, BankLine.account_id.in_(accounts.correlate(struck)))
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
-        .where(within(Place.path, paths), BankLine.amount == struck.c.amount, _DENIED)
+        .where(within(Place.path, paths), BankLine.amount == struck.c.amount, denied)
     )
 
 
-def _dropped(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
+def _dropped(
+    paths: Sequence[str], denied: ColumnElement[bool], orders: Select[int, datetime]
+) -> Select[*tuple[Any, ...]]:
     """Lines said to be no posting, as much as what was taken out of an order or as that order; with its time.
 
     If the bank paid it all the same, it was paid twice. A receipt called the bank's error counts as its return.
     """
-    orders = select(PaymentOrder.place_id, PaymentOrder.made_at).join_from(PaymentOrder, OrderedPayment)
-    orders = orders.where(OrderedPayment.dropped_at.is_not(None))
     each = (orders.add_columns(one.label("amount")) for one in (OrderedPayment.amount, PaymentOrder.total))
     sums = union(*each).subquery()  # listed once, not asked of each line
     error = exists().where(
@@ -208,7 +221,7 @@ def _dropped(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
         .join(sums, and_(sums.c.place_id == Place.id, sums.c.amount == func.abs(BankLine.amount)))
-        .where(within(Place.path, paths), _DENIED, or_(BankLine.amount < ZERO, error))
+        .where(within(Place.path, paths), denied, or_(BankLine.amount < ZERO, error))
     )
 
 

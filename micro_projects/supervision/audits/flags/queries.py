@@ -52,7 +52,7 @@ from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags.cap_queries import NearCap as NearCap
 from micro_projects.supervision.audits.flags.cap_queries import near_cap as near_cap
 from micro_projects.supervision.audits.flags.money_rules import Hung, hung_last
-from micro_projects.supervision.audits.flags.scope import place_name, within
+from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.voting.rounds.models import RollMark, Round
 
@@ -108,7 +108,7 @@ def with_contracts(
     last: dict[str, flag_rules.Project] = {}
     whole: dict[str, flag_rules.Project] = {}
     signed = []
-    for row in db.session.execute(*_projects(paths)):
+    for row in db.session.execute(*_projects(paths, whole=is_district(paths))):
         p = _project(row, by_cycle)
         if p.contract is not None:
             signed.append(p)
@@ -121,7 +121,7 @@ def with_contracts(
 
 
 @built_once
-def _projects(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
+def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
     varied = select(Variation.amount).where(
         Variation.project_id == Project.id,
         Variation.contract_id == Contract.id,
@@ -129,7 +129,7 @@ def _projects(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
     )
     checked = select(func.count()).where(Acceptance.project_id == Project.id)
     newest = select(Project.id).join(SubjectRow, SubjectRow.id == Project.id).correlate(None)
-    newest = newest.where(within(SubjectRow.path, below)).order_by(Project.id.desc()).limit(LOOKED_AT)
+    newest = newest.where(subjects("project", below, whole)).order_by(Project.id.desc()).limit(LOOKED_AT)
     return (
         select(SubjectRow.code, SubjectRow.cycle_id, Project.title, Project.kind, Project.approved)
         .add_columns(
@@ -282,7 +282,7 @@ def postings(paths: Sequence[str], now: datetime) -> tuple[list[LatePosting], li
 
 def posted(paths: Sequence[str]) -> Sequence[Any]:
     """The newest notices, with when each hung and when it was let go."""
-    return db.session.execute(*_postings(paths)).all()
+    return db.session.execute(*_postings(paths, whole=is_district(paths))).all()
 
 
 def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
@@ -299,14 +299,15 @@ def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosti
 
 
 @built_once
-def _postings(below: Sequence[str]) -> Select[*tuple[Any, ...]]:
+def _postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
     hung = func.min(PostingReport.at, type_=PostingReport.at.type)
     first = select(hung).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     step = func.min(NoticeSubject.released_at, type_=NoticeSubject.released_at.type)
     released = select(step).where(NoticeSubject.notice_id == Notice.id).scalar_subquery()
+    here = within(Notice.path, below) if whole else Notice.place_id.in_(places.ids_within(below))
     return (
         select(Notice.code, Notice.owner_code, Notice.posted_at, first, released)
-        .where(within(Notice.path, below), Notice.ends_at.is_not(None))
+        .where(here, Notice.ends_at.is_not(None))
         .order_by(Notice.id.desc())
         .limit(LOOKED_AT)
     )

@@ -1,0 +1,100 @@
+"""What is asked about one place costs the same however long another's past is: counted in SQLite's own steps."""
+
+import sqlite3
+from collections.abc import Callable
+from contextlib import closing
+
+import pytest
+
+from micro_projects.execution.bank import desk_queries
+from micro_projects.execution.bank import queries as bank_queries
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.supervision.audits.flags import money_queries, shown
+from micro_projects.supervision.audits.flags import queries as flag_queries
+from micro_projects.web.acting import now
+from support.code import ROOT
+
+pytestmark = [pytest.mark.played, pytest.mark.usefixtures("inside")]
+OWN, NEIGHBOUR = "QH/FT/FT-LH/", "QH/FT/FT-XM/"
+YEARS = 3
+
+
+def steps(work: Callable[[], object]) -> int:
+    """Of the second time: the first reads what tables there are."""
+    taken = []
+    work()
+    connection = db.session.connection().connection.driver_connection
+    connection.set_progress_handler(lambda: taken.append(1), 1)
+    work()
+    connection.set_progress_handler(None, 0)
+    db.session.rollback()
+    return len(taken)
+
+
+@pytest.fixture
+def live_on(database_url, tmp_path, monkeypatch) -> Callable[[], None]:
+    """Gives the played community more years like the one it had, as the district's benchmark does."""
+    monkeypatch.syspath_prepend(str(ROOT / "benchmarks"))
+    from filled import Size, live_through
+
+    def more() -> None:
+        past = str(tmp_path / "past.sqlite3")
+        with closing(sqlite3.connect(database_url.removeprefix("sqlite:///"))) as connection:
+            connection.execute("VACUUM INTO ?", (past,))
+            guards = connection.execute("SELECT name FROM sqlite_master WHERE type = 'trigger'").fetchall()
+            connection.execute("BEGIN")
+            for (name,) in guards:
+                connection.execute(f'DROP TRIGGER "{name}"')
+            connection.commit()
+            live_through(connection, past, Size(1, years=YEARS))
+
+    return more
+
+
+def grown(asked: dict[str, Callable[[], object]], live_on: Callable[[], None]) -> dict[str, int]:
+    """By how many steps each takes longer for a year more."""
+    before = {name: steps(work) for name, work in asked.items()}
+    live_on()
+    return {name: (steps(work) - before[name]) // YEARS for name, work in asked.items()}
+
+
+def test_finance_reads_no_payment_of_another_place(live_on):
+    finance = Actor(1, "", (Holding("finance", 2, NEIGHBOUR),), ())
+    asked = {
+        "desk": lambda: desk_queries.to_order(finance),
+        "order": lambda: bank_queries.to_order(NEIGHBOUR),
+        "own": lambda: bank_queries.to_order(OWN),
+    }
+    more = grown(asked, live_on)
+    assert more.pop("own") > 150  # so they are counted
+    assert max(more.values()) < 40, more  # a year's two contributions
+
+
+def test_the_flags_of_a_place_read_no_project_proposal_notice_or_money_of_another(live_on):
+    packs = flag_queries.packs([OWN])
+    asked = {
+        "projects": lambda: flag_queries.projects([NEIGHBOUR], packs),
+        "near the cap": lambda: flag_queries.near_cap([NEIGHBOUR], packs),
+        "notices": lambda: flag_queries.posted([NEIGHBOUR]),
+        "money": lambda: money_queries.money([NEIGHBOUR], now()),
+        "own": lambda: money_queries.money([OWN], now()),
+    }
+    more = grown(asked, live_on)
+    assert more.pop("own") > 1_000  # so they are counted
+    assert max(more.values()) < 5, more
+
+
+def test_the_only_place_with_a_past_shows_what_the_district_shows(live_on):
+    live_on()
+
+    def read(path: str) -> list[object]:
+        rows = (
+            flag_queries.projects([path], {}),
+            *money_queries.money([path], now()),
+            flag_queries.posted([path]),
+        )
+        return [*rows, shown.looked([path], now())]
+
+    assert read(OWN) == read("QH/FT/") == read("QH/")
+    assert sum(map(bool, read(OWN))) >= 5
