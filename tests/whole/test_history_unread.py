@@ -55,3 +55,8 @@ def test_the_flags_begin_with_the_last_hours_the_newest_quotations_and_the_denie
     steps = plan(lambda: money_queries.money(["QH/"], clock.now()))
     assert "SCAN quotation\n" not in steps
     assert steps.count("SCAN bank_line") == 1
+
+
+def test_the_flags_count_the_marks_of_a_round_without_sorting_them():
+    steps = plan(lambda: flag_queries.channels(["QH/"]))
+    assert "GROUP BY" not in steps.partition("UNION ALL")[0]

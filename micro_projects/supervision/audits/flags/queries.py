@@ -55,6 +55,7 @@ from micro_projects.supervision.audits.flags.money_rules import Hung, hung_last
 from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.voting.rounds.models import RollMark, Round
+from micro_projects.voting.rounds.rules import CHANNELS
 
 LOOKED_AT = 500
 """Newest cycles and notices looked at."""
@@ -214,12 +215,13 @@ def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     closed = closed.where(within(SubjectRow.path, paths), Round.mark_root.is_not(None))
     closed = closed.where(Round.state != "void", has("web"), has("paper") | has("booth"))
     closed = closed.order_by(Round.id.desc()).limit(ROUNDS)
-    marks = select(RollMark.round_id, RollMark.channel, func.count().label("number"))
-    counted = (
-        marks.where(RollMark.round_id.in_(closed)).group_by(RollMark.round_id, RollMark.channel).subquery()
-    )
+    each = (func.count().filter(RollMark.channel == one).label(one) for one in CHANNELS)  # no mark is sorted
+    marks = select(RollMark.round_id, *each).where(RollMark.round_id.in_(closed))
+    counted = marks.group_by(RollMark.round_id).subquery()
     return (
-        select(SubjectRow.code.label("code"), counted.c.channel, counted.c.number)
+        select(
+            SubjectRow.code.label("code"), literal(0).label("steps"), *(counted.c[one] for one in CHANNELS)
+        )
         .join(counted, SubjectRow.id == counted.c.round_id)
         .order_by(SubjectRow.code.desc())
     )
@@ -231,11 +233,11 @@ def counts(
     """Votes by channel of each closed round, and steps in the last hour of the proposing windows: one statement."""
     votes: dict[str, dict[str, int]] = {}
     steps: dict[str, int] = {}
-    for code, channel, number in db.session.execute(*_counts(paths, windows=tuple(windows))):
-        if channel:
-            votes.setdefault(code, {})[channel] = number
+    for code, last, *marks in db.session.execute(*_counts(paths, windows=tuple(windows))):
+        if any(marks):
+            votes[code] = {channel: n for channel, n in zip(CHANNELS, marks, strict=True) if n}
         else:
-            steps[code] = number
+            steps[code] = last
     return votes, [
         LastMinute(w.code, w.ends_at, steps[str(w.cycle_id)]) for w in windows if str(w.cycle_id) in steps
     ]
@@ -330,7 +332,7 @@ def _last_minute(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
     ]
     last = func.sum(case((or_(false(), *late), 1), else_=0))
     return (
-        select(cast(SubjectRow.cycle_id, String), literal(""), last)
+        select(cast(SubjectRow.cycle_id, String), last, *(literal(0) for _ in CHANNELS))
         .join(
             JournalEntry,
             and_(JournalEntry.subject_id == SubjectRow.id, JournalEntry.subject_kind == SubjectRow.kind),
