@@ -29,9 +29,14 @@ room = bp
 @allow("cycle.plan")
 def plan(place: str) -> Any:
     """The form for the first year to propose in that has no cycle: last year's rules, else the default."""
+    community = _own(place)
+    return _form(_begun(community), community)
+
+
+def _own(place: str) -> Place:
     community = places.community(place)
     require(may(me(), "cycle.plan", community.id, community.path), NOT_ALLOWED)
-    return _form(_begun(community), community)
+    return community
 
 
 def _begun(community: Place) -> PlanCycle:
@@ -59,7 +64,7 @@ def _form(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
 @allow("cycle.plan")
 def plan_post(place: str) -> Any:
     """First what would be published; once that is confirmed, the cycle waits for the council's motion."""
-    community = places.community(place)
+    community = _own(place)
     form = _begun(community)
     if not form.validate() or form.take(pack_rules.faults(form.pack())):
         return _form(form, community), 422

@@ -42,9 +42,13 @@ def forums(place: str) -> Any:
 @allow("forum.call")
 def call(place: str) -> Any:
     """The form that calls one."""
+    return _call(_own(place), Call(about=request.args.get("about", "")[:40]))
+
+
+def _own(place: str) -> Place:
     community = places.community(place)
     require(may(me(), "forum.call", community.id, community.path), NOT_ALLOWED)
-    return _call(community, Call(about=request.args.get("about", "")[:40]))
+    return community
 
 
 def _call(community: Place, form: Call, extra: list[str] | None = None) -> str:
@@ -62,7 +66,7 @@ def _call(community: Place, form: Call, extra: list[str] | None = None) -> str:
 @allow("forum.call")
 def call_post(place: str) -> Any:
     """Call it."""
-    community, form = places.community(place), Call()
+    community, form = _own(place), Call()
     return handle_form(
         form,
         lambda at: actions.call(me(), community, _plan(form), at),

@@ -24,9 +24,13 @@ from micro_projects.web.refusals import lines
 @allow("ballot.group")
 def groups(place: str, year: int) -> Any:
     """Which proposals exclude each other, and a form for one group more."""
+    return _page(place, _own(place, year), GroupForm(formdata=None), None)
+
+
+def _own(place: str, year: int) -> Cycle:
     cycle = cycles.cycle(place, year)
     require(may(me(), "ballot.group", cycle.place_id, cycle.path), NOT_ALLOWED)
-    return _page(place, cycle, GroupForm(formdata=None), None)
+    return cycle
 
 
 def _page(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) -> Any:
@@ -47,7 +51,7 @@ def _page(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) ->
 @allow("ballot.group")
 def make_group(place: str, year: int) -> Any:
     """At most one of those ticked can be funded."""
-    cycle, form = cycles.cycle(place, year), GroupForm()
+    cycle, form = _own(place, year), GroupForm()
     return handle_form(
         form,
         lambda at: group_actions.make(me(), cycle, form.reason.data, form.proposals.data, at),

@@ -88,6 +88,7 @@ def add_member(place: str) -> Any:
 def add_member_post(place: str) -> Any:
     """Register a member."""
     community = places.community(place)
+    _require("council.add_member", community)
     form = _add_form(community)
 
     def do(at: datetime) -> Any:
