@@ -11,6 +11,7 @@ import pytest
 from sqlalchemy import text
 
 from makers.council import Council
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.deliberation.council.recusals import interest_actions, interest_queries
@@ -138,6 +139,19 @@ def test_a_member_resigns_and_the_seat_is_filled_by_a_by_election(council: Counc
     assert sitting[5] == person
     assert {"seat.result", "member.seated"} <= set(kinds(council)[:4])
     assert seat_queries.open_vacancy(seat(council, 5).id) is None
+
+
+def test_a_by_election_stays_on_its_seats_page_however_many_follow_it(council: Council) -> None:
+    leave(council, 5)
+    leave(council, 7)
+    council.pass_days(2)
+    announce(council, 5, "resident05")
+    for _ in range(50):
+        row = announce(council, 7, "resident06")
+        done(seat_election_actions.void, council.as_("worker1"), council.founded.place(), row, "台风")
+    visits, at = Visits(council.app, council.clock), "/c/FT-LH/council/seats/5"
+    assert "党群服务中心" in visits.sees("", at)
+    visits.sends("worker1", f"{at}/void", reason="台风")
 
 
 def test_a_tie_is_void_and_a_lot_is_drawn_from_the_log(council: Council) -> None:

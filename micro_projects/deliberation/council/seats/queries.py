@@ -247,9 +247,11 @@ def running(vacancy_id: int) -> ByElection | None:
     return db.session.scalar(query)
 
 
-def by_elections(place_id: int) -> Sequence[ByElection]:
-    """A council's by-elections, newest first."""
+def by_elections(place_id: int, seat_id: int | None = None) -> Sequence[ByElection]:
+    """A council's by-elections, or those for one of its seats, newest first."""
     query = select(ByElection).where(ByElection.place_id == place_id)
+    if seat_id is not None:
+        query = query.where(ByElection.seat_id == seat_id)
     return db.session.scalars(query.order_by(ByElection.id.desc()).limit(50)).all()
 
 

@@ -39,7 +39,7 @@ def council_seat(place: str, number: int) -> Any:
 
 def _seat_page(place: Place, number: int, **more: Any) -> str:
     seat, who = seat_queries.seat(place.id, number), me_or_none()
-    elections = [one for one in seat_queries.by_elections(place.id) if one.seat_id == seat.id]
+    elections = seat_queries.by_elections(place.id, seat.id)
     latest = elections[0] if elections else None
     shows(latest.id if latest else 0)
     return render_template(
@@ -116,7 +116,7 @@ def _back(place: str, number: int) -> Any:
 def _latest(place: Place, number: int) -> ByElection:
     """The seat's newest by-election, which must be the one that the page showed."""
     seat = seat_queries.seat(place.id, number)
-    elections = [one for one in seat_queries.by_elections(place.id) if one.seat_id == seat.id]
+    elections = seat_queries.by_elections(place.id, seat.id)
     row = seat_queries.by_election(place.id, elections[0].id if elections else 0)
     require_unchanged(row.id)
     return row
