@@ -22,6 +22,7 @@ from micro_projects.neighbourhood.mediation.models import (
     MediationLine,
     MediationPart,
 )
+from micro_projects.web import paging
 from micro_projects.web.show import ZONE
 
 COUNSEL = frozenset({"counsel"})
@@ -117,8 +118,13 @@ def promised(case_: Case) -> str:
     return next(line.until for line in reversed(course(case_)) if line.act == "draft")
 
 
-def mine(person_id: int) -> list[tuple[Mediation, MediationPart]]:
-    """Somebody's cases that are not forgotten, newest first: two statements at most."""
+def mine(person_id: int, before: int = 0) -> paging.Page[tuple[Mediation, MediationPart]]:
+    """Somebody's cases that are not forgotten, newest first, before an id: two statements at most."""
+    read = paging.page(_own(person_id, before, paging.SIZE + 1), lambda row: row[0].id)
+    return paging.Page(_readable(read.rows), read.next_key)
+
+
+def _own(person_id: int, before: int = 0, limit: int | None = None) -> list[tuple[Mediation, MediationPart]]:
     query = (
         select(Mediation, MediationPart)
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)
@@ -131,15 +137,17 @@ def mine(person_id: int) -> list[tuple[Mediation, MediationPart]]:
             ),
         )
         .order_by(Mediation.id.desc())
-        .limit(100)
+        .limit(limit)
     )
-    return _readable([(row[0], row[1]) for row in db.session.execute(query)])
+    if before:
+        query = query.where(Mediation.id < before)
+    return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def has_any(person_id: int) -> bool:
     """Whether somebody has a mediation or a legal question that is not forgotten: the journal does not tell."""
     own = (LegalQuestion.who == sealing.who(person_id)) & LegalQuestion.key.is_not(None)
-    return bool(mine(person_id) or db.session.scalar(select(LegalQuestion.id).where(own).limit(1)))
+    return bool(_readable(_own(person_id)) or db.session.scalar(select(LegalQuestion.id).where(own).limit(1)))
 
 
 def candidates(place: Place, now: datetime) -> dict[int, int]:
@@ -197,8 +205,8 @@ def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
     return asked, place
 
 
-def questions(by: Actor) -> Sequence[LegalQuestion]:
-    """What somebody asked, and what they have to answer as counsel: one statement."""
+def questions(by: Actor, before: int = 0) -> paging.Page[LegalQuestion]:
+    """What somebody asked, and what they have to answer as counsel, newest first, before an id: one statement."""
     paths = [holding.path for holding in by.holdings if holding.role in COUNSEL]
     open_ = [LegalQuestion.answered_at.is_(None) & Place.path.startswith(path) for path in paths]
     query = (
@@ -206,9 +214,11 @@ def questions(by: Actor) -> Sequence[LegalQuestion]:
         .join(Place, Place.id == LegalQuestion.place_id)
         .where(LegalQuestion.key.is_not(None), or_(LegalQuestion.who == sealing.who(by.id), *open_))
         .order_by(LegalQuestion.id.desc())
-        .limit(100)
+        .limit(paging.SIZE + 1)
     )
-    return db.session.scalars(query).all()
+    if before:
+        query = query.where(LegalQuestion.id < before)
+    return paging.page(db.session.scalars(query).all(), lambda row: row.id)
 
 
 def counsel_for(asker: int, place: Place, now: datetime) -> bool:

@@ -19,6 +19,7 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.mediation import actions, forms, queries, rules
 from micro_projects.neighbourhood.mediation import talking_actions as talking
 from micro_projects.neighbourhood.mediation.queries import Case
+from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.acting import adding, me, now
 from micro_projects.web.answering import handle_form
@@ -67,8 +68,8 @@ def _private(form: forms.Invitation, refused: Refused | None = None) -> Any:
         place=community,
         form=form,
         extra=lines(refused),
-        mediations=queries.mine(who.id),
-        questions=queries.questions(who),
+        mediations=queries.mine(who.id, paging.after_id("cases")),
+        questions=queries.questions(who, paging.after_id("questions")),
     )
 
 

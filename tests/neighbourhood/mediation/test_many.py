@@ -1,0 +1,27 @@
+"""Cases and questions are kept for years: however many somebody has, each is reached from their page."""
+
+from __future__ import annotations
+
+from makers.visits import Visits
+from micro_projects.community.places import queries as places
+from micro_projects.demo.founding import Founded
+from micro_projects.neighbourhood.mediation import actions, legal_actions
+from micro_projects.web.acting import act
+from support.leafing import leafed
+
+
+def test_the_oldest_of_many_cases_is_reached(visits: Visits, founded: Founded) -> None:
+    with act() as now:
+        by, place = founded.actor("resident01", now), places.community("FT-LH")
+        made = [actions.request(by, place, "neighbours", "楼上太吵", now).token for _ in range(101)]
+    pages = leafed(visits.browser("resident01"), "/private", r'href="/mediations/([^"]+)"')
+    assert [token for page in pages for token in page] == made[::-1]
+    assert leafed(visits.browser("resident05"), "/private?cases=99", r'href="/mediations/') == [[]]
+
+
+def test_the_counsel_reaches_the_question_that_has_waited_longest(visits: Visits, founded: Founded) -> None:
+    with act() as now:
+        by, place = founded.actor("resident01", now), places.community("FT-LH")
+        made = [legal_actions.ask(by, place, "押金不退怎么办", now).token for _ in range(101)]
+    pages = leafed(visits.browser("worker3"), "/private", r'href="/legal/([^"]+)"')
+    assert [token for page in pages for token in page] == made[::-1]
