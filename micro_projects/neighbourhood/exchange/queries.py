@@ -291,10 +291,12 @@ def taken_by(partner_id: int) -> Sequence[Need]:
     return db.session.scalars(query.order_by(Need.id)).all()
 
 
-def done_by(partner_id: int) -> Sequence[Need]:
-    """What a partner has done and is doing, newest first."""
-    query = select(Need).where(Need.partner_id == partner_id).order_by(Need.id.desc()).limit(MOST)
-    return db.session.scalars(query).all()
+def done_by(partner_id: int, before: int, limit: int) -> Sequence[Need]:
+    """What a partner has done and is doing, newest first, before an id (0: from the newest)."""
+    query = select(Need).where(Need.partner_id == partner_id)
+    if before:
+        query = query.where(Need.id < before)
+    return db.session.scalars(query.order_by(Need.id.desc()).limit(limit)).all()
 
 
 # -- the half-yearly assembly ---------------------------------------------------------------------------
