@@ -278,8 +278,8 @@ class Visit(NamedTuple):
     photos: int
 
 
-def visits(project_id: int, limit: int = 50) -> Sequence[Visit]:
-    """A project's visits, newest first, one statement."""
+def visits(project_id: int, limit: int = 50, before: int = 0) -> Sequence[Visit]:
+    """A project's visits, newest first, before an id (0: from the newest): one statement."""
     wrong = (
         select(func.count())
         .where(InspectionItem.inspection_id == Inspection.id, InspectionItem.found == "no")
@@ -300,6 +300,8 @@ def visits(project_id: int, limit: int = 50) -> Sequence[Visit]:
         .order_by(Inspection.id.desc())
         .limit(limit)
     )
+    if before:
+        query = query.where(Inspection.id < before)
     return [Visit(*row) for row in db.session.execute(query)]
 
 

@@ -17,8 +17,10 @@ from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.supervision.oversight.findings import queries as finding_queries
+from micro_projects.supervision.oversight.visits import actions as visits
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
+from support.leafing import leafed
 
 pytestmark = pytest.mark.founded
 
@@ -231,6 +233,15 @@ def test_public_pages_need_few_statements_however_much_there_is(works: Watched, 
             findings.send_back(works.as_(works.seated()[0]), finding, "还没好", now)
     assert max(counts[0]) <= 8
     assert counts[0] == counts[1]
+
+
+def test_the_first_of_a_projects_many_visits_is_reached(works: Watched, client) -> None:
+    works.drawn()
+    by = works.as_(works.seated()[0])
+    with act() as now:
+        made = [visits.record(by, works.project, now.date(), {}, "在施工", [], now).code for _ in range(51)]
+    pages = leafed(client, f"/projects/{works.project.code}/oversight", r'href="[^"]*/([^"/]+-V\d+)"')
+    assert [code for page in pages for code in page] == made[::-1]
 
 
 def test_the_community_page_pages_by_key(works: Watched, client) -> None:

@@ -22,6 +22,7 @@ from micro_projects.supervision.oversight.supervisors import seat_actions, seat_
 from micro_projects.supervision.oversight.supervisors import supervision_actions as actions
 from micro_projects.supervision.oversight.visits import actions as inspection_actions
 from micro_projects.supervision.oversight.visits import guide_words, report_queries
+from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.acting import act, me, me_or_none, now
 from micro_projects.web.answering import handle_form
@@ -35,13 +36,14 @@ from micro_projects.web.show import ZONE
 def project(code: str) -> Any:
     """Who supervises a project, what they saw, what they found."""
     about = projects.project(code)
-    seats = queries.seats_shown(about.id)
+    seats, after = queries.seats_shown(about.id), paging.after_id()
     return render_template(
         "supervision/oversight/supervisors/project.html",
         project=about,
         call=queries.call_of(about.id),
         seats=seats,
-        visits=queries.visits(about.id),
+        visits=paging.page(queries.visits(about.id, paging.SIZE + 1, after), lambda one: one.inspection.id),
+        after=after,
         findings=finding_queries.of_subject(about.id),
         held=finding_queries.holds(about.id),
         lots=queries.lots(about.id),
