@@ -12,6 +12,7 @@ from sqlalchemy.exc import DatabaseError
 
 from makers import conditions
 from makers.proposals import Story
+from makers.visits import Visits
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.deliberation.viewpoints import checks, rules
@@ -23,6 +24,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.acting import act
+from support.leafing import leafed
 
 pytestmark = pytest.mark.founded
 
@@ -90,6 +92,17 @@ def test_a_comment_becomes_an_argument_in_its_own_words(story: Story) -> None:
     assert argument_queries.pickable(p.id, None) == []
     told = calls("said", "argument", [row.id])[row.id]
     assert told.author_id == author.id
+
+
+@pytest.mark.each_database
+def test_the_moderator_can_take_the_first_of_many_comments(story: Story) -> None:
+    p, browser = story.deliberating(), Visits(story.app, story.clock).browser("moderator")
+    for n in range(31):
+        with act() as now:
+            comment_actions.comment(story.as_(f"resident{10 + n % 8}"), p, "for", f"第{n}条评论", now)
+    at, row = f"/proposals/{p.code}/arguments", r"<li><p>第(\d+)条评论"
+    assert [int(n) for page in leafed(browser, at, row) for n in page] == list(range(31))[::-1]
+    assert browser.get(f"{at}?after=%00").status_code < 500
 
 
 @pytest.mark.each_database

@@ -247,8 +247,11 @@ class Pickable(NamedTuple):
     text: str
 
 
-def pickable(proposal_id: int, author_id: int | None, limit: int = 30) -> list[Pickable]:
-    """Comments that may become an argument, newest first: not taken yet, not hidden; one's own, or anybody's."""
+def pickable(proposal_id: int, author_id: int | None, limit: int = 30, after: str = "") -> list[Pickable]:
+    """Comments that may become an argument, newest first: not taken yet, not hidden; one's own, or anybody's.
+
+    `after`: the token of the comment with which the page before ended.
+    """
     taken = select(Argument.comment_id).where(
         Argument.proposal_id == proposal_id, Argument.comment_id.is_not(None)
     )
@@ -267,4 +270,7 @@ def pickable(proposal_id: int, author_id: int | None, limit: int = 30) -> list[P
     )
     if author_id is not None:
         query = query.where(Comment.author_id == author_id)
+    if after:
+        last = select(Contribution.said_id).where(Contribution.token == after).correlate(None)
+        query = query.where(Comment.id < last.scalar_subquery())
     return [Pickable(*row) for row in db.session.execute(query)]

@@ -22,6 +22,7 @@ from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, me, me_or_none
 from micro_projects.web.answering import handle_form
@@ -67,6 +68,7 @@ def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
     speaking = deliberation.may_speak(p.state)
     picking = speaking and actor is not None and (convener or entry is not None)
     own = None if convener else actor.id if actor else None
+    comments = argument_queries.pickable(p.id, own, paging.SIZE + 1, paging.after()) if picking else []
     return render_template(
         "deliberation/viewpoints/arguments.html",
         sheet=sheet,
@@ -78,7 +80,8 @@ def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
         listed=entry is not None,
         worker=actor is not None and is_worker(actor, p.path),
         me_id=actor.id if actor else None,
-        pickable=argument_queries.pickable(p.id, own) if picking else [],
+        pickable=paging.page(comments, lambda one: one.token),
+        turned=picking and bool(paging.after()),
         tokens=argument_queries.report_tokens(rows) if rows and actor else {},
         fewest=FEWEST,
         form=form,
