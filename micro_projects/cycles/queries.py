@@ -222,5 +222,6 @@ def _staffed(below: Sequence[str], upper: Sequence[str], today: date) -> Executa
         select(Place.path, Place.code, Place.name, has_cycle, RoleHolding.role)
         .outerjoin(RoleHolding, held)
         .where(Place.level != "grid", or_(in_or_below(Place.path, below), Place.path.in_(upper)))
+        .distinct()
         .order_by(Place.path)
     )

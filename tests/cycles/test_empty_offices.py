@@ -7,7 +7,7 @@ import pytest
 from makers import cycles
 from makers.visits import Visits
 from micro_projects.community.places import queries as places
-from micro_projects.cycles import actions, desk
+from micro_projects.cycles import actions, desk, queries
 from micro_projects.cycles.pack import Pack
 from micro_projects.demo.founding import OTHER
 from micro_projects.web.acting import act
@@ -90,3 +90,10 @@ def test_two_communities_are_one_statement_and_their_sub_district_one_line(found
         items = desk.empty_offices(admin, clock.now())
     assert len(asked) == 1
     assert [item.facts["role"].msgid for item in items] == ["财务", "居务监督委员会"]
+
+
+@pytest.mark.each_database
+def test_no_more_is_read_where_more_people_hold_an_office(founded, clock):
+    before = queries.staffed(["QH/"], clock.now().date())
+    takes_office(founded, "resident01", "worker", "FT-LH")
+    assert len(queries.staffed(["QH/"], clock.now().date())) == len(before)
