@@ -74,6 +74,12 @@ def test_whose_term_has_ended_is_not_told_that_no_cycle_runs(inside, founded, cl
     assert "您现在没有任职" in page
 
 
+def test_whose_term_begins_tomorrow_reads_that_it_counts_from_then(inside, founded, clock):
+    leaves(founded, "moderator", "moderator")
+    takes_office(founded, "moderator", "moderator", "FT-LH", in_days=1)
+    assert "已经登记的任期，从开始那天起生效" in Visits(inside, clock).sees("moderator", "/desk")
+
+
 def test_who_works_in_a_grid_sees_their_communitys_cycle(inside, founded, clock):
     cycles.opened(founded, clock.now())
     leaves(founded, "committee", "committee")
