@@ -44,6 +44,9 @@ LATE = N_("项目%(code)s“%(title)s”：“%(what)s”已逾期，由%(holder
 LEFT_OPEN = N_(
     "项目%(code)s“%(title)s”：%(firm)s到%(due)s还没有请款。核实过的%(amount)s留着，随时可以请，决算和周期不再等它。"
 )
+NO_TERM = N_(
+    "项目“%(title)s”的承接单位办不了逾期的一步：经办人现在不在任期内。请管理员登记续任，或由街道更换经办人。"
+)
 ABOVE = {
     "contractor": ("worker", "officer"),
     "supervisor": ("worker", "officer"),
@@ -100,11 +103,21 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     inbox.send(told, say(OVERDUE, title=project.title, holder=holder), url(project), now, at_once=True)
     waiting.ask_for_another(project, wait.what, wait.holder, now, wait.ref_id)
     what = fill(rules.WAITS[wait.what], {"title": wait.title}, "zh")
+    if wait.holder == "contractor" and wait.what != "reclaim":  # paying back needs no role
+        _ask_for_a_term(project, _holders(project, wait, now), now)
     if wait.holder == "supervisor":
         calls.emit("supervisor_silent", "project", project.id, wait.what, by, now)
     words = say(LATE, code=project.code, title=project.title, what=what, holder=holder, due=wait.due_at)
     facts = {"due_at": wait.due_at.isoformat(), "holder": held_by, "what": wait.what}
     disclose(project, "overdue", words, now, facts)
+
+
+def _ask_for_a_term(project: Project, speakers: set[int], now: datetime) -> None:
+    """A firm whose speaker's term has ended can take no step: they, the officers and the administrator hear it."""
+    held = people.holders(project.path, now, ("contractor", "officer", "admin"))
+    if without := speakers - {h.person_id for h in held if h.role == "contractor"}:
+        told = without | {h.person_id for h in held if h.role != "contractor"}
+        inbox.send(told, say(NO_TERM, title=project.title), url(project), now, at_once=True)
 
 
 def _gain_holidays(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:

@@ -74,3 +74,15 @@ def test_an_administrator_is_asked_for_no_payment(works: Works, pages: ProjectPa
     checked(works)
     assert is_asked(works, "finance", "release_payment") == (False, False)
     assert "再登记一位" in pages.letters("admin")
+
+
+@pytest.mark.parametrize("ended", [True, False])
+def test_who_can_mend_it_hears_that_a_late_firm_has_no_term(
+    works: Works, pages: ProjectPages, ended: bool
+) -> None:
+    works.to_execution()
+    if ended:
+        leaves(works.founded, "contractor1", "contractor")
+    works.pass_days(100)
+    for login in ("admin", "officer", "contractor1"):
+        assert ("经办人现在不在任期内" in pages.letters(login)) is ended
