@@ -18,7 +18,6 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import person, said
 from micro_projects.execution.bank.orders import attempt_queries
-from micro_projects.execution.bank.orders import payment_queries as order_payments
 from micro_projects.execution.bank.rules import SHOWN_WITHIN, payment_code
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.funds import project_actions as funds
@@ -105,9 +104,7 @@ def _require_possible(project: Project, request: PaymentRequest, cause: str, now
     """Refuse what another step took: retention paid out or set apart since, an advance recorded as paid back."""
     codes = {request.id: payment_code(project.code, request.number)}
     out = attempt_queries.not_to_reverse(project.path, codes)
-    way = order_payments.way(request.id) if out else None
-    why = refusals.ORDERED_ANEW_AND_CONFIRMED if way and way.received_at else refusals.ORDERED_ANEW
-    require(not out, why, days=SHOWN_WITHIN.days)
+    require(not out, refusals.ORDERED_ANEW, days=SHOWN_WITHIN.days)
     kept = payment_queries.still_kept(request.contract_id)
     require(request.withheld <= kept, refusals.RETENTION_GONE, withheld=request.withheld)
     for_good = cause == "mistake" and claims.is_over(project)  # else it is kept anew from the next payment

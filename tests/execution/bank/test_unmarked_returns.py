@@ -19,8 +19,9 @@ from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.differences.rules import Foreign
+from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders import receipt_actions
-from micro_projects.execution.bank.rules import GROUNDS, SENT_BACK, SHOWN_WITHIN, STRUCK
+from micro_projects.execution.bank.rules import SENT_BACK, SHOWN_WITHIN, STRUCK
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.project import queries as projects
@@ -118,8 +119,12 @@ def confirms(bank: Bank) -> None:
         receipt_actions.confirm_receipt(bank.as_("contractor1"), bank.project, payment, now)
 
 
-def test_what_the_firm_confirmed_came_back_only_where_it_may_have_gone_out_twice(bank: Bank) -> None:
-    code = ordered_anew(bank)
+def test_what_the_firm_confirmed_is_not_called_back_while_an_order_waits_to_pay_it_again(bank: Bank) -> None:
+    code = f"{bank.paid_advance().code}-P1"
+    ordered(bank, [code])
+    not_paid(bank, 1, code)
+    with act() as now:
+        order_actions.make_order(bank.as_("finance"), bank.place, [code], now)
     bring(bank, (-4_000, code), (4_000, "某人"))
     confirms(bank)
     choice = f"{match_actions.RETURN_OF}{code}"
@@ -239,15 +244,6 @@ def test_a_receipt_that_lets_a_payment_be_reversed_as_the_bank_s_error_is_a_red_
     assert flagged(bank) == lines
 
 
-def test_the_refusal_says_why_a_confirmed_payment_is_not_offered_as_come_back(bank: Bank) -> None:
-    code = ordered_anew(bank)
-    bring(bank, (-4_000, code), (4_000, "退汇"))
-    confirms(bank)
-    with refused("ordered_anew") as said:
-        bank.taken_back()
-    assert "已经确认收到的" in str(said.value.refusal)
-
-
 def test_the_line_of_a_later_order_is_not_offered_as_the_one_that_was_not_paid(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(1_000, 2_000).with_account().confirmed()
@@ -318,18 +314,26 @@ def test_a_firm_that_confirmed_by_mistake_reads_what_to_do_and_is_paid(bank: Ban
     assert bank.app.test_client().get(f"/projects/{bank.code}/payments/1/receipt.pdf").status_code == 404
 
 
-def test_the_refusal_names_the_way_where_such_a_payment_was_ordered_anew(bank: Bank) -> None:
+def confirmed_and_back(bank: Bank) -> str:
+    """Ordered anew, shown and confirmed; a week later as much comes in, naming nothing."""
     code = ordered_anew(bank)
     bring(bank, (-4_000, code))
     confirms(bank)
     bank.clock.forward(SHOWN_WITHIN)
     bank.imported(csv_of([Entry(bank.today(), Money.yuan(4_000), text="退汇")], Money.yuan(86_000)))
+    return code
+
+
+def test_what_was_confirmed_and_came_back_is_paid_anew_by_a_reversal_alone(bank: Bank) -> None:
+    code = confirmed_and_back(bank)
     with refused("ordered_anew") as said:
         bank.taken_back()
-    assert GROUNDS["bank_error"] in str(said.value.refusal)
-    says(bank, "2/1", what="bank_error")
-    bank.taken_back()
-    says(bank, "2/1/undo")
-    (reversal,) = (one for one in match_actions.open_movements(bank.account) if one.act == "reverse")
-    says(bank, "2/1", what=reversal.key)
-    assert (seen(bank)[2], [one.act for one in comparison(bank.cycle).not_in_bank]) == (0, ["open"])
+    assert "认定为这笔款被银行退回" in str(said.value.refusal)
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}")
+    assert "确认过收款" in ProjectPages(bank).read("officer", "/payments/1")
+    not_paid(bank, 2, code)
+    with refused("paid_by_bank"):
+        ordered(bank, [code])
+    assert "请冲回" in reads(bank, "orders/new").partition("还不能付")[2]
+    bank.taken_back().paid("advance", 4_000)
+    assert (seen(bank), flagged(bank)) == ((0, 4_000, 0), ["FT-LH 2-1"])

@@ -38,7 +38,7 @@ def not_to_reverse(path: str, payments: Codes) -> set[str]:
 
 
 def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
-    """The codes of those that an undecided line may show going out.
+    """The codes of those that an undecided line may show going out, or that came back though they are confirmed.
 
     A statement may have come before the ledger knew of a payment, as after a restore.
     """
@@ -55,15 +55,19 @@ def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
     return shown | out | {code for refund, code in refunds.items() if refund in doubted}
 
 
+def confirmed(payments: Collection[int]) -> Sequence[int]:
+    """Those of which the firm said that they arrived."""
+    query = select(PaymentReceipt.payment_id).where(PaymentReceipt.payment_id.in_(payments))
+    return db.session.scalars(query).all() if payments else []
+
+
 def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.WentOut]:
-    """By code, whose return finance may call a receipt. What its firm has confirmed, only if it may have gone twice."""
+    """By code, whose return finance may call a receipt: none that would then go out again though it is confirmed."""
     those = back_queries.may_bring_back(path, back)
-    keys = [key for one in those.values() for key in one.payments]
-    query = select(PaymentReceipt.payment_id).where(PaymentReceipt.payment_id.in_(keys))
-    got = statement_queries.payment_codes(db.session.scalars(query).all() if keys else [])
+    got = statement_queries.payment_codes(confirmed([key for one in those.values() for key in one.payments]))
     codes = {key: rules.payment_code(*one) for key, one in got.items()}
-    twice = {code for code, one in _standings(path, codes, {}).items() if one.has_undecided}
-    arrived = {key for key, code in codes.items() if code not in twice}
+    held = {code for code, one in _standings(path, codes, {}).items() if one.not_to_call_back}
+    arrived = {key for key, code in codes.items() if code in held}
     return {code: one for code, one in those.items() if arrived.isdisjoint(one.payments)}
 
 
@@ -78,21 +82,25 @@ def _standings(path: str, payments: Codes, refunds: Codes) -> dict[str, Standing
 
 def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
     query = (
-        select(OrderedPayment, PaymentOrder, Place.code, PaymentRequest.project_id)
+        select(OrderedPayment, PaymentOrder, Place.code, PaymentRequest.project_id, PaymentReceipt.at)
         .join(PaymentOrder, PaymentOrder.id == OrderedPayment.order_id)
         .join(Place, Place.id == PaymentOrder.place_id)
         .outerjoin(PaymentRequest, PaymentRequest.id == OrderedPayment.payment_id)
+        .outerjoin(PaymentReceipt, PaymentReceipt.payment_id == OrderedPayment.payment_id)
         .where(or_(OrderedPayment.payment_id.in_(payments), OrderedPayment.refund_id.in_(refunds)))
         .where(PaymentOrder.state != "called_off")
         .order_by(OrderedPayment.id)
     )
     of: dict[str, list[tuple[OrderedPayment, PaymentOrder, str]]] = {}
     projects: dict[str, int] = {}
-    for ordered, order, place, project_id in db.session.execute(query):
+    got: set[str] = set()
+    for ordered, order, place, project_id, received_at in db.session.execute(query):
         code = payments[ordered.payment_id] if ordered.payment_id else refunds[ordered.refund_id or 0]
         of.setdefault(code, []).append((ordered, order, rules.order_code(place, order.number)))
         if project_id and ordered.dropped_at:
             projects[code] = project_id
+        if received_at:
+            got.add(code)
     firms, made = ledger_queries.names(set(projects.values())), []
     for code, rows in of.items():
         (first, oldest, _), (last, newest, _) = rows[0], rows[-1]
@@ -102,7 +110,7 @@ def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
         due_on = None if last.dropped_at else attempt_rules.due_on(handed_on)
         since, totals = oldest.made_at.astimezone(ZONE).date(), {name: one.total for _, one, name in rows}
         names = firms.get(projects.get(code, 0), frozenset())
-        made.append(Attempts(code, first.payment_id, first.amount, since, totals, due_on, names))
+        made.append(Attempts(code, first.payment_id, first.amount, since, totals, due_on, names, code in got))
     return made
 
 

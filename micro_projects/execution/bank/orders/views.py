@@ -107,6 +107,7 @@ def new_order(place: str) -> Any:
         later=len(payable) - len(ready),
         blocked=[one for one in left if not one.is_ready or one.code in doubted],
         doubted=doubted,
+        confirmed=attempt_queries.confirmed([x.id for x in left if x.code in doubted and not x.is_refund]),
     )
 
 
