@@ -287,7 +287,18 @@ def test_what_the_bank_refused_of_an_order_comes_back_as_one_sum(bank: Bank, wor
     assert seen(bank) == (6_500, 0, 2)
 
 
-def test_so_does_the_rest_that_went_out_without_it(bank: Bank) -> None:
+def test_a_sum_that_may_hold_either_of_two_refused_payments_waits_for_finance(bank: Bank) -> None:
+    bank.to_execution()
+    bank.advanced(1_000, 1_000, 500).with_account().confirmed()
+    codes = [f"{bank.code}-P{n}" for n in (1, 2, 3)]
+    ordered(bank, codes)
+    not_paid(bank, 1, codes[0])
+    not_paid(bank, 1, codes[1])
+    bring(bank, (-1_500, "FT-LH-F1"))
+    assert seen(bank) == (1_500, 0, 1)
+
+
+def test_the_rest_that_went_out_without_what_was_refused_comes_back_too(bank: Bank) -> None:
     codes = three_ordered(bank)
     not_paid(bank, 1, codes[2])
     bring(bank, (-3_000, "FT-LH-F1"), (3_000, "退汇 FT-LH-F1"))

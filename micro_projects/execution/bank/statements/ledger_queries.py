@@ -253,6 +253,7 @@ def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = Fal
     What finance called not paid may be missing from that sum, or have gone out with it and come back: all of it, or
     what it called so from some time on.
     `sure`: without orders of which nothing was paid. Their sum may come back whole, as no payment's return.
+    And with all that was called not paid or none of it: a sum between the two may be of other payments.
     """
     paid = {
         (m.payment_id, m.refund_id): m for m in open_ if (m.payment_id or m.refund_id) and m.amount < Money(0)
@@ -266,6 +267,7 @@ def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = Fal
         rest, times = [m for m, at in rows if at is None], sorted({at for _, at in rows if at}, reverse=True)
         if sure and not rest:
             continue
+        times = times[-1:] if sure else times
         for those in (rest, *([m for m, at in rows if at is None or at >= since] for since in times)):
             known = [m for m in those if m is not None]
             if len(known) == len(those) > 1:
