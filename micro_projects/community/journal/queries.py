@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from datetime import datetime, timedelta
 
-from sqlalchemy import Executable, column, func, select
+from sqlalchemy import Executable, Integer, column, func, select
 
 from micro_projects.community.journal.models import HasState, JournalEntry, SubjectRow
 from micro_projects.extensions import db
@@ -29,7 +29,7 @@ def moved_lately(model: type[HasState]) -> Callable[[datetime], object]:
 
 @built_once
 def _moved(since: datetime, now: datetime, *, model: type[HasState]) -> Executable:
-    query = select(column("id"), model.state, model.state_since)
+    query = select(column("id", Integer), model.state, model.state_since)
     return query.where(model.state_since > since, model.state_since <= now)
 
 

@@ -99,7 +99,7 @@ def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
         of.setdefault(code, []).append((ordered, order, rules.order_code(place, order.number)))
         if project_id and ordered.dropped_at:
             projects[code] = project_id
-        if received_at:
+        if received_at is not None:
             got.add(code)
     firms, made = ledger_queries.names(set(projects.values())), []
     for code, rows in of.items():
