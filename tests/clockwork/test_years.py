@@ -14,6 +14,7 @@ from flask import Flask
 from micro_projects import clockwork
 from micro_projects.extensions import db
 from micro_projects.web.acting import now
+from support.statements import counted
 
 PAST = "2020-01-01 00:00:00.000000"
 OWN = object()
@@ -98,6 +99,14 @@ def test_what_is_over_costs_a_quiet_tick_no_step(inside: Flask, clock, what: str
     put(range(3, 300), OVER[what])
     clock.forward(timedelta(hours=1))
     assert 1_000 < steps() <= few
+
+
+def test_what_was_done_about_questions_is_not_read_while_none_waits(inside: Flask) -> None:
+    put(range(1, 3), OVER["questions"])
+    jobs = [job for job in clockwork.jobs() if job.name.startswith("deliberation.answer_")]
+    with counted() as asked:
+        assert [list(job.due(now())) for job in jobs] == [[], []]
+    assert len(asked) == 2
 
 
 @pytest.mark.parametrize(

@@ -22,8 +22,9 @@ LAST_DAY = timedelta(days=1)
 
 def near(now: datetime) -> Iterator[Due]:
     """Questions whose last working day has begun; each once."""
-    done = done_keys(SOON)
-    for question_id, asked, due_at in queries.waiting():
+    waiting = queries.waiting()
+    done = done_keys(SOON) if waiting else set()
+    for question_id, asked, due_at in waiting:
         from_ = max(due_at - LAST_DAY, asked)
         if from_ <= now < due_at and str(question_id) not in done:
             yield Due(str(question_id), from_)
@@ -36,8 +37,9 @@ def remind(due: Due, now: datetime) -> None:
 
 def over(now: datetime) -> Iterator[Due]:
     """Questions without an answer in time; each once."""
-    done = done_keys(LATE)
-    for question_id, _, due_at in queries.waiting():
+    waiting = queries.waiting()
+    done = done_keys(LATE) if waiting else set()
+    for question_id, _, due_at in waiting:
         if due_at <= now and str(question_id) not in done:
             yield Due(str(question_id), due_at)
 
