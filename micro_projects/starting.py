@@ -112,11 +112,20 @@ def guard_pages(app: Flask) -> None:
 
     from micro_projects.community.people.checks import require_own_key
 
-    once = cache(require_own_key)
+    once, otherwise = cache(require_own_key), app.extensions["unready"]
+
+    def unready() -> str:
+        try:
+            once()
+        except WrongSetting:
+            return "people-1.key does not open the personal data; see micro-projects doctor"
+        return str(otherwise())
+
+    app.extensions["unready"] = unready
 
     @app.before_request
     def under_own_key() -> None:
-        if request.endpoint not in ("static", "front.healthz"):
+        if request.endpoint not in ("static", "front.healthz", "front.readyz"):
             try:
                 once()
             except WrongSetting as wrong:

@@ -11,7 +11,9 @@ import pytest
 from click.testing import CliRunner, Result
 from flask import Flask
 
-from config import Settings
+from config import Settings, from_environment
+from micro_projects import starting
+from micro_projects.app import create_app
 from micro_projects.commands import attach
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
@@ -78,6 +80,22 @@ def test_nor_does_another_server_give_a_page_from_it_until_the_key_is_said_to_be
     )
     assert done.stdout.split() == ["503", "503", "200", "200"], done.stderr
     assert "people_key_lost" in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("url", "why"),
+    [("", "people-1.key does not open"), ("postgresql+psycopg://tests@/district?host={}", "the database")],
+    ids=["another key", "no database"],
+)
+def test_whoever_watches_another_server_reads_in_one_line_why_it_is_not_ready(mistyped, tmp_path, url, why):
+    away = {"MICRO_PROJECTS_DATABASE_URL": url.format(tmp_path)} if url else {}
+    app = create_app(from_environment(mistyped | away))
+    starting.guard_pages(app)
+    said = app.test_client().get("/readyz")
+    assert (said.status_code, said.mimetype) == (503, "text/plain")
+    assert said.text.startswith(f"not ready: {why}")
+    with app.app_context():
+        db.engine.dispose()
 
 
 def test_a_district_whose_key_is_lost_for_good_goes_on_as_the_refusal_says(mistyped, bring):
