@@ -65,8 +65,13 @@ def current(place_id: int) -> Cycle | None:
 
 def paying(place_id: int, year: int) -> Cycle | None:
     """Whose reserve pays in a year: the `current` cycle, but not a later year's while an earlier one is open."""
-    query = _of(place_id).order_by((Cycle.state == "open").desc(), Cycle.year > year, Cycle.year.desc())
-    return db.session.scalar(query.limit(1))
+    return db.session.scalar(select_paying(place_id, year))
+
+
+def select_paying(place_id: int, year: int) -> Select[Cycle]:
+    """`paying`, as part of another statement."""
+    first = ((Cycle.state == "open").desc(), Cycle.year > year, Cycle.year.desc())
+    return _of(place_id).order_by(*first).limit(1)
 
 
 def asking(place_id: int, now: datetime) -> Cycle | None:

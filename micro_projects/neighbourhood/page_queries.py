@@ -9,6 +9,7 @@ from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.queries import select_paying
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.project.models import Project
@@ -168,13 +169,12 @@ def _lines(
     ]
 
 
-def around(trouble: Matter) -> tuple[int, bool]:
-    """How many neighbours said that they have the same, and whether an open cycle there has an urgent reserve left."""
-    of_place = select(Cycle.id).join(SubjectRow, SubjectRow.id == Cycle.id)
-    of_place = of_place.join(LedgerAccount, LedgerAccount.owner_id == Cycle.id)
-    is_open = of_place.where(
-        SubjectRow.place_id == trouble.place_id,
-        SubjectRow.kind == Cycle.KIND,
+def around(trouble: Matter, year: int) -> tuple[int, bool]:
+    """How many neighbours have the same, and whether the cycle that pays in a year is open, with reserve left."""
+    paying = select_paying(trouble.place_id, year).with_only_columns(Cycle.id).correlate(None)
+    reserves = select(Cycle.id).join(LedgerAccount, LedgerAccount.owner_id == Cycle.id)
+    is_open = reserves.where(
+        Cycle.id == paying.scalar_subquery(),
         Cycle.state == "open",
         LedgerAccount.kind == "urgent_reserve",
         LedgerAccount.balance > ZERO,

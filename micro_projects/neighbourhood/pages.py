@@ -28,7 +28,7 @@ from micro_projects.neighbourhood.troubles import handling, life, positions, sig
 from micro_projects.neighbourhood.troubles import rules as trouble_rules
 from micro_projects.web.access import may
 from micro_projects.web.acting import me_or_none
-from micro_projects.web.show import last_minute, named
+from micro_projects.web.show import ZONE, last_minute, named
 from micro_projects.web.unchanged import shows
 
 SAYS = ("report", "confirm", "deny")
@@ -100,7 +100,8 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     look = looks(matter, unseen)
     course = _course(matter, rows, look)
     others = queries.others_open(matter, queries.MOST_ALIKE) if look.handles else ()
-    neighbours, in_cycle = page_queries.around(matter) if matter.about_id is None else (0, False)
+    year = now.astimezone(ZONE).year
+    neighbours, in_cycle = page_queries.around(matter, year) if matter.about_id is None else (0, False)
     offers = handling.offers(matter, me_or_none(), rows, handles=look.handles, in_cycle=in_cycle)
     if look.handles:
         offers |= {"answer": forms.Answer(formdata=None), "join": forms.Join(formdata=None, others=others)}

@@ -11,6 +11,7 @@ from makers.cycles import dates, opened
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, Story
 from makers.troubles import Neighbourhood
+from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.cycles import actions, queries
 from micro_projects.cycles.pack import Pack
@@ -36,11 +37,11 @@ def story(inside: Flask, clock: ManualClock, founded: Founded) -> Story:
     return Story(inside, clock, founded).begin()
 
 
-def opened_early(story: Story) -> None:
+def opened_early(story: Story, pack: Pack | None = None) -> None:
     """The cycle of 2027 is open, long before it asks for ideas."""
     later = dates(story.now + timedelta(days=200))
     with act() as now:
-        cycle = actions.plan(story.as_("moderator"), story.founded.place(), 2027, Pack(), later, now)
+        cycle = actions.plan(story.as_("moderator"), story.founded.place(), 2027, pack or Pack(), later, now)
         actions.decided(cycle.id, True, story.as_("moderator"), now)
         actions.open_cycle(story.as_("officer"), cycle, now)
 
@@ -146,6 +147,18 @@ def test_what_is_urgent_is_paid_out_of_the_reserve_of_the_year_in_which_it_is_or
         said = ("水管爆了", "换一段管子", "works", Money.yuan(12_000))
         made = urgent_actions.order(near.as_("officer"), matter, *said, now)
     assert made.cycle_id == queries.cycle("FT-LH", year).id
+
+
+def test_an_urgent_order_is_offered_by_the_reserve_that_would_pay_it(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
+    near = Neighbourhood(inside, clock, founded)
+    near.begin()
+    at = f"/matters/{near.listed().trouble().code}"
+    opened_early(near, Pack(urgent_reserve=0))
+    assert "/urgent" in Visits(inside, clock).opens("officer", at).html
+    clock.move_to(datetime.fromisoformat("2027-01-01T00:10+08:00"))
+    assert "/urgent" not in Visits(inside, clock).opens("officer", at).html
 
 
 def test_the_plan_is_offered_for_a_year_that_has_none(story: Story) -> None:
