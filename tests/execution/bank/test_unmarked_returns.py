@@ -348,3 +348,18 @@ def test_what_was_confirmed_and_came_back_is_paid_anew_by_a_reversal_alone(bank:
     assert "请冲回" in reads(bank, "orders/new").partition("还不能付")[2]
     bank.taken_back().paid("advance", 4_000)
     assert (seen(bank), flagged(bank)) == ((0, 4_000, 0), ["FT-LH 2-1"])
+
+
+@pytest.mark.parametrize("is_named", [True, False])
+def test_a_receipt_stays_a_red_flag_when_it_is_matched_to_the_reversal_that_it_allowed(
+    bank: Bank, is_named: bool
+) -> None:
+    code = confirmed_and_back(bank)
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}" if is_named else "bank_error")
+    bank.taken_back()
+    says(bank, "2/1/undo")
+    (reversal,) = (one for one in match_actions.open_movements(bank.account) if one.act == "reverse")
+    says(bank, "2/1", what=reversal.key)
+    if is_named:
+        says(bank, "1/1", what=key(bank, code))
+    assert flagged(bank) == ["FT-LH 2-1"]

@@ -209,9 +209,16 @@ def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
 
 
 def called_back() -> ColumnElement[bool]:
-    """Of a `BankLine`: it names nothing, and is the return of a payment or a refund on finance's word alone."""
-    said = another(BankMatch, "called back")
-    is_back = exists().where(said.line_id == BankLine.id, said.sent_back, said.undone_at.is_(None))
+    """Of a `BankLine`: it names nothing, and is the return of a payment or a refund on finance's word alone.
+
+    So too once it is matched to a reversal, which that word may have made possible.
+    """
+    said, live = another(BankMatch, "called back"), another(BankMatch, "instead")
+    posting = another(Posting, "instead of called back")
+    reverses = select(live.id).join(posting, posting.id == live.posting_id).where(posting.act == "reverse")
+    reverses = reverses.where(live.line_id == said.line_id, live.undone_at.is_(None))
+    stands = or_(and_(said.sent_back, said.undone_at.is_(None)), reverses.exists())
+    is_back = exists().where(said.line_id == BankLine.id, said.ground == "bank_error", stands)
     unmarked = and_(BankLine.amount > ZERO, BankLine.returned_id.is_(None), BankLine.codes == "")
     return and_(unmarked, is_back)
 
