@@ -15,6 +15,7 @@ from makers.bank import OWN, Bank, Entry, csv_of, name, refused
 from makers.project_pages import ProjectPages
 from makers.projects import tied
 from makers.visits import Visits
+from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.differences.queries import comparison
@@ -363,3 +364,27 @@ def test_a_receipt_stays_a_red_flag_when_it_is_matched_to_the_reversal_that_it_a
     if is_named:
         says(bank, "1/1", what=key(bank, code))
     assert flagged(bank) == ["FT-LH 2-1"]
+
+
+@pytest.mark.parametrize("is_sent", [True, False])
+def test_what_its_firm_confirmed_is_not_ordered_again_whatever_is_said_of_its_line(
+    bank: Bank, is_sent: bool
+) -> None:
+    code, finance = f"{bank.paid_advance().code}-P1", bank.as_("finance")
+    with act() as now:
+        order = order_actions.make_order(finance, bank.place, [code], now)
+        if is_sent:
+            order_actions.send_order(finance, bank.place, order, now)
+    bring(bank, (-4_000, code))
+    confirms(bank)
+    says(bank, "1/1/undo")
+    if is_sent:
+        not_paid(bank, 1, code)
+    else:
+        with act() as now:
+            order_actions.call_off(finance, bank.place, queries.order(bank.place.id, 1), "没有交", now)
+    says(bank, "1/1", what="other_money")
+    with refused("paid_by_bank"):
+        ordered(bank, [code])
+    bank.taken_back().paid("advance", 4_000)
+    ordered(bank, [f"{bank.code}-P2"])

@@ -38,9 +38,10 @@ def not_to_reverse(path: str, payments: Codes) -> set[str]:
 
 
 def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
-    """The codes of those that an undecided line may show going out, or that came back though they are confirmed.
+    """The codes of those that an undecided line may show going out, or that their firm has confirmed.
 
     A statement may have come before the ledger knew of a payment, as after a restore.
+    What is confirmed goes out again only by a reversal, which takes two people, whatever is said of its line.
     """
     if not lines:
         return set()
@@ -52,7 +53,8 @@ def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
     refunds = {line.id: line.code for line in lines if line.is_refund}
     doubted = back_queries.in_doubt(accounts) if refunds else set()
     out = {code for code, one in _standings(place.path, payments, refunds).items() if one.not_to_order}
-    return shown | out | {code for refund, code in refunds.items() if refund in doubted}
+    got = {payments[key] for key in confirmed(list(payments))}
+    return shown | out | got | {code for refund, code in refunds.items() if refund in doubted}
 
 
 def confirmed(payments: Collection[int]) -> Sequence[int]:

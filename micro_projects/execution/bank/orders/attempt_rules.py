@@ -76,7 +76,6 @@ def standing(one: Attempts, lines: Sequence[Booked], known_until: date) -> Stand
 
     No line says of which attempt it is, so they are counted. Of a single attempt a return can only be its own.
     No return brings back what goes out on a later day: it may be that of an equal payment.
-    What its firm confirmed and is said to have come back goes out again only by a reversal, which takes two people.
     """
     own = [booked for booked in lines if may_be(booked, one)]
     went = [booked for booked in own if booked.line.amount < ZERO]
@@ -87,7 +86,7 @@ def standing(one: Attempts, lines: Sequence[Booked], known_until: date) -> Stand
     on_its_way = one.due_on is not None and len(went) < len(one.orders) and known_until < one.due_on
     has_undecided = not all(booked.is_decided for booked in went)
     return Standing(
-        not_to_order=(is_out and has_undecided) or (one.is_confirmed and len(went) < len(own)),
+        not_to_order=is_out and has_undecided,
         not_to_reverse=len(one.orders) > 1 and (is_out or on_its_way),
         not_to_call_back=one.is_confirmed and one.due_on == due_on(None) and not has_undecided,
     )
