@@ -8,6 +8,7 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from micro_projects.community.people.rules import ROLES
+from micro_projects.kernel.clock import YEARS
 
 _OF_SYSTEM = "系统|平台|后台|网站|网络|信息化?|IT|[账帐][号户]|用户|权限|微实事(项目)?"  # zh only
 _OF_OFFICE = "(?<![小片园景])区|[县市镇乡局办]|街道|办事处|办公室|居委会|信息中心"  # zh only
@@ -60,9 +61,11 @@ def term(first: str, last: str = "") -> Term | None:
     found = [*_DAY.finditer(first), *_DAY.finditer(last)]
     if not found or len(found) > 2 or (last.strip() and len(found) < 2 and not is_open(last)):
         return None
-    if int(found[0][1]) == date.max.year or (len(found) == 1 and not _FROM.fullmatch(first.strip())):
+    if int(found[0][1]) not in YEARS or (len(found) == 1 and not _FROM.fullmatch(first.strip())):
         return None
     closed = len(found) == 2 and int(found[1][1]) < date.max.year  # offices write 9999-12-31 for no end
+    if closed and int(found[1][1]) not in YEARS:
+        return None
     try:
         begins = _day(found[0], last=False)
         ends = _day(found[1], last=True) + timedelta(days=1) if closed else None

@@ -14,6 +14,9 @@ from zoneinfo import ZoneInfo
 
 from micro_projects.kernel import kept_file
 
+YEARS = range(1900, 2200)
+"""What a date that somebody types may lie in."""
+
 
 class Clock(Protocol):
     """Anything that tells the time, as an aware UTC instant."""

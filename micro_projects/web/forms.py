@@ -23,6 +23,7 @@ from wtforms.widgets import Input, TextInput
 from wtforms.widgets.core import clean_key
 
 from micro_projects.kernel import contacts, text
+from micro_projects.kernel.clock import YEARS as YEARS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import show
@@ -31,8 +32,6 @@ from micro_projects.web.language import LOCALES, catalogue, language
 from micro_projects.web.refusals import line
 from micro_projects.web.templating import as_text
 
-YEARS = range(1900, 2200)
-"""What a date typed in a form may lie in."""
 YEARS_AHEAD = {datetime: 1, date: 6}
 """An appointment or a term that lies further is a wrong year, for which everybody would wait."""
 

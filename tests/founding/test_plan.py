@@ -162,6 +162,9 @@ def test_the_form_is_read_back_and_says_when_it_is_empty() -> None:
         ("2029.12.31到期", "", None),
         ("三年", "", None),
         ("2027-02-30", "", None),
+        ("0001.1.1-2029.12.31", "", None),
+        ("1027.1.1至今", "", None),
+        ("2027-01-01", "2929-12-31", None),
     ],
 )
 def test_terms(first: str, last: str, expected: object) -> None:
