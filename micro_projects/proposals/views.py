@@ -165,7 +165,7 @@ def proposal(code: str) -> Any:
         point=point,
         held=holds.shown(held.objections),
         deferred=showing.said(deferred) if deferred else "",
-        lacking=_lacking(p) if deferred and deferred.msgid != deferring.EXCLUDED else [],
+        lacking=_lacking(p) if deferred and deferred.msgid not in deferring.NOT_FOR_CONDITIONS else [],
         photos=[file for _number, file in photo_queries.of(p.id)] if sheet.has_photos else [],
         map=map_queries.edition(point.map_id) if point else None,
         form=PlainForm(),

@@ -40,7 +40,7 @@ ACTS: dict[str, dict[str, str]] = {
         "merge": "deliberation.answer_merge",
         "advance": BY_MOTION,
         "not_advance": BY_MOTION,
-        "defer": f"{BY_MOTION} {BY_OBJECTION} round.freeze",
+        "defer": f"{BY_MOTION} {BY_OBJECTION} round.freeze proposal.begin",
         "refer": BY_MOTION,
         "return": BY_OBJECTION,
         "ballot": "round.freeze",

@@ -185,13 +185,16 @@ def may_begin(proposal: Proposal, now: datetime) -> bool:
 
 
 def begin(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """P6: D1 is over for it; deliberation begins. The clock."""
+    """P6: D1 is over for it; deliberation begins, and once the vote is counted it is deferred at once. The clock."""
     permit(by, "proposal.begin", proposal.place_id, proposal.path)
     require_gate(proposal.ref, "D1", now)
     require(not queries.rerun_pending(proposal.id), rules.RERUN_PENDING)
     require(may_begin(proposal, now), WRONG_STATE)
     take(proposal, "begin", by=by, at=now)
-    letters.send([proposal.author_id], letters.BEGUN, proposal, now)
+    counted = due_queries.is_counted(queries.cycle_of(proposal).id)
+    if counted:  # no session takes it up any more
+        take(proposal, "defer", by=by, at=now, counted=True)
+    letters.send([proposal.author_id], letters.AFTER_COUNT if counted else letters.BEGUN, proposal, now)
 
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:

@@ -25,7 +25,8 @@ MACHINE = Machine(
         step("deliberating", "merge", "merged", "resident", "P7"),
         step("deliberating", "advance", "advanced", "moderator", "P8"),
         step("deliberating", "not_advance", "not_advanced", "moderator", "P8"),
-        step("deliberating", "defer", "deferred", "moderator", "P8"),
+        # by the clock: its deliberation begins when the vote is counted already
+        step("deliberating", "defer", "deferred", f"moderator {CLOCK}", "P8"),
         step("deliberating", "refer", "referred", "moderator", "P8"),
         step("deferred", "advance", "advanced", "moderator", "P8"),
         step("deferred", "not_advance", "not_advanced", "moderator", "P8"),

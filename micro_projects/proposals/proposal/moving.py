@@ -59,7 +59,9 @@ TOLD_BY = {
 }
 """Steps that are disclosed otherwise, and by which kind."""
 QUIET = (("draft", "withdraw"), ("draft", "lapse"), ("refused", "lapse"), ("deliberating", "defer"))
-"""A draft is nobody's business; the last two are told as ``proposal.refused_finally`` and in the minutes."""
+"""A draft is nobody's business; the last two are told as ``proposal.refused_finally`` and in the minutes.
+
+What is deferred because the vote is ``counted`` is in no minutes."""
 MINUTED_ELSEWHERE = {
     "not_advance": N_("议事会没有同意提案%(code)s《%(title)s》交付表决。"),
     "refer": N_("提案%(code)s《%(title)s》经议事会表决，转为诉求办理。"),
@@ -85,7 +87,7 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
     before = proposals[0].state if proposals else ""
     journal.move_all(proposals, MACHINE, act, by=by, at=at, **facts)
     for proposal in proposals:
-        if act in STEPPED and (before, act) not in QUIET:
+        if act in STEPPED and ((before, act) not in QUIET or "counted" in facts):
             _disclose(proposal, (BY_OFFICE if "by_office" in facts else STEPPED)[act], before, at)
         elif act in MINUTED_ELSEWHERE and calls("minuted_elsewhere", "proposal", proposal):
             _disclose(proposal, MINUTED_ELSEWHERE[act], before, at)

@@ -1,0 +1,61 @@
+"""An appeal against screening that is won after the count: the proposal waits for the next cycle."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from makers.cycles import opened
+from makers.proposals import TEXT, Story
+from micro_projects.cycles import queries as cycles
+from micro_projects.disclosure.log.queries import entries_of
+from micro_projects.kernel.calls import calls
+from micro_projects.proposals.proposal import actions, queries
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.screening import actions as screening_actions
+from micro_projects.web.acting import act
+from support.client import Client
+from support.founded import PASSWORD
+
+pytestmark = pytest.mark.founded
+
+
+def appealed(story: Story) -> Proposal:
+    late = story.screened(False, replace(TEXT, title="夜间照明"), "resident20")
+    with act() as now:
+        screening_actions.appeal(story.as_("resident20"), late, "物业合同里没有这一项。", now)
+    return late
+
+
+def readmit(story: Story, late: Proposal) -> Proposal:
+    """Until its supplement is over."""
+    with act() as now:
+        calls("motion_decided", "proposal.readmit", late.id, "carry", story.as_("moderator"), now)
+    story.pass_days(14)
+    return queries.by_id(late.id)
+
+
+@pytest.mark.each_database
+def test_it_is_deferred_its_author_hears_why_and_carries_it_on(story: Story, client: Client) -> None:
+    late = appealed(story)
+    story.selected()
+    late = readmit(story, late)
+    assert late.state == "deferred"
+    assert [one.kind for one in entries_of(late.ref)].count("proposal.moved") == 2  # begun, deferred
+    page = client.get(f"/proposals/{late.code}").text
+    assert ("已经计票，所以顺延" in page, "还缺" in page) == (True, False)
+    client.post("/sign-in", data={"login": "resident20", "password": PASSWORD})
+    told = client.get("/letters").text
+    assert ("已经计票，所以顺延" in told, "开始商议，请留意" in told) == (True, False)
+    following = opened(story.founded, story.now, year=2027).id
+    story.pass_days(14)
+    with act() as now:
+        carried = actions.carry(story.as_("resident20"), late, cycles.by_id(following), now)
+    assert (carried.state, carried.seconds) == ("seconded", late.seconds)
+
+
+def test_before_the_count_it_is_deliberated(story: Story) -> None:
+    late = appealed(story)
+    story.advanced()
+    assert readmit(story, late).state == "deliberating"
