@@ -45,8 +45,8 @@ if TYPE_CHECKING:
 
 P = ParamSpec("P")
 R = TypeVar("R")
-ROOMY = 2 * 1024**3
-"""Free bytes below which nothing more is kept."""
+ROOMY = {"sqlite": 3 * 1024**3, "postgresql": 6 * 1024**3}
+"""Free bytes below which nothing more is kept, the larger copies first: workers and servers still grow."""
 WORTH = {"sqlite": 0.05, "postgresql": 0.4}
 """Seconds of work since the last kept state that make another worth its copy (3 MB, 25 MB); less is done again."""
 
@@ -138,7 +138,7 @@ class Stand:
     # -- keeping and taking ------------------------------------------------------------------------
 
     def _keep(self, folder: Path, reached: Any, stories: list[Any]) -> None:
-        if shutil.disk_usage(self.databases.folder).free < ROOMY:
+        if rundir.room(self.databases.folder) < ROOMY[self.engine.dialect.name]:
             return
         if has_app_context():
             db.session.rollback()

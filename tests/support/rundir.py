@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import fcntl
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -12,15 +13,15 @@ from contextlib import contextmanager
 from pathlib import Path
 
 PREFIX = "micro-projects-tests-"
+MEMORY = Path("/dev/shm")
 ROOMY = 3 * 1024**3
 """Free bytes of memory that a whole run may need."""
 
 
 def make() -> Path:
     """A new run's folder; folders of runs that died are swept first."""
-    memory = Path("/dev/shm")
-    fits = os.access(memory, os.W_OK) and shutil.disk_usage(memory).free > ROOMY
-    root = memory if fits else Path(tempfile.gettempdir())
+    fits = os.access(MEMORY, os.W_OK) and room(MEMORY) > ROOMY
+    root = MEMORY if fits else Path(tempfile.gettempdir())
     for old in root.glob(f"{PREFIX}*"):
         if _dead(old):
             remove(old)
@@ -28,6 +29,14 @@ def make() -> Path:
     folder.chmod(0o755)  # the database's own user passes through
     (folder / "owner").write_text(str(os.getpid()))
     return folder
+
+
+def room(folder: Path) -> int:
+    """Bytes that still fit. `MEMORY` may be as large as the machine's, and does not count what processes hold."""
+    free, told = shutil.disk_usage(folder).free, Path("/proc/meminfo")
+    if folder.is_relative_to(MEMORY) and (left := re.search(r"MemAvailable: +(\d+) kB", told.read_text())):
+        return min(free, int(left[1]) * 1024)
+    return free
 
 
 def compile_once(folder: Path) -> None:

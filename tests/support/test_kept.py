@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib.util
 import multiprocessing
+import os
 import secrets
 import shutil
 import sqlite3
@@ -22,7 +23,7 @@ from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.acting import act
-from support import kept, naming
+from support import kept, naming, rundir
 from support.databases import Databases
 from support.kept import Stand
 
@@ -67,6 +68,7 @@ def again(
 ) -> Again:
     """A story on the founded district, as the next test would begin it."""
     monkeypatch.setattr(kept, "WORTH", dict.fromkeys(kept.WORTH, -1.0))  # however little work it was
+    monkeypatch.setattr(kept, "ROOMY", dict.fromkeys(kept.ROOMY, 0))  # however much the run has kept
     Story.made.clear()
     began = clock.now()
 
@@ -99,6 +101,20 @@ def test_made_once_and_copied_whole(again, clock, home):
     assert Story.made == ["once"]
     assert (copied.id, copied.code, story.code, clock.now()) == (first, "once", "once", at)
     assert (home / "photo").read_text() == "once"
+
+
+def test_nothing_is_kept_where_memory_is_short(again, monkeypatch):
+    monkeypatch.setattr(kept, "ROOMY", dict.fromkeys(kept.ROOMY, 2**60))
+    again().begin("no room")
+    again().begin("no room")
+    assert Story.made == ["no room"] * 2
+
+
+@pytest.mark.skipif(not rundir.MEMORY.is_dir(), reason="no folder in memory")
+def test_what_processes_hold_is_no_room():
+    whole = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    own = int(Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE")
+    assert 0 < rundir.room(rundir.MEMORY) < whole - own
 
 
 def test_what_is_made_again_falls_the_same_way(again, monkeypatch):
