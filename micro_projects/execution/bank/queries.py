@@ -185,7 +185,7 @@ class ToOrder(NamedTuple):
 
 
 def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
-    """Payments as the ledger sent them out, with what an order needs; of `only` some; none settled otherwise."""
+    """Payments that the ledger sent out and nothing else settled, with what an order needs; `only` narrows them."""
     account, waiting, back = aliased(PayeeAccount), aliased(PayeeAccount), aliased(Posting)
     debit, released = aliased(LedgerAccount), PaymentRequest.state == "released"
     ordered = (OrderedPayment.payment_id == PaymentRequest.id) & OrderedPayment.dropped_at.is_(None)
