@@ -12,7 +12,9 @@ from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.clockwork import tick
 from micro_projects.cycles import queries as cycles
+from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.objections.rules import EFFECTS
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries
@@ -106,3 +108,15 @@ def test_a_timely_letter_against_it_is_an_objection_until_the_cycle_has_ended(st
     to(story, story.now)
     assert story.cycle.state == "ended"
     assert "请按信访来信登记" in visits.letter(notice, "procedure", 409)
+
+
+@pytest.mark.parametrize("outcome", ["fact", "substance", "procedure"])
+def test_an_objection_against_it_is_promised_nothing_that_does_not_follow(story: Story, outcome: str) -> None:
+    proposal, notice = nobody_screened_in(story)
+    visits = Objecting(story)
+    at = visits.takes_up(visits.objects("resident02", notice, "procedure"))
+    offered = visits.sees(visits.handler(at), at)
+    visits.decides(at, outcome)
+    assert (proposal.state, len(notices.of_cycle(story.cycle_id))) == ("screened_out", 2)  # C1, D1
+    for page in (offered, visits.sees("resident02", at)):
+        assert (EFFECTS["D1", outcome] in page, "初审结果不因此改变" in page) == (False, True)

@@ -93,8 +93,13 @@ def _acted_on(person_id: int) -> Select[int, int]:
 
 
 def overtaken(notice: Notice, at: datetime) -> bool:
-    """Whether, before an instant, what a notice tells was past changing: its gate has done it, a round is void."""
+    """Whether, before an instant, what a notice tells was past changing: its gate has done it, a round is void.
+
+    A D1 with nobody screened in holds nothing that an objection could change.
+    """
     of_notice = NoticeSubject.notice_id == notice.id
+    if notice.kind == "D1":
+        return not db.session.scalar(select(exists().where(of_notice)))
     if notice.kind in AT_ONCE:
         return bool(db.session.scalar(select(exists().where(of_notice, NoticeSubject.released_at <= at))))
     if notice.kind != "D3":
