@@ -22,7 +22,7 @@ OBJECTED = N_("定投票名单时，异议%(codes)s还没有办结，所以顺�
 ON_NOTICE = N_("定投票名单时，商议公开还没有期满，所以顺延。")
 EXCLUDED = N_("定投票名单时，和它互斥的提案已经立项或者还可能经复议立项，所以顺延。")
 NO_MONEY = N_("上一轮作废以后，剩下的钱不够办它，所以顺延。")
-COUNTED = N_("进入商议时，本周期的表决已经计票，所以顺延。")
+COUNTED = N_("它还没有列入投票，本周期的表决就已经计票，所以顺延。那一轮即使作废，重新表决也不等它。")
 INCOMPLETE = N_("定投票名单时，表决条件还没有齐，所以顺延。")
 NOT_FOR_CONDITIONS = (EXCLUDED, COUNTED)
 """Reasons that meeting the conditions does not take away."""

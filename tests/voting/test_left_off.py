@@ -1,0 +1,52 @@
+"""What misses its cycle's vote can be carried on, and its author reads the true reason."""
+
+from __future__ import annotations
+
+from makers import conditions
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.places import queries as places
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.calls import calls
+from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.machine import MACHINE
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.acting import act
+from support import voids
+from support.voting import CONDITIONS, Story
+
+
+def advance(story: Story, proposal: Proposal, met: tuple[str, ...] = CONDITIONS) -> Notice:
+    with act() as now:
+        journal.move(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+        story.meet([proposal], met, now)
+    return story.disclose("D2", [proposal])
+
+
+def frozen_without(story: Story) -> tuple[Proposal, Proposal]:
+    """One is on the ballot; the other is screened in, and its notice still to come."""
+    story.open_cycle()
+    first, late = (story.propose(title, 40_000) for title in ("长者饭堂", "夜间照明"))
+    story.deliberate([first])
+    story.to(places.due_after(advance(story, first).posted_at, story.pack.freeze_days))
+    assert story.codes == [first.code]
+    return first, late
+
+
+def test_what_was_deferred_after_the_count_reads_that_no_repeated_round_waits(story: Story, sees) -> None:
+    first, late = frozen_without(story)
+    story.to(story.round.opens_at)
+    story.cast_many([[first.code]] * 17)
+    story.close()
+    story.deliberate([late])
+    page = sees("resident02", f"/proposals/{late.code}")
+    assert (late.state, "下次会议再议" in page, "议事会不再议" in page) == ("deferred", False, True)
+    with act() as now:
+        conditions.opine(story.actor("officer"), late, late.estimate, now)
+    voids.void(story)
+    story.pass_days(1)
+    assert (story.round.number, story.codes, queries.waits_to_be_carried(late)) == (2, [first.code], True)
+    due = calls("agenda_due", "proposal.advance", story.founded.community, story.clock.now())
+    page = sees("resident02", f"/proposals/{late.code}")
+    assert ([one.code for one in due], "下次会议再议" in page) == ([late.code], True)
+    assert "重新表决也不等它" in page
