@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from makers import conditions
+from makers.objecting import newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
@@ -50,3 +51,19 @@ def test_what_was_deferred_after_the_count_reads_that_no_repeated_round_waits(st
     page = sees("resident02", f"/proposals/{late.code}")
     assert ([one.code for one in due], "下次会议再议" in page) == ([late.code], True)
     assert "重新表决也不等它" in page
+
+
+def test_what_is_deferred_after_a_void_is_told_of_no_list_and_no_vote(story: Story, sees) -> None:
+    first, late = frozen_without(story)
+    story.deliberate([late])
+    d2 = advance(story, late, ("risk", "legality"))
+    voids.void(story)
+    with act() as now:
+        upheld = (newest(first, "D2"), "substance", story.actor("district"), now)
+        calls("objection_upheld", "proposal", first.id, *upheld)
+    story.disclose("D1", [story.propose("健身角", 10_000)])  # keeps the cycle open
+    story.to(places.due_after(d2.posted_at, story.pack.freeze_days))
+    assert (late.state, story.round.number) == ("deferred", 1)
+    told, page = sees("resident01", "/letters"), sees("resident02", f"/proposals/{late.code}")
+    assert ("没有赶上这一轮" in told, "还不能交付表决，顺延。还缺" in told) == (False, True)
+    assert ("定投票名单时" in page, "上一轮作废以后，表决条件还没有齐" in page) == (False, True)

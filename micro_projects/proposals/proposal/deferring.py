@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
@@ -24,7 +25,14 @@ EXCLUDED = N_("定投票名单时，和它互斥的提案已经立项或者还�
 NO_MONEY = N_("上一轮作废以后，剩下的钱不够办它，所以顺延。")
 COUNTED = N_("它还没有列入投票，本周期的表决就已经计票，所以顺延。那一轮即使作废，重新表决也不等它。")
 INCOMPLETE = N_("定投票名单时，表决条件还没有齐，所以顺延。")
-NOT_FOR_CONDITIONS = (EXCLUDED, COUNTED)
+NO_LIST = {
+    OBJECTED: N_("上一轮作废以后，异议%(codes)s还没有办结，所以顺延。"),
+    ON_NOTICE: N_("上一轮作废以后，商议公开还没有期满，所以顺延。"),
+    EXCLUDED: N_("上一轮作废以后，和它互斥的提案已经立项或者还可能经复议立项，所以顺延。"),
+    INCOMPLETE: N_("上一轮作废以后，表决条件还没有齐，所以顺延。"),
+}
+"""Said instead where a round was void and no other list was fixed."""
+NOT_FOR_CONDITIONS = (EXCLUDED, NO_LIST[EXCLUDED], COUNTED)
 """Reasons that meeting the conditions does not take away."""
 
 
@@ -35,8 +43,9 @@ def why(proposal: Proposal) -> Sentence | None:
     history = journal.history(proposal.ref)
     steps = [e for e in history if e.act in ("proposal.defer", "proposal.defer_again")]
     facts: Any = canonical.load(steps[-1].facts.encode()) if steps else {}
+    instead = NO_LIST if facts.get("no_list") else {}
     if facts.get("excluded"):
-        return say(EXCLUDED)
+        return say(instead.get(EXCLUDED, EXCLUDED))
     if facts.get("no_money"):
         return say(NO_MONEY)
     if facts.get("counted"):
@@ -45,7 +54,8 @@ def why(proposal: Proposal) -> Sentence | None:
     if before == "selected":
         return say(RESULT_UPHELD)
     voted = [e.at for e in history if e.act == "proposal.advance"]
-    return _left_off(proposal, voted, steps[-1].at) if before == "advanced" else say(BY_COUNCIL)
+    reason = _left_off(proposal, voted, steps[-1].at) if before == "advanced" else say(BY_COUNCIL)
+    return replace(reason, msgid=instead.get(reason.msgid, reason.msgid))
 
 
 def _left_off(proposal: Proposal, voted: list[datetime], then: datetime) -> Sentence:

@@ -88,7 +88,7 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
         not waits_after_void(held[-1], now) and freezing_queries.lacks_money(held[-1]), rules.NOT_ROUND_YET
     )
     ready, left = [c.proposal for c in candidates if c.standing.ready], budget_of(cycle)
-    _leave_off(by, [c for c in candidates if not c.standing.ready], now)
+    _leave_off(by, [c for c in candidates if not c.standing.ready], now, no_list=True)
     with together():
         take_each([p for p in ready if p.state == "on_ballot"], "not_fund", by=by, at=now, holder=rules.COUNT)
         take_each([p for p in ready if p.state == "advanced"], "defer", by=by, at=now, no_money=True)
@@ -126,7 +126,7 @@ def leave_unready(by: Actor, cycle: Cycle, now: datetime) -> None:
     out = waited_out(cycle, freezing_queries.candidates([cycle.id])[cycle.id], now)
     held = queries.of_cycle(cycle.id)
     require(out and held and held[-1].state == "void", rules.NOT_ROUND_YET)
-    _leave_off(by, out, now)
+    _leave_off(by, out, now, no_list=True)
 
 
 def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | None = None) -> Round:
@@ -187,15 +187,20 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
     return round_
 
 
-def _leave_off(by: Actor, others: Sequence[Candidate], now: datetime) -> None:
-    """What was advanced is deferred; what came back from a void round and is excluded ends. Authors hear why."""
+def _leave_off(by: Actor, others: Sequence[Candidate], now: datetime, *, no_list: bool = False) -> None:
+    """What was advanced is deferred; what came back from a void round and is excluded ends. Authors hear why.
+
+    `no_list`: after a void round, and no other is frozen.
+    """
+    facts = {"no_list": True} if no_list else {}
     held = [c for c in others if c.proposal.state == "advanced"]
     out = [c.proposal for c in others if c.proposal.state == "on_ballot"]
     with together():
-        take_each([c.proposal for c in held if not c.standing.excluded], "defer", by=by, at=now)
-        take_each([c.proposal for c in held if c.standing.excluded], "defer", by=by, at=now, excluded=True)
+        take_each([c.proposal for c in held if not c.standing.excluded], "defer", by=by, at=now, **facts)
+        excluded = [c.proposal for c in held if c.standing.excluded]
+        take_each(excluded, "defer", by=by, at=now, excluded=True, **facts)
         for late in held:
-            letters.deferred(late.proposal, late.standing, now)
+            letters.deferred(late.proposal, late.standing, now, no_list=no_list)
         take_each(out, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in out:
             letters.excluded(proposal, now)

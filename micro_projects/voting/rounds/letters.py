@@ -36,6 +36,7 @@ BY_OFFICE = {
 DEFERRED = N_(
     "您的提案“%(title)s”没有赶上这一轮投票，顺延。%(why)s附议保留：补齐以后可以再表决，也可以带到下一个周期。"
 )
+NO_LIST = N_("上一轮作废以后，您的提案“%(title)s”还不能交付表决，顺延。%(why)s附议保留，可以带到下一个周期。")
 HELD = N_("公示还没有结束，或者还有异议没有处理完。")
 NEWER = N_("改过的文本还没有公示。")
 EXCLUDED = N_(
@@ -84,8 +85,8 @@ def no_money(proposal: Proposal, now: datetime, *, some_left: bool = False) -> N
     send([proposal.author_id], text, f"/proposals/{proposal.code}", now)
 
 
-def deferred(proposal: Proposal, standing: Standing, now: datetime) -> None:
-    """To the author, when the list was fixed without theirs: why."""
+def deferred(proposal: Proposal, standing: Standing, now: datetime, *, no_list: bool = False) -> None:
+    """To the author, when the list was fixed without theirs, or after a void round `no_list` is: why."""
     if standing.excluded:
         excluded(proposal, now)
         return
@@ -95,7 +96,8 @@ def deferred(proposal: Proposal, standing: Standing, now: datetime) -> None:
     if not standing.same_text:
         why.append(say(NEWER))
     url = f"/proposals/{proposal.code}"
-    send([proposal.author_id], say(DEFERRED, title=proposal.title, why=why), url, now, at_once=True)
+    text = say(NO_LIST if no_list else DEFERRED, title=proposal.title, why=why)
+    send([proposal.author_id], text, url, now, at_once=True)
 
 
 def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
