@@ -152,11 +152,13 @@ def waits_for(subject_id: int, notice: Notice) -> bool:
 
 
 def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
-    """D1 let a proposal go: deliberation begins when its phase has come (P6)."""
+    """D1 let a proposal go: deliberation begins when its phase has come (P6). D3: what missed the vote is deferred."""
     if notice_kind == "D1":
         proposal = queries.by_id(subject_id)
         if disclosure_actions.may_begin(proposal, now):
             disclosure_actions.begin(by, proposal, now)
+    elif notice_kind == "D3" and (cycle_id := queries.by_id(subject_id).cycle_id):
+        deferring.defer_left(cycle_id, now)
 
 
 def unfinished(cycle_id: int) -> bool:

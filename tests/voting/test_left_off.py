@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import pytest
+
 from makers import conditions
+from makers.cycles import opened
 from makers.objecting import newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal import queries
@@ -67,3 +71,35 @@ def test_what_is_deferred_after_a_void_is_told_of_no_list_and_no_vote(story: Sto
     told, page = sees("resident01", "/letters"), sees("resident02", f"/proposals/{late.code}")
     assert ("没有赶上这一轮" in told, "还不能交付表决，顺延。还缺" in told) == (False, True)
     assert ("定投票名单时" in page, "上一轮作废以后，表决条件还没有齐" in page) == (False, True)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("advanced", [False, True])
+def test_what_is_under_way_when_the_result_stands_is_deferred(story: Story, sees, advanced: bool) -> None:
+    first, late = frozen_without(story)
+    story.deliberate([late])
+    if advanced:
+        advance(story, late)
+    d3 = voids.adopted(story, [[first.code]] * 17)
+    assert late.state == ("advanced" if advanced else "deliberating")  # the round may still be voided
+    story.to(d3.gate_unconfirmed_at)
+    assert (late.state, queries.waits_to_be_carried(late)) == ("deferred", True)
+    assert [one.kind for one in entries_of(late.ref)].count("proposal.moved") == 2  # begun, deferred
+    assert "《夜间照明》没有赶上本周期的表决，顺延" in sees("resident01", "/letters")
+    assert "已经计票，所以顺延" in sees("resident02", f"/proposals/{late.code}")
+
+
+@pytest.mark.parametrize("outcome", ["procedure", "substance"])
+def test_but_not_while_an_objection_can_void_the_round(story: Story, outcome: str) -> None:
+    story.open_cycle()
+    *chosen, late = made = [story.propose(title, 40_000) for title in ("长者饭堂", "健身角", "夜间照明")]
+    story.deliberate(made)
+    advance(story, chosen[0])
+    story.to(places.due_after(advance(story, chosen[1]).posted_at, story.pack.freeze_days))
+    d3 = voids.adopted(story, [story.codes] * 17)
+    voids.take_up_last(story, objection := voids.object_to(story, d3, chosen[0].code))
+    story.to(d3.gate_unconfirmed_at)
+    voids.uphold(story, objection, outcome)
+    opened(story.founded, story.clock.now(), year=2027)
+    story.pass_days(14)
+    assert late.state == ("deliberating" if outcome == "procedure" else "deferred")

@@ -7,14 +7,18 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import queries as journal
+from micro_projects.community.letters.actions import together
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections import holds
 from micro_projects.kernel import canonical
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import letters, queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.moving import take_each
 from micro_projects.web.sentence import Sentence, say
 
 BY_COUNCIL = N_("居民议事会决定顺延，理由见会议纪要。")
@@ -68,9 +72,21 @@ def _left_off(proposal: Proposal, voted: list[datetime], then: datetime) -> Sent
     return say(INCOMPLETE if released and released <= then else ON_NOTICE)
 
 
+def defer_left(cycle_id: int, now: datetime) -> None:
+    """Once the result stands, what is deliberated or advanced can reach no ballot: it is deferred. The clock."""
+    left = queries.of_cycle(cycle_id, ("deliberating", "advanced"))
+    if left and due_queries.result_stands(cycle_id):
+        with together():
+            take_each(left, "defer", by=CLOCK_ACTOR, at=now, counted=True)
+            for proposal in left:
+                letters.send([proposal.author_id], letters.MISSED_VOTE, proposal, now)
+
+
 def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
     """Ideas are asked for: authors hear that what was deferred in the cycle before can be carried into this one."""
     before = cycles.before(cycle.place_id, cycle.year)
+    if before:  # where the last to hold its result was an upheld objection, no gate did this
+        defer_left(before.id, now)
     told = []
     for proposal in queries.of_cycle(before.id, ("deferred", "lapsed")) if before else ():
         waits = proposal.number is not None and queries.waits_to_be_carried(proposal)

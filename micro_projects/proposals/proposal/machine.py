@@ -25,7 +25,7 @@ MACHINE = Machine(
         step("deliberating", "merge", "merged", "resident", "P7"),
         step("deliberating", "advance", "advanced", "moderator", "P8"),
         step("deliberating", "not_advance", "not_advanced", "moderator", "P8"),
-        # by the clock: its deliberation begins when the vote is counted already
+        # by the clock: the vote is counted when its deliberation begins, or the result stands before it ends
         step("deliberating", "defer", "deferred", f"moderator {CLOCK}", "P8"),
         step("deliberating", "refer", "referred", "moderator", "P8"),
         step("deferred", "advance", "advanced", "moderator", "P8"),
