@@ -1,51 +1,148 @@
-"""Offices that a community's cycles wait for and nobody holds: one statement."""
+"""Offices that a community's cycles wait for and nobody holds, now or soon: one statement."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from datetime import datetime
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from datetime import date, datetime, time
+from typing import Any, NamedTuple
 
 from micro_projects.community.people.queries import above
-from micro_projects.community.people.rules import ROLES
+from micro_projects.community.people.rules import ROLES, first_day_unheld
 from micro_projects.community.places.naming import LEVELS
 from micro_projects.cycles import queries, rules
 from micro_projects.cycles.queries import Staffed
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.sentence import say
+from micro_projects.web.sentence import Sentence, say
 from micro_projects.web.show import ZONE
 
 APPOINT = N_("%(place)s现在没有人担任“%(role)s”：请登记续任或接任的人")
 AWAIT = N_("%(place)s现在没有人担任“%(role)s”：等管理员登记续任或接任的人")
+RENEW = N_("%(place)s从%(day)s起没有人担任“%(role)s”：请登记续任或接任的人")
+AWAIT_RENEWAL = N_("%(place)s从%(day)s起没有人担任“%(role)s”：等管理员登记续任或接任的人")
+AND = N_("%(one)s”“%(other)s")
+LAST = N_("%(place)s从%(day)s起没有管理员，到时就不能在这里授予角色了：请先登记续任或接任的管理员")
+NONE_LEFT = N_("%(place)s现在没有管理员：请找维护服务器的人，照运维手册登记一位")
+SPEAKER = N_("承接单位经办人%(name)s在%(place)s的任期将满，从%(day)s起不能替单位办事：还要继续的，请登记续任")
 TOLD = ("admin", "officer", "district")
+
+Terms = defaultdict[tuple[str, str | None, int | None], list[Staffed]]
+"""By path, role and, of a firm, its speaker."""
+
+
+class Gap(NamedTuple):
+    """From `day` nobody holds `role`: where its last term ends, or where it is usually held if that is past."""
+
+    place: Staffed
+    role: str
+    day: date
+    community: str
+    """The code of one that lacks it."""
 
 
 def empty_offices(actor: Actor, now: datetime) -> list[DeskItem]:
-    """A line for each, the widest place first: to do for who appoints there, to know for the offices above."""
-    paths = actor.paths(*TOLD)
+    """The widest place first: to do for who appoints there, to know for the offices above."""
+    paths, today = actor.paths(*TOLD), now.astimezone(ZONE).date()
     if not paths:
         return []
-    items = []
-    for place, role, community in _empty(queries.staffed(paths, now.astimezone(ZONE).date())):
-        facts = {"place": place.name, "role": say(ROLES[role])}
-        if "admin" in actor.roles_in(place.path):
-            items.append(DeskItem(APPOINT, "people.place_roles", {"place": place.code}, None, facts))
-        else:
-            items.append(DeskItem(AWAIT, "front.community", {"place": community}, None, facts, waits=True))
-    return sorted(items, key=lambda item: item.waits)[:MOST]
+    rows = queries.staffed(paths, today)
+    terms: Terms = defaultdict(list)
+    for row in rows:
+        terms[row.path, row.role, row.speaker_id].append(row)
+    gaps = _gaps(rows, terms, today)
+    kinds = (
+        _administrator(actor, rows[0], terms, today),
+        (_line(actor, [gap], APPOINT, AWAIT, {}) for gap in gaps if gap.day == today),
+        _ending(actor, [gap for gap in gaps if gap.day > today]),
+        _speakers(actor, rows, terms, today),
+    )
+    return [item for items in kinds for item in sorted(items, key=_most_urgent)[:MOST]]
 
 
-def _empty(rows: Sequence[Staffed]) -> list[tuple[Staffed, str, str]]:
-    """Where an office is usually held, which it is, and the code of a community that lacks it."""
+def _most_urgent(item: DeskItem) -> tuple[bool, float]:
+    return item.waits, item.deadline.timestamp() if item.deadline else 0
+
+
+def _unheld(rows: Sequence[Staffed], today: date) -> date | None:
+    return first_day_unheld([(row.from_on, row.until_on) for row in rows], today)
+
+
+def _gaps(rows: Sequence[Staffed], terms: Terms, today: date) -> list[Gap]:
+    """Each once, however many communities it leaves without."""
     places = {row.path: row for row in rows}
-    held = {(row.path, row.role) for row in rows}
-    empty: dict[tuple[str, str], str] = {}
+    gaps: dict[tuple[str, str, date], Gap] = {}
     for community in (place for place in places.values() if place.has_cycle):
         chain = above(community.path)
         usual = dict(zip(LEVELS, chain, strict=False))
         for role, level in rules.NEEDED.items():
-            if not any((path, role) in held for path in chain):
-                empty.setdefault((usual.get(level, community.path), role), community.code)
-    in_order = sorted(empty, key=lambda one: one[0].count("/"))
-    return [(places[path], role, empty[path, role]) for path, role in in_order]
+            held = [row for path in chain for row in terms[path, role, None]]
+            if day := _unheld(held, today):
+                last = (row.path for row in held if row.until_on == day)
+                path = max(last, default=usual.get(level, community.path))
+                gaps.setdefault((path, role, day), Gap(places[path], role, day, community.code))
+    return sorted(gaps.values(), key=lambda gap: gap.place.path.count("/"))
+
+
+def _ending(actor: Actor, gaps: Sequence[Gap]) -> Iterator[DeskItem]:
+    """A place's offices that end on one day are one line: often all do."""
+    alike: defaultdict[tuple[str, date], list[Gap]] = defaultdict(list)
+    for gap in gaps:
+        alike[gap.place.path, gap.day].append(gap)
+    for (_path, day), same in alike.items():
+        yield _line(actor, same, RENEW, AWAIT_RENEWAL, _from(day), _midnight(day))
+
+
+def _line(
+    actor: Actor,
+    same: Sequence[Gap],
+    own: str,
+    others: str,
+    facts: dict[str, Any],
+    due: datetime | None = None,
+) -> DeskItem:
+    place = same[0].place
+    facts = facts | {"place": place.name, "role": _named([gap.role for gap in same])}
+    if "admin" in actor.roles_in(place.path):
+        return DeskItem(own, "people.place_roles", {"place": place.code}, due, facts)
+    return DeskItem(others, "front.community", {"place": same[0].community}, due, facts, waits=True)
+
+
+def _administrator(actor: Actor, district: Staffed, terms: Terms, today: date) -> Iterator[DeskItem]:
+    """After the district's last one only whoever operates the machine can appoint."""
+    day = _unheld(terms[district.path, "admin", None], today)
+    if day is None:
+        return
+    facts = _from(day) | {"place": district.name, "role": say(ROLES["admin"])}
+    if day == today:
+        yield DeskItem(NONE_LEFT, "front.home", {}, None, facts, waits=True)
+    elif "admin" in actor.roles_in(district.path):
+        yield DeskItem(LAST, "people.place_roles", {"place": district.code}, _midnight(day), facts)
+    else:
+        yield DeskItem(AWAIT_RENEWAL, "front.home", {}, _midnight(day), facts, waits=True)
+
+
+def _speakers(actor: Actor, rows: Sequence[Staffed], terms: Terms, today: date) -> Iterator[DeskItem]:
+    """Each by name, for who can renew the term: nobody else acts for their firm."""
+    for row in rows:
+        if row.speaker_id and row.until_on and "admin" in actor.roles_in(row.path):
+            theirs = [one for path in above(row.path) for one in terms[path, row.role, row.speaker_id]]
+            if _unheld(theirs, today) == row.until_on:
+                facts = _from(row.until_on) | {"place": row.name, "name": row.speaker}
+                yield DeskItem(
+                    SPEAKER, "people.place_roles", {"place": row.code}, _midnight(row.until_on), facts
+                )
+
+
+def _named(roles: Sequence[str]) -> Sentence:
+    first = say(ROLES[roles[0]])
+    return say(AND, one=first, other=_named(roles[1:])) if roles[1:] else first
+
+
+def _midnight(day: date) -> datetime:
+    return datetime.combine(day, time(), ZONE)
+
+
+def _from(day: date) -> dict[str, Any]:
+    return {"day": {"day": _midnight(day).isoformat()}}

@@ -6,12 +6,13 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, exists, or_, select
+from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, case, exists, or_, select
 
 from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.journal.waiting import Moment
-from micro_projects.community.people.models import RoleHolding
-from micro_projects.community.people.queries import above, in_force
+from micro_projects.community.people.models import Person, RoleHolding
+from micro_projects.community.people.queries import above
+from micro_projects.community.people.rules import WARNED
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.pack import Pack
@@ -204,29 +205,51 @@ def _phases(cycle_id: int) -> Select[Phase]:
 
 
 class Staffed(NamedTuple):
-    """A place, whether it ever had a cycle, and an office held in it; None where none is."""
+    """A place, whether it ever had a cycle, and an office held in it now or soon; None where none is."""
 
     path: str
     code: str
     name: str
     has_cycle: bool
     role: str | None
+    from_on: date | None
+    """None where the term has begun."""
+    until_on: date | None
+    """None where it does not end soon."""
+    speaker_id: int | None
+    """Of a firm's speaker, for whom no other holder of the role can act."""
+    speaker: str | None
 
 
 def staffed(paths: Sequence[str], today: date) -> list[Staffed]:
-    """Which needed offices are held in these places, above and below them, by path: one statement."""
+    """Which needed offices are held in these places, above and below them, by path: one statement.
+
+    With them the administrators, and the terms of those speakers of firms of whom one ends soon.
+    """
     upper = sorted({one for path in paths for one in above(path)})
-    return [Staffed(*row) for row in db.session.execute(*_staffed(paths, upper, today))]
+    return [Staffed(*row) for row in db.session.execute(*_staffed(paths, upper, today, today + WARNED))]
 
 
 @built_once
-def _staffed(below: Sequence[str], upper: Sequence[str], today: date) -> Executable:
+def _staffed(below: Sequence[str], upper: Sequence[str], today: date, soon: date) -> Executable:
     has_cycle = exists().where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
-    held = and_(RoleHolding.place_id == Place.id, RoleHolding.role.in_(tuple(NEEDED)), in_force(today))
+    term, other = RoleHolding, another(RoleHolding, "ending")
+    ending = select(other.person_id).where(other.until_on > today, other.until_on <= soon)
+    speaks = term.role == "contractor"
+    held = and_(
+        term.place_id == Place.id,
+        term.role.in_((*NEEDED, "admin", "contractor")),
+        or_(~speaks, term.person_id.in_(ending)),
+        term.from_on <= soon,
+        or_(term.until_on.is_(None), term.until_on > today),
+    )
+    days = case((term.from_on > today, term.from_on)), case((term.until_on <= soon, term.until_on))
     return (
-        select(Place.path, Place.code, Place.name, has_cycle, RoleHolding.role)
-        .outerjoin(RoleHolding, held)
+        select(Place.path, Place.code, Place.name, has_cycle, term.role, *days, Person.id, Person.public_name)
+        .select_from(Place)
+        .outerjoin(term, held)
+        .outerjoin(Person, and_(speaks, Person.id == term.person_id))
         .where(Place.level != "grid", or_(in_or_below(Place.path, below), Place.path.in_(upper)))
         .distinct()
-        .order_by(Place.path)
+        .order_by(Place.path, Person.id)
     )

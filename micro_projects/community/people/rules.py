@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from unicodedata import normalize
 
 from micro_projects.kernel.actor import Actor
@@ -147,6 +148,21 @@ def wait(attempts: list[datetime], now: datetime, most: int = ATTEMPTS) -> int:
         return 0
     free = recent[-most] + WINDOW - now
     return max(1, -(-int(free.total_seconds()) // 60))
+
+
+WARNED = timedelta(days=31)
+"""So long before an office is left without a holder that is said: all December, where terms end with the year."""
+
+
+def first_day_unheld(terms: Collection[tuple[date | None, date | None]], today: date) -> date | None:
+    """The first day, from today and within `WARNED`, on which none of these terms runs; None is an open end."""
+    days = {today, *(until for _, until in terms if until and today < until <= today + WARNED)}
+    unheld = (
+        day
+        for day in sorted(days)
+        if not any((first or date.min) <= day < (until or date.max) for first, until in terms)
+    )
+    return next(unheld, None)
 
 
 @dataclass(frozen=True, slots=True)
