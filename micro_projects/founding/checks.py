@@ -1,17 +1,27 @@
-"""Whether there is a district at all, and whether its calendar knows the holidays."""
+"""Whether there is a district at all, whether it keeps an administrator, and whether it knows the holidays."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+from micro_projects.community.people import office_queries
+from micro_projects.community.people.rules import first_day_unheld
 from micro_projects.founding import queries
 from micro_projects.kernel.finding import Finding
 from micro_projects.web.acting import now
+from micro_projects.web.show import ZONE
 
 UNFOUNDED = "there is no district yet: run micro-projects found FILE.xlsx, or open /start"
 HOLIDAYS_MISSING = (
     "the calendar lacks the holidays of {year}: periods run through them. Paste the State Council's notice, due in "
     "November of the year before, at /people/holidays, or run micro-projects calendar import FILE"
+)
+LAST_ADMINISTRATOR = (
+    "from {day} the district has no administrator: register a new term or a successor at /people"
+)
+NO_ADMINISTRATOR = (
+    "the district has no administrator: appoint one with micro-projects people import FILE. Name the former one by "
+    "identity number or telephone, without the account, which they keep; or anybody with a new account"
 )
 
 
@@ -27,4 +37,13 @@ def holidays() -> Iterator[Finding]:
         yield Finding("holidays", HOLIDAYS_MISSING.format(year=year))
 
 
-CHECKS = (founded, holidays)
+def administrator() -> Iterator[Finding]:
+    """Once the term of the district's last one has run out, its roles are given by a command alone."""
+    terms, today = office_queries.administrators_terms(), now().astimezone(ZONE).date()
+    if terms and (day := first_day_unheld(terms, today)):
+        yield Finding(
+            "administrator", NO_ADMINISTRATOR if day == today else LAST_ADMINISTRATOR.format(day=day)
+        )
+
+
+CHECKS = (founded, holidays, administrator)

@@ -67,6 +67,16 @@ def first_day_alone(holding: RoleHolding, since: date, before: date) -> date | N
     return next((day for day in days if day < before and not held_beside(holding, day)), None)
 
 
+def administrators_terms() -> list[tuple[date, date | None]]:
+    """From when and until when anybody administers the whole district."""
+    query = (
+        select(RoleHolding.from_on, RoleHolding.until_on)
+        .join(Place, Place.id == RoleHolding.place_id)
+        .where(RoleHolding.role == "admin", Place.parent_id.is_(None))
+    )
+    return [(first, until) for first, until in db.session.execute(query)]
+
+
 def is_dismissed_founder(holding: RoleHolding) -> bool:
     """Whether an administrator's term began on the district's first day, and an administrator has cut it short."""
     founded = db.session.scalar(select(func.min(JournalEntry.at)))
