@@ -106,7 +106,10 @@ def _require_possible(project: Project, request: PaymentRequest, cause: str, now
     out = attempt_queries.not_to_reverse(project.path, codes)
     require(not out, refusals.ORDERED_ANEW, days=SHOWN_WITHIN.days)
     kept = payment_queries.still_kept(request.contract_id)
-    require(request.withheld <= kept, refusals.RETENTION_GONE, withheld=request.withheld)
+    is_gone = request.withheld > kept
+    is_confirmed = is_gone and attempt_queries.confirmed([request.id])
+    why = refusals.RETENTION_GONE_AND_CONFIRMED if is_confirmed else refusals.RETENTION_GONE
+    require(not is_gone, why, withheld=request.withheld)
     for_good = cause == "mistake" and claims.is_over(project)  # else it is kept anew from the next payment
     if request.withheld and for_good and not db.session.get_one(Contract, request.contract_id).ended_at:
         free = kept - retention_queries.promised(project.id, now)

@@ -1,0 +1,67 @@
+"""A firm confirmed what did not arrive: it is paid all the same, once, and no receipt says what is not so."""
+
+from __future__ import annotations
+
+import pytest
+from execution.bank.test_paid_once import bring, key, not_paid
+from execution.bank.test_repayments import ordered, says, seen
+
+from makers.bank import Bank
+from makers.project_pages import ProjectPages
+from makers.visits import Visits
+from micro_projects.execution.bank import queries
+from micro_projects.execution.bank.statements import match_actions
+from micro_projects.execution.funds import queries as ledger
+
+pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+
+
+def confirms(bank: Bank, number: int = 1) -> None:
+    at = f"/projects/{bank.code}/payments/{number}"
+    Visits(bank.app, bank.clock).presses("contractor1", at, "/received")
+
+
+def reverses(bank: Bank, number: int, cause: str) -> None:
+    pages = ProjectPages(bank)
+    pages.press("finance", f"/payments/{number}/reverse", cause=cause, reason="见回单")
+    pages.press("officer", f"/payments/{number}/reverse/confirm")
+
+
+def back_after_the_retention(bank: Bank, is_confirmed: bool) -> str:
+    """The last payment, ¥6,790 beside ¥210 kept back, returns when all ¥300 are paid out: why it is not reversed."""
+    bank.paid_advance().verified(1, 2).paid("milestone", 3_000, 1).accepted()
+    bank.paid("milestone", 7_000, 2).settled().pass_days(400)
+    bank.paid("retention", 300)
+    codes = [f"{bank.code}-P{n}" for n in (1, 2, 3, 4)]
+    ordered(bank, codes)
+    bring(bank, *zip((-4_000, -2_910, -6_790, -300), codes, strict=True))
+    if is_confirmed:
+        confirms(bank, 3)
+    bring(bank, (6_790, f"退汇 {codes[2]}"))
+    return ProjectPages(bank).press("finance", "/payments/3/reverse", 409, cause="bank", reason="见回单")
+
+
+def test_what_returns_after_its_retention_was_paid_out_is_ordered_again(bank: Bank) -> None:
+    said, code = back_after_the_retention(bank, is_confirmed=False), f"{bank.code}-P3"
+    assert "登记“银行没有付”" in said
+    says(bank, "3/1/undo")
+    not_paid(bank, 1, code)
+    says(bank, "3/1", what=key(bank, code))
+    says(bank, "5/1", what=match_actions.EARLIER_ATTEMPT)
+    ordered(bank, [code])
+    bring(bank, (-6_790, f"再付 {code}"))
+    assert seen(bank) == (14_000, 6_790, 0)
+
+
+def test_if_it_was_confirmed_the_retention_comes_back_first_and_both_are_paid_anew(bank: Bank) -> None:
+    said = back_after_the_retention(bank, is_confirmed=True)
+    assert ("转回账户" in said, "银行没有付" in said) == (True, False)
+    bring(bank, (300, f"退回 {bank.code}-P4"))
+    reverses(bank, 4, "mistake")
+    reverses(bank, 3, "bank")
+    bank.paid("milestone", 7_000, 2).paid("retention", 300)
+    codes = [f"{bank.code}-P{n}" for n in (5, 6)]
+    ordered(bank, codes)
+    bring(bank, (-6_790, codes[0]), (-300, codes[1]))
+    assert seen(bank) == (14_000 + 7_090, 0, 0)
+    assert (list(queries.to_order(bank.place.path)), ledger.reconcile()) == ([], [])
