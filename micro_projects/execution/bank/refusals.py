@@ -165,3 +165,9 @@ NO_LINE_FOR_RECEIPT = Refusal(
     N_("财务重新核对上以后可以再打印。"),
     404,
 )
+CONFIRMED_BEFORE_PAID = Refusal(
+    "no_receipt",
+    N_("承接单位确认收款在银行这次付款以前，没有收据可以打印。"),
+    N_("钱到了的，请承接单位另开收据交给街道财务；没有到的，请马上告诉财务。"),
+    404,
+)

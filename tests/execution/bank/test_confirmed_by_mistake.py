@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from execution.bank.test_paid_once import bring, key, not_paid
+from execution.bank.test_paid_once import bring, key, not_paid, ordered_anew
 from execution.bank.test_repayments import ordered, says, seen
 
 from makers.bank import Bank
@@ -65,3 +65,19 @@ def test_if_it_was_confirmed_the_retention_comes_back_first_and_both_are_paid_an
     bring(bank, (-6_790, codes[0]), (-300, codes[1]))
     assert seen(bank) == (14_000 + 7_090, 0, 0)
     assert (list(queries.to_order(bank.place.path)), ledger.reconcile()) == ([], [])
+
+
+@pytest.mark.parametrize("days", [0, 1])
+def test_a_confirmation_is_not_of_what_the_bank_paid_on_a_later_day(bank: Bank, days: int) -> None:
+    code, pages = ordered_anew(bank), ProjectPages(bank)
+    bring(bank, (-4_000, code))
+    confirms(bank)
+    bring(bank, (4_000, f"退汇 {code}"))
+    says(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
+    bank.pass_days(days)
+    bring(bank, (-4_000, f"再付 {code}"))
+    said = pages.read("contractor1", "/payments/1")
+    receipt = bank.app.test_client().get(f"/projects/{bank.code}/payments/1/receipt.pdf")
+    assert ("已收到" in said, receipt.status_code) == ((False, 404) if days else (True, 200))
+    assert ("另开收据" in said, "确认收到" in said) == (bool(days), False)
+    assert seen(bank) == (4_000, 4_000, 0)

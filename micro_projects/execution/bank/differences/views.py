@@ -82,6 +82,7 @@ def _receipt(code: str, number: int) -> Document:
     require(way.came_back_on is None and not way.is_reversed, refusals.NO_RECEIPT_OF_RETURNED)
     received_at = found(way.received_at, refusals.NO_RECEIPT)
     found(way.booked_on, refusals.NO_LINE_FOR_RECEIPT)
+    require(way.is_received, refusals.CONFIRMED_BEFORE_PAID)
     pieces = [
         paper.lead(
             _("%(firm)s收到%(payer)s付来的%(amount)s。", firm=way.firm, payer=way.payer, amount=way.amount)

@@ -26,6 +26,7 @@ from micro_projects.execution.project.models import Contractor, PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.statements import another, built_once
+from micro_projects.web.show import ZONE
 
 
 class Way(NamedTuple):
@@ -42,6 +43,13 @@ class Way(NamedTuple):
     came_back_on: date | None
     is_reversed: bool
     received_at: datetime | None
+
+    @property
+    def is_received(self) -> bool:
+        """Whether the firm confirmed what the bank shows: not on a day before the bank sent it."""
+        if self.received_at is None or self.booked_on is None:
+            return False
+        return self.booked_on <= self.received_at.astimezone(ZONE).date()
 
 
 def way(payment_id: int) -> Way | None:
