@@ -14,6 +14,7 @@ from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.funds import queries as ledger
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+ORDERS = "/c/FT-LH/bank/orders"
 
 
 def confirms(bank: Bank, number: int = 1) -> None:
@@ -81,3 +82,20 @@ def test_a_confirmation_is_not_of_what_the_bank_paid_on_a_later_day(bank: Bank, 
     assert ("已收到" in said, receipt.status_code) == ((False, 404) if days else (True, 200))
     assert ("另开收据" in said, "确认收到" in said) == (bool(days), False)
     assert seen(bank) == (4_000, 4_000, 0)
+
+
+@pytest.mark.parametrize("is_sent", [False, True])
+def test_an_order_that_was_made_before_does_not_take_it_to_the_bank_again(bank: Bank, is_sent: bool) -> None:
+    code, visits = f"{bank.paid_advance().code}-P1", Visits(bank.app, bank.clock)
+    ordered(bank, [code])
+    not_paid(bank, 1, code)
+    visits.sends("finance", f"{ORDERS}/new", payments=[code])
+    if is_sent:
+        visits.sends("finance", f"{ORDERS}/2/sent")
+    bring(bank, (-4_000, code))
+    confirms(bank)
+    says(bank, "1/1/undo")
+    says(bank, "1/1", what="other_money")
+    visits.sends("finance", f"{ORDERS}/2/file", 409, form="csv")
+    visits.sends("finance", f"{ORDERS}/2/sent", 409)
+    assert ("不能再用" in visits.sees("finance", f"{ORDERS}/2")) != is_sent

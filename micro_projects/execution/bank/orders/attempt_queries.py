@@ -63,6 +63,12 @@ def confirmed(payments: Collection[int]) -> Sequence[int]:
     return db.session.scalars(query).all() if payments else []
 
 
+def confirmed_in(lines: Collection[queries.InOrder]) -> set[str]:
+    """The same by code, of an order's lines: one that was made before takes them to the bank no more."""
+    codes = {line.ordered.payment_id: line.code for line in lines if line.ordered.payment_id}
+    return {codes[key] for key in confirmed(list(codes))}
+
+
 def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.WentOut]:
     """By code, whose return finance may call a receipt: none that would then go out again though it is confirmed."""
     those = back_queries.may_bring_back(path, back)

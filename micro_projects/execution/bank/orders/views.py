@@ -127,13 +127,15 @@ def order(place: str, number: int) -> Any:
     here, by = mine(place, "bank.look"), me()
     one = queries.order(here.id, number)
     lines = queries.in_order(one.id)
+    waiting = lines if one.state == "made" else []
+    got = attempt_queries.confirmed_in(waiting)
     return render_template(
         "execution/bank/order.html",
         place=here,
         order=one,
         code=rules.order_code(here.code, number),
         lines=lines,
-        changed=[n for n, line in enumerate(lines, 1) if one.state == "made" and not line.still_holds],
+        changed=[n for n, line in enumerate(waiting, 1) if not line.still_holds or line.code in got],
         closed=one.state == "made" and queries.is_closed(one.account_id),
         left=[line for line in lines if one.state == "sent" and line.is_out and not line.is_shown],
         states=rules.ORDER_STATES,
