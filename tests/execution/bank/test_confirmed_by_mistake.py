@@ -6,12 +6,14 @@ import pytest
 from execution.bank.test_paid_once import bring, key, not_paid, ordered_anew
 from execution.bank.test_repayments import ordered, says, seen
 
-from makers.bank import Bank
+from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
 from makers.visits import Visits
 from micro_projects.execution.bank import queries
+from micro_projects.execution.bank.rules import SHOWN_WITHIN
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.kernel.money import Money
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 ORDERS = "/c/FT-LH/bank/orders"
@@ -99,3 +101,22 @@ def test_an_order_that_was_made_before_does_not_take_it_to_the_bank_again(bank: 
     visits.sends("finance", f"{ORDERS}/2/file", 409, form="csv")
     visits.sends("finance", f"{ORDERS}/2/sent", 409)
     assert ("不能再用" in visits.sees("finance", f"{ORDERS}/2")) != is_sent
+
+
+@pytest.mark.parametrize("is_in_order", [False, True])
+def test_its_page_promises_no_payment_that_will_not_come_and_denies_none_that_went(
+    bank: Bank, is_in_order: bool
+) -> None:
+    code, pages = ordered_anew(bank), ProjectPages(bank)
+    bring(bank, (-4_000, code))
+    confirms(bank)
+    bank.clock.forward(SHOWN_WITHIN)
+    bank.imported(csv_of([Entry(bank.today(), Money.yuan(4_000), text="退汇")], Money.yuan(86_000)))
+    says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}")
+    if not is_in_order:
+        not_paid(bank, 2, code)
+    said = pages.read("contractor1", "/payments/1")
+    assert ("还没有交给银行" in said, "不再交给银行" in said) == (False, not is_in_order)
+    assert "冲回以后重新请款" in said
+    reverses(bank, 1, "bank")
+    assert "不算付给了承接单位" in pages.read("contractor1", "/payments/1")
