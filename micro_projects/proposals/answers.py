@@ -92,9 +92,8 @@ def readmission_decided(subject_id: int, choice: str, by: Actor, now: datetime) 
 def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
     """Refused proposals about which the district may be asked once (P14)."""
     waiting = page_queries.refused(place_id)
-    passed_on = due_queries.asking_with_office(
-        [p.id for p in waiting if now >= decision_actions.ask_until(p)]
-    )
+    until = {p.id: decision_actions.ask_until(p) for p in waiting}
+    passed_on = due_queries.asking_with_office([p.id for p in waiting if now >= until[p.id]])
     texts = queries.versions([p.id for p in waiting])
     return [
         AgendaDue(
@@ -103,10 +102,10 @@ def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
             say(ASK_TITLE, code=p.code, title=p.title),
             say(ASK_TEXT, code=p.code, title=p.title),
             texts[p.id].text_hash,
-            until,
+            until[p.id],
         )
         for p in waiting
-        if now < (until := decision_actions.ask_until(p)) or p.id in passed_on
+        if now < until[p.id] or p.id in passed_on
     ]
 
 

@@ -113,7 +113,7 @@ def version_owed(now: datetime) -> Iterator[Due]:
     working_days = calendar()
     for row in owed:
         at = add_working_days(row.at, rules.RERUN_DAYS - 3, working_days)
-        if at <= now < queries.rerun_until(row) and str(row.id) not in sent:
+        if str(row.id) not in sent and at <= now < queries.rerun_until(row):
             yield Due(str(row.id), at)
 
 
@@ -123,16 +123,20 @@ def remind_version(due: Due, now: datetime) -> None:
 
 
 def versions_late(now: datetime) -> Iterator[Due]:
-    """New versions not written in time."""
-    for row in due_queries.owing():
-        due = queries.rerun_until(row)
+    """New versions not written in time; a time made longer needs another key, hence its end."""
+    owed, working_days = due_queries.owing(), calendar()
+    ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}
+    longer = due_queries.made_up([row.proposal_id for row in owed if ends[row] <= now])
+    for row, first in ends.items():
+        due = max(first, longer.get(row.proposal_id, first))
         if due <= now:
-            yield Due(str(row.id), due)
+            yield Due(f"{row.id}:{due.isoformat()}", due)
 
 
 def expire(due: Due, now: datetime) -> None:
     """End one."""
-    rerun_actions.expire(CLOCK_ACTOR, queries.by_id(queries.rerun(int(due.key)).proposal_id), now)
+    owed = queries.rerun(int(due.key.partition(":")[0]))
+    rerun_actions.expire(CLOCK_ACTOR, queries.by_id(owed.proposal_id), now)
 
 
 def approval_late(now: datetime) -> Iterator[Due]:
@@ -156,12 +160,14 @@ def refusals_over(now: datetime) -> Iterator[Due]:
     working_days, refused = calendar(), due_queries.in_state("refused")
     passed_on = due_queries.asking_with_office([one.id for one in refused])
     done = queries.done_keys("proposal.refusal_stands") if passed_on else set()
+    ends = {one.id: add_working_days(one.since, one.cycle.pack.refusal_days, working_days) for one in refused}
+    longer = due_queries.made_up([one for one, first in ends.items() if first <= now])
     for waiting in refused:
-        until = add_working_days(waiting.since, waiting.cycle.pack.refusal_days, working_days)
+        until = max(ends[waiting.id], longer.get(waiting.id, ends[waiting.id]))
         key, until = (
             (f"{waiting.id}:office", passed_on[waiting.id])
             if waiting.id in passed_on
-            else (str(waiting.id), until)
+            else (f"{waiting.id}:{until.isoformat()}", until)
         )
         if until <= now and key not in done:
             yield Due(key, until)
@@ -169,9 +175,9 @@ def refusals_over(now: datetime) -> Iterator[Due]:
 
 def refusal_stands(due: Due, now: datetime) -> None:
     """End one, or disclose that the sub-district is late with it."""
-    proposal_id, _, office = due.key.partition(":")
+    proposal_id, _, occasion = due.key.partition(":")
     proposal = queries.by_id(int(proposal_id))
-    if office:
+    if occasion == "office":
         require_due(bool(due_queries.asking_with_office([proposal.id])))
         overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "ask_district", due.due_at, now)
     else:

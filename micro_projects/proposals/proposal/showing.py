@@ -196,7 +196,8 @@ def deadline(sheet: Sheet) -> datetime | None:
         start, days = sheet.let_go, pack.approval_days
     else:
         return None
-    return add_working_days(start, days, places.edition(str(sheet.calendar or 0)))
+    until = add_working_days(start, days, places.edition(str(sheet.calendar or 0)))
+    return due_queries.with_lost_days(sheet.proposal.id, until) if state == "refused" else until
 
 
 def held_sentence(sheet: Sheet, held: Held) -> str:

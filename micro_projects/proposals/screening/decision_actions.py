@@ -14,6 +14,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.rules import HELD, NO_NOTICE
 from micro_projects.disclosure.notices.actions import require_gate
+from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -22,7 +23,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
-from micro_projects.proposals.proposal import letters, queries, rules
+from micro_projects.proposals.proposal import letters, page_queries, queries, rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.proposals.proposal.moving import require_no_interest, take, who_decides
@@ -76,8 +77,7 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     if ruling.approved:
         calls.emit("proposal_approved", "proposal", proposal, by, now)
     else:
-        conveners = [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
-        letters.send(conveners, ask, proposal, now, until=ask_until(proposal))
+        letters.send(_conveners(proposal, now), ask, proposal, now, until=ask_until(proposal))
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED, now)
     return row
 
@@ -98,8 +98,15 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
 
 def ask_until(proposal: Proposal) -> datetime:
     """Until when the council may ask the district."""
-    days = queries.cycle_of(proposal).pack.refusal_days
-    return places.due_after(proposal.state_since, days)
+    return due_queries.with_lost_days(proposal.id, _first_given(proposal))
+
+
+def _first_given(proposal: Proposal) -> datetime:
+    return places.due_after(proposal.state_since, queries.cycle_of(proposal).pack.refusal_days)
+
+
+def _conveners(proposal: Proposal, now: datetime) -> list[int]:
+    return [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
 
 
 def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
@@ -122,11 +129,17 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
 
 
 def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Nobody asked the district in time (P14): the refusal is final. The clock."""
+    """Nobody asked the district in time (P14): the refusal is final. Lost days come first. The clock."""
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
     until = ask_until(proposal)
     require(proposal.state == "refused" and now >= until, rules.NOT_YET_OVERDUE, until=until)
     require(not due_queries.asking_with_office([proposal.id]), WRONG_STATE)
+    undecided = proposal in page_queries.refused(proposal.place_id)
+    if undecided and (later := making_up.later_end(proposal.state_since, _first_given(proposal), now)):
+        journal.write(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
+        told = [proposal.author_id, *_conveners(proposal, now)]
+        letters.send(told, letters.ASK_LONGER, proposal, now, until=later)
+        return
     take(proposal, "lapse", by=by, at=now)
     letters.send([proposal.author_id], letters.REFUSED_FINALLY, proposal, now)
     calls.emit("proposal_refused", "proposal", proposal, by, now)

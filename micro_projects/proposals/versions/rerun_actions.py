@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.places import queries as places
+from micro_projects.disclosure.periods import making_up
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.proposals.proposal import letters, queries
+from micro_projects.proposals.proposal import letters, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
 from micro_projects.web.access import permit
@@ -14,6 +17,7 @@ from micro_projects.web.access import permit
 STATES = ("screened_in", "deliberating")
 REMIND = N_("对提案《%(title)s》的异议成立，请在%(due)s前提交修改后的文本；到期没有修改，提案就此终止。")
 EXPIRED = N_("提案《%(title)s》到期没有按异议答复修改，就此终止；下一周期可以重新提出。")
+LONGER = N_("系统曾经打不开，提案《%(title)s》修改文本的期限顺延到%(due)s。")
 NOT_OWED = Refusal(
     "nothing_owed", N_("这件提案现在不欠修改稿，或者还没有到期。"), N_("到期后系统会自动处理。")
 )
@@ -28,9 +32,14 @@ def remind(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def expire(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """The clock: nobody wrote it in time; the proposal ends here, publicly (invariant 14)."""
+    """The clock: nobody wrote it in time; the proposal ends here, publicly (invariant 14). Lost days come first."""
     permit(by, "proposal.expire", proposal.place_id, proposal.path)
     owed = queries.pending_reruns(proposal.id)
     require(owed and proposal.state in STATES and queries.rerun_until(owed[-1]) <= now, NOT_OWED)
+    since = owed[-1].at
+    if later := making_up.later_end(since, places.due_after(since, rules.RERUN_DAYS), now):
+        journal.write(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
+        letters.send([proposal.author_id], LONGER, proposal, now, due=later)
+        return
     take(proposal, "expire", by=by, at=now)
     letters.send([proposal.author_id], EXPIRED, proposal, now)

@@ -230,6 +230,7 @@ WORDS = talking_acts.WORDS | {
     "proposal.draft": N_("起草提案"),
     "proposal.edit": N_("修改草稿"),
     "proposal.expire": N_("逾期没有新版本，失效"),
+    "proposal.extend": N_("系统曾打不开，顺延期限"),
     "proposal.fail_seconding": N_("附议不足"),
     "proposal.lapse": N_("提案终止"),
     "proposal.merge": N_("合并提案"),

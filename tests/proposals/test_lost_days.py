@@ -1,0 +1,93 @@
+"""No proposal ends because the program was down while its author or the council had time to act."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from proposals.test_consequences import NO
+
+from makers import outages
+from makers.objecting import Objecting, newest
+from makers.proposals import Story
+from makers.visits import Visits
+from micro_projects.clockwork import tick
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.extensions import db
+from micro_projects.kernel.calls import calls
+from micro_projects.proposals import desk_queries
+from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.screening import decision_actions
+from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
+
+pytestmark = pytest.mark.founded
+HOUR = timedelta(hours=1)
+
+
+def state_after_tick(story: Story, proposal: Proposal) -> str:
+    tick(story.app)
+    db.session.rollback()
+    return queries.by_id(proposal.id).state
+
+
+def sees(story: Story, who: str, path: str) -> str:
+    return Visits(story.app, story.clock).sees(who, path)
+
+
+def refused(story: Story) -> Proposal:
+    proposal = story.selected()
+    with act() as now:
+        decision_actions.decide(story.as_("officer"), proposal, NO, now)
+    return proposal
+
+
+@pytest.mark.each_database
+def test_the_author_gets_back_the_days_to_rewrite_after_each_outage(story: Story) -> None:
+    proposal, visits = story.screened(), Objecting(story)
+    while notices.newest(proposal.id, "D1") is None:
+        story.pass_days(1)
+    visits.decides(visits.takes_up(visits.objects("resident02", newest(proposal, "D1"), proposal.code)))
+    until = queries.rerun_until(queries.pending_reruns(proposal.id)[0])
+    for _ in range(2):
+        story.clock.move_to(until - HOUR)
+        outages.down(story.clock, until + HOUR, served=False)
+        assert state_after_tick(story, proposal) == "screened_in"
+        outages.look(served=True)
+        assert state_after_tick(story, proposal) == "screened_in"
+        until = queries.rerun_until(queries.pending_reruns(proposal.id)[0])
+        assert until > story.now
+        assert f"最迟{last_minute(until)}修改文本" in sees(story, "", f"/proposals/{proposal.code}")
+        assert f"文本的期限顺延到{last_minute(until)}" in sees(story, "resident01", "/letters")
+        assert [one.deadline for one in desk_queries.desk(story.as_("resident01"), story.now)] == [until]
+    story.clock.move_to(until)
+    assert state_after_tick(story, proposal) == "lapsed"
+
+
+@pytest.mark.parametrize("asks", [True, False])
+def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: bool) -> None:
+    proposal = refused(story)
+    first = decision_actions.ask_until(proposal)
+    story.clock.move_to(first - HOUR)
+    outages.down(story.clock, first + HOUR)
+    assert state_after_tick(story, proposal) == "refused"
+    [due] = calls("agenda_due", "proposal.ask_district", story.founded.community, story.now)
+    assert due.until == decision_actions.ask_until(proposal) > story.now
+    assert last_minute(due.until) in sees(story, "", f"/proposals/{proposal.code}")
+    for who in ("moderator", "resident01"):
+        assert f"复议的期限顺延到{last_minute(due.until)}" in sees(story, who, "/letters")
+    if asks:
+        with act() as now:
+            chair = story.as_("moderator")
+            calls("motion_decided", "proposal.ask_district", proposal.id, "carry", chair, now)
+    story.clock.move_to(due.until)
+    assert state_after_tick(story, proposal) == ("reconsidering" if asks else "refused_finally")
+
+
+def test_a_council_that_voted_not_to_ask_has_lost_nothing(story: Story) -> None:
+    proposal = refused(story)
+    with act() as now:
+        calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
+    outages.down(story.clock, decision_actions.ask_until(proposal) + HOUR)
+    assert state_after_tick(story, proposal) == "refused_finally"
