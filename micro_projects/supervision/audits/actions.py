@@ -8,6 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.queries import vault
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
@@ -138,8 +139,14 @@ def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
 
 
 def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
-    """The hearing is over: whoever audits is told that the report may follow."""
+    """The hearing is over: whoever audits is told that the report may follow. Lost days are made up first."""
     permit(by, "audit.remind", audit.place_id, audit.path)
+    since = audit.state_since
+    if later := making_up.later_end(since, places.due_after(since, rules.HEARING_DAYS), now):
+        audit.hear_until = later
+        journal.write(by, "audit.extend_hearing", audit.ref, now, until=later.isoformat())
+        letters.to_audited(audit, letters.LONGER, now, by=by, until=later)
+        return
     audit.reminded_at = now
     letters.to_auditors(audit, letters.HEARD, now)
 

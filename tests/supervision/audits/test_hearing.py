@@ -8,11 +8,16 @@ from io import BytesIO
 import pytest
 from supervision.audits.test_audit import opened, part
 
+from makers import outages
 from makers.oversight import Watched
 from makers.pictures import picture
 from makers.visits import Visits
+from micro_projects.clockwork import tick
 from micro_projects.community.people import actions as people_actions
+from micro_projects.extensions import db
+from micro_projects.supervision.audits import queries
 from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
 
 pytestmark = pytest.mark.founded
 
@@ -34,6 +39,27 @@ def test_an_audit_of_a_district_hears_the_offices_below_and_waits_for_all(works:
     works.pass_days(20)
     page = Visits(works.app, works.clock).presses("auditor", at, "/report", report="拆分了")
     assert "worker1不同意" in page.text
+
+
+def test_an_outage_takes_nothing_of_the_time_to_answer(works: Watched) -> None:
+    code = opened(works).code
+    at = f"/audits/{code}"
+    Visits(works.app, works.clock).presses("auditor", at, "/hear", draft="合同拆分了")
+    db.session.rollback()
+    first = queries.audit(code).hear_until
+    works.clock.move_to(first - timedelta(hours=1))
+    outages.down(works.clock, first + timedelta(hours=1))
+    tick(works.app)
+    db.session.rollback()
+    visits, until = Visits(works.app, works.clock), queries.audit(code).hear_until
+    assert until > works.clock.now()
+    assert f"期限顺延到{last_minute(until)}" in visits.sees("officer", "/letters")
+    assert "时间已到" not in visits.sees("auditor", "/letters")
+    visits.presses("auditor", at, "/report", 409, report="拆分了")
+    visits.presses("officer", at, "/respond", text="没有拆分")
+    works.clock.move_to(until)
+    tick(works.app)
+    assert "时间已到" in Visits(works.app, works.clock).sees("auditor", "/letters")
 
 
 def test_what_was_answered_to_a_withdrawn_draft_is_not_published(works: Watched) -> None:

@@ -11,6 +11,7 @@ from micro_projects.supervision.audits.acts import talking as talking_acts
 WORDS = talking_acts.WORDS | {
     "audit.end": N_("终止审计"),
     "audit.extend": N_("延长审计"),
+    "audit.extend_hearing": N_("系统曾打不开，顺延期限"),
     "audit.follow_up": N_("后续检查"),
     "audit.hear": N_("报告草稿征求意见"),
     "audit.open": N_("开始审计"),
