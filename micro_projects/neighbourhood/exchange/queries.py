@@ -23,7 +23,7 @@ from micro_projects.statements import another
 from micro_projects.web.show import ZONE
 
 MOST = 200
-"""Partners and resources of one community that a page shows."""
+"""Resources of one community that a page shows."""
 
 
 def next_code(kind: str, place: Place, letter: str) -> str:
@@ -143,14 +143,13 @@ class Standing(NamedTuple):
 
 
 def partners(place_id: int) -> list[Standing]:
-    """Partners that ever signed, in the order in which they did: one statement."""
+    """Every agreement ever signed, in that order: the rota and the sums need them all. One statement."""
     done = select(func.count()).where(Need.partner_id == Partner.id, Need.state == "confirmed")
     query = (
         select(Partner, done.scalar_subquery(), done.where(Need.rating == 3).scalar_subquery())
         .join(SubjectRow, SubjectRow.id == Partner.id)
         .where(SubjectRow.place_id == place_id, Partner.signed_at.is_not(None))
-        .order_by(Partner.signed_at)
-        .limit(MOST)
+        .order_by(Partner.signed_at, Partner.id)
     )
     return [Standing(*row) for row in db.session.execute(query)]
 
@@ -176,12 +175,15 @@ def turns_for(standings: Sequence[Standing]) -> list[rules.Turn]:
 def _renewed(standings: Sequence[Standing]) -> list[list[Standing]]:
     """Each first agreement with those that go on from it."""
     found_: list[list[Standing]] = []
+    by_name: dict[str, list[list[Standing]]] = {}
     for one in standings:
-        before = (terms for terms in found_ if any(_goes_on(term.partner, one.partner) for term in terms))
+        named = by_name.setdefault(one.partner.name, [])
+        before = (terms for terms in named if any(_goes_on(term.partner, one.partner) for term in terms))
         if terms := next(before, None):
             terms.append(one)
         else:
-            found_.append([one])
+            named.append([one])
+            found_.append(named[-1])
     return found_
 
 

@@ -1,13 +1,15 @@
-"""A partner's page leads to everything it took on."""
+"""A partner's page leads to everything it took on, and a community's to every partner."""
 
 from __future__ import annotations
+
+from datetime import timedelta
 
 from neighbourhood.exchange.test_course import partner
 
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
-from micro_projects.neighbourhood.exchange import need_actions
+from micro_projects.neighbourhood.exchange import actions, need_actions
 from micro_projects.web.acting import act
 from support.leafing import leafed
 
@@ -28,3 +30,18 @@ def test_the_first_of_a_partners_many_services_is_reached(visits: Visits) -> Non
             made.append(need.code)
     pages = leafed(visits.browser(""), at, r'href="/needs/([^"]+)"')
     assert [code for page in pages for code in page] == made[::-1]
+
+
+def test_who_signs_after_years_of_renewals_is_listed(visits: Visits) -> None:
+    with act() as now:
+        by, firm = (people.actor(people.account(one).person_id, now) for one in ("committee", "contractor1"))
+        place, year = places.community("FT-LH"), timedelta(days=365)
+        for n in range(200):  # forty partners, five years
+            begins = now.date() + n // 40 * year
+            said = f"第{n % 40}家单位", "contractor1", "上门服务", "莲花路"
+            actions.sign(firm, actions.draft(by, place, *said, begins, begins + year, now), now)
+    visits.clock.forward(timedelta(minutes=1))
+    partner(visits, name="新来的药店")
+    page = visits.sees("", "/c/FT-LH/exchange")
+    assert "新来的药店" in page
+    assert visits.opens("", "/c/FT-LH/exchange").html.count('href="/partners/') == 41
