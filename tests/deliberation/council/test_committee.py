@@ -343,3 +343,20 @@ def test_no_check_in_begins_for_a_committee_that_was_replaced(council: Council, 
     assert "过一天自行休会" in page.text
     council.pass_days(1)
     assert council.session.state == "adjourned"
+
+
+def test_its_page_tells_what_was_called_off_and_where_earlier_sessions_are(
+    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    set_up(council, waiting)
+    waiting.amount = Money(40_000_00)
+    waiting.answer(calls, "project.vary", monkeypatch)
+    waiting.due = True
+    client, place = council.app.test_client(), council.founded.place().code
+    for n in range(50):
+        if n == 49:
+            assert "更早的会议" not in client.get(f"/c/{place}/council/committee").text
+        done(convening_actions.cancel, council.moderator, council.convene(committee=True), "台风")
+    page = client.get(f"/c/{place}/council/committee").text
+    assert (page.count("已取消"), "还没有开" in page) == (50, False)
+    assert f'<a href="/c/{place}/sessions">只列出最近50次：更早的会议' in page

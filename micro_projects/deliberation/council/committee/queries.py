@@ -23,6 +23,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.statements import built_once
 
+MOST_SESSIONS = 50
+"""That the committee's page lists; the council's list has them all."""
+
 
 class Committee(NamedTuple):
     """A committee with its members and purposes."""
@@ -150,14 +153,14 @@ def _unreported(place_id: int) -> Executable:
 
 
 def sessions(place_id: int) -> list[tuple[CouncilSession, bool]]:
-    """The committee's sessions, newest first, and whether the council has heard of each."""
+    """The committee's newest sessions, newest first, and whether the council has heard of each."""
     query = (
         select(CouncilSession, CommitteeReport.session_id)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .outerjoin(CommitteeReport, CommitteeReport.session_id == CouncilSession.id)
         .where(SubjectRow.place_id == place_id, CouncilSession.form == "committee")
     )
-    rows = db.session.execute(query.order_by(CouncilSession.id.desc()).limit(50))
+    rows = db.session.execute(query.order_by(CouncilSession.id.desc()).limit(MOST_SESSIONS))
     return [(row[0], row[1] is not None) for row in rows]
 
 
