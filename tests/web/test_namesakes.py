@@ -54,6 +54,11 @@ def test_an_auditor_the_grid_that_is_meant(visits: Visits) -> None:
     assert "DH-LH-1" in offered(visits, "auditor", "/audits/new", "place")
 
 
+def test_an_auditor_every_community_before_the_many_grids(visits: Visits) -> None:
+    grids = [code.count("-") == 2 for code in offered(visits, "auditor", "/audits/new", "place")]
+    assert grids == sorted(grids)
+
+
 def test_an_administrator_whose_term_ends(visits: Visits, founded) -> None:
     workers = [founded.actor(login, visits.clock.now()).id for login in ("worker1", "worker2")]
     with act():

@@ -97,8 +97,9 @@ def listed(path: str, after: int, limit: int, *, running: bool = False) -> list[
 
 
 def places_below(paths: Sequence[str]) -> Sequence[Place]:
-    """What an auditor may choose as scope: the places audited and all below, widest first."""
-    return db.session.scalars(select(Place).where(within(Place.path, paths)).order_by(Place.path)).all()
+    """What an auditor may choose as scope: the places audited and all below, widest first; the many grids last."""
+    query = select(Place).where(within(Place.path, paths))
+    return db.session.scalars(query.order_by(Place.level == "grid", Place.path)).all()
 
 
 def audited(audit: Audit, today: date) -> set[int]:
