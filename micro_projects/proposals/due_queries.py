@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import NamedTuple
@@ -134,19 +133,6 @@ def asking_with_office(ids: Collection[int]) -> dict[int, datetime]:
     )
     query = select(Proposal.id, limit.scalar_subquery()).where(Proposal.id.in_(ids), ~left)
     return {one: until for one, until in db.session.execute(query) if until} if ids else {}
-
-
-def made_up(ids: Collection[int]) -> dict[int, datetime]:
-    """Of these proposals, those whose author or council got days back after an outage, and until when at last."""
-    query = select(JournalEntry.subject_id, JournalEntry.facts).order_by(JournalEntry.id)
-    query = query.where(JournalEntry.subject_id.in_(ids), JournalEntry.act == "proposal.extend")
-    rows = db.session.execute(query).all() if ids else []
-    return {row[0] or 0: datetime.fromisoformat(json.loads(row[1])["until"]) for row in rows}
-
-
-def with_lost_days(proposal_id: int, until: datetime) -> datetime:
-    """The end of a time to rewrite or to ask the district that was first given `until` then."""
-    return max(until, made_up([proposal_id]).get(proposal_id, until))
 
 
 def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:

@@ -14,7 +14,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, require_due
 from micro_projects.proposals import due_queries, postponing
 from micro_projects.proposals.conditions import reminding
-from micro_projects.proposals.proposal import actions, disclosure_actions, queries, rules
+from micro_projects.proposals.proposal import actions, disclosure_actions, lost_days, queries, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun
 from micro_projects.proposals.screening import appeal_jobs, decision_actions, overdue_actions
 from micro_projects.proposals.versions import rerun_actions
@@ -126,7 +126,7 @@ def versions_late(now: datetime) -> Iterator[Due]:
     """New versions not written in time; a time made longer needs another key, hence its end."""
     owed, working_days = due_queries.owing(), calendar()
     ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}
-    longer = due_queries.made_up([row.proposal_id for row in owed if ends[row] <= now])
+    longer = lost_days.made_up([row.proposal_id for row in owed if ends[row] <= now])
     for row, first in ends.items():
         due = max(first, longer.get(row.proposal_id, first))
         if due <= now:
@@ -161,7 +161,7 @@ def refusals_over(now: datetime) -> Iterator[Due]:
     passed_on = due_queries.asking_with_office([one.id for one in refused])
     done = queries.done_keys("proposal.refusal_stands") if passed_on else set()
     ends = {one.id: add_working_days(one.since, one.cycle.pack.refusal_days, working_days) for one in refused}
-    longer = due_queries.made_up([one for one, first in ends.items() if first <= now])
+    longer = lost_days.made_up([one for one, first in ends.items() if first <= now])
     for waiting in refused:
         until = max(ends[waiting.id], longer.get(waiting.id, ends[waiting.id]))
         key, until = (

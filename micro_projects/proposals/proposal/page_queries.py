@@ -36,7 +36,7 @@ from micro_projects.proposals.due_queries import d3_let_go
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED, select_counts
 from micro_projects.proposals.photos import queries as photos
-from micro_projects.proposals.proposal import owed_queries, rules
+from micro_projects.proposals.proposal import lost_days, owed_queries, rules
 from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
 from micro_projects.proposals.proposal.life import DECIDING, NOT_VOTED_ON, OFFICE, STEPS
 from micro_projects.proposals.proposal.models import (
@@ -236,6 +236,8 @@ class Sheet(NamedTuple):
     """The edition in force, by which its deadline is counted."""
     stands_aside: bool = False
     """Whether who was named as its judge has an interest in it."""
+    extended: str | None = None
+    """Of a refused one: `lost_days.newest`."""
 
 
 def sheet(code: str, entry_id: int = 0, judge_id: int = 0) -> Sheet:
@@ -279,6 +281,7 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             case((Proposal.state == "selected", d3_let_go())),
             select(func.max(CalendarVersion.id)).scalar_subquery(),
             ~apart_from(judge_id) if judged else false(),
+            case((Proposal.state == "refused", lost_days.newest())),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)

@@ -18,9 +18,8 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.proposals.due_queries import with_lost_days
 from micro_projects.proposals.listing.models import ProposalNumber
-from micro_projects.proposals.proposal import rules
+from micro_projects.proposals.proposal import lost_days, rules
 from micro_projects.proposals.proposal.models import (
     Decision,
     DisclosedText,
@@ -314,7 +313,7 @@ def rerun(rerun_id: int) -> Rerun:
 
 def rerun_until(owed: Rerun) -> datetime:
     """24:00 of the last working day on which its author may write it."""
-    return with_lost_days(owed.proposal_id, places.due_after(owed.at, rules.RERUN_DAYS))
+    return lost_days.end_of(owed.proposal_id, places.due_after(owed.at, rules.RERUN_DAYS))
 
 
 def rerun_pending(proposal_id: int) -> bool:

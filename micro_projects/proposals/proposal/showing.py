@@ -22,7 +22,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.points import rules as point_rules
-from micro_projects.proposals.proposal import page_queries, queries, rules
+from micro_projects.proposals.proposal import lost_days, page_queries, queries, rules
 from micro_projects.proposals.proposal.life import (
     AFTER,
     ANSWERS_NOW,
@@ -197,7 +197,7 @@ def deadline(sheet: Sheet) -> datetime | None:
     else:
         return None
     until = add_working_days(start, days, places.edition(str(sheet.calendar or 0)))
-    return due_queries.with_lost_days(sheet.proposal.id, until) if state == "refused" else until
+    return max(until, lost_days.until_in(sheet.extended)) if sheet.extended else until
 
 
 def held_sentence(sheet: Sheet, held: Held) -> str:

@@ -23,7 +23,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
-from micro_projects.proposals.proposal import letters, page_queries, queries, rules
+from micro_projects.proposals.proposal import letters, lost_days, page_queries, queries, rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.proposals.proposal.moving import require_no_interest, take, who_decides
@@ -98,7 +98,7 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
 
 def ask_until(proposal: Proposal) -> datetime:
     """Until when the council may ask the district."""
-    return due_queries.with_lost_days(proposal.id, _first_given(proposal))
+    return lost_days.end_of(proposal.id, _first_given(proposal))
 
 
 def _first_given(proposal: Proposal) -> datetime:
