@@ -41,10 +41,12 @@ class Unreadable(NotDone):
 @contextmanager
 def _loading() -> Iterator[None]:
     """What is loaded stays: looking through it for garbage would take a tenth of every start."""
+    modules = len(sys.modules)
     gc.disable()
     try:
         yield
-        gc.freeze()
+        if len(sys.modules) > modules:  # a program that runs command after command keeps nothing of each
+            gc.freeze()
     finally:
         gc.enable()
 

@@ -1,5 +1,6 @@
 """A web worker holds what it needs, and gives back the rest."""
 
+import gc
 import inspect
 import os
 import pickle
@@ -7,6 +8,7 @@ import platform
 import signal
 import subprocess
 import sys
+import weakref
 from datetime import UTC, date, datetime
 from pathlib import Path
 
@@ -14,10 +16,10 @@ import httpx
 import openpyxl
 import pytest
 
-from micro_projects import packages
+from micro_projects import commands, packages
 from micro_projects.community.people.roll.clue_rules import initials
 from micro_projects.execution.bank.orders import files, layout
-from micro_projects.extensions import Base
+from micro_projects.extensions import Base, db
 from micro_projects.founding import template
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.word_diff import changes
@@ -160,3 +162,15 @@ def test_a_worker_leaves_the_dictionary_to_the_workshop_and_goes_on_without_it(e
     finally:
         assert served.stop() == 0, served.log.read_text()[-2000:]
     assert "the workshop has ended" in served.log.read_text()
+
+
+def test_a_program_that_runs_command_after_command_keeps_nothing_of_them(environment, monkeypatch):
+    for name, value in environment.items():
+        monkeypatch.setenv(name, value)
+    made = []
+    for _ in range(4):  # the first may have modules to load
+        with commands.application() as app:
+            made.append(weakref.ref(app))
+            db.engine.dispose()
+    gc.collect()
+    assert made[2]() is None
