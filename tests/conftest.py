@@ -146,6 +146,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool:
     """As pytest does it."""
+    quick.sweep()
     return quick.with_deep_stack(runner.pytest_runtest_protocol, item, nextitem)
 
 

@@ -94,6 +94,10 @@ class Databases:
         self._copy(kind, name, kept)
         return True
 
+    def forget(self, kept: str) -> None:
+        """Take away what `keep_as` kept."""
+        self._drop("sqlite" if self._file(kept).exists() else "postgres", kept)
+
     def bring_back(self, url: str, kept: str) -> None:
         """The database is again what it was at `keep`; nobody may be connected to it."""
         kind, name = self._of(url)

@@ -19,9 +19,10 @@ import struct
 import subprocess
 import threading
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from io import BytesIO
 from pathlib import Path
-from time import process_time
+from time import process_time, time
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
 from flask import has_app_context
@@ -46,7 +47,9 @@ if TYPE_CHECKING:
 P = ParamSpec("P")
 R = TypeVar("R")
 ROOMY = {"sqlite": 3 * 1024**3, "postgresql": 6 * 1024**3}
-"""Free bytes below which nothing more is kept, the larger copies first: workers and servers still grow."""
+"""Free bytes below which a state is kept only in place of unused ones: workers and servers still grow."""
+UNUSED = 15 * 60
+"""Seconds after which no test can still be about to copy a state: it would have been stopped."""
 WORTH = {"sqlite": 0.05, "postgresql": 0.4}
 """Seconds of work since the last kept state that make another worth its copy (3 MB, 25 MB); less is done again."""
 
@@ -60,6 +63,17 @@ def kept(maker: Callable[P, R]) -> Callable[P, R]:
         return maker(*args, **kwargs) if stand is None else stand.reach(maker, args, kwargs)
 
     return reach
+
+
+def forget_unused(databases: Databases) -> bool:
+    """Make room: the fifty states asked for longest ago go, to be made again if need be. Whether there were any."""
+    with rundir.turn(databases.folder, "kept"):
+        asked = sorted((told.stat().st_mtime, told.parent) for told in databases.folder.glob("kept/*/told"))
+        unused = [folder for at, folder in asked[:50] if at < time() - UNUSED]
+        for folder in unused:
+            shutil.rmtree(folder)
+            databases.forget(f"kept_{folder.name}")
+    return bool(unused)
 
 
 class Stand:
@@ -81,6 +95,7 @@ class Stand:
         self.at = databases.origins.get(self.url) or ""
         self.mark = self._written()
         self.process = os.getpid()
+        self.way: list[Path] = []
         self.waiting = ""
         self.copied = False
         self.since = process_time()
@@ -93,7 +108,7 @@ class Stand:
         stories = [one for one in (*args, *kwargs.values()) if getattr(one, "clock", None) is self.clock]
         folder = self.databases.folder / "kept" / name
         with rundir.turn(self.databases.folder, f"kept-{name}"):
-            there = (folder / "told").exists()
+            there = self._asked_for(folder)
             if not there or not self._let_go():
                 with chance.of(name):
                     result = maker(*args, **kwargs)
@@ -137,9 +152,19 @@ class Stand:
 
     # -- keeping and taking ------------------------------------------------------------------------
 
+    def _asked_for(self, folder: Path) -> bool:
+        """Whether it is kept. It counts as used, and after it those on the way to it: none goes before it."""
+        self.way.append(folder)
+        with rundir.turn(self.databases.folder, "kept"):
+            for one in reversed(self.way):
+                with suppress(FileNotFoundError):
+                    os.utime(one / "told")
+            return (folder / "told").exists()
+
     def _keep(self, folder: Path, reached: Any, stories: list[Any]) -> None:
-        if rundir.room(self.databases.folder) < ROOMY[self.engine.dialect.name]:
-            return
+        while rundir.room(self.databases.folder) < ROOMY[self.engine.dialect.name]:
+            if not forget_unused(self.databases):
+                return
         if has_app_context():
             db.session.rollback()
             db.session.expire_all()  # rows are told as they are stored

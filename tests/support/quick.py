@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import itertools
 from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar
@@ -16,6 +17,7 @@ from micro_projects.community.people import actions as people
 T = TypeVar("T")
 REAL = people._HASHER
 """What the application hashes passwords with; `tests/community/people/test_passwords.py` asks it."""
+_TESTS = itertools.count(1)
 
 
 def passwords() -> None:
@@ -35,6 +37,12 @@ def little_garbage() -> None:
     gc.freeze()
     gc.enable()
     gc.set_threshold(100_000, 10, 100)
+
+
+def sweep() -> None:
+    """Between two tests, now and then: what lived long before it became garbage is found no other way."""
+    if next(_TESTS) % 200 == 0:
+        gc.collect()
 
 
 def with_deep_stack(work: Callable[..., T], *given: object) -> T:

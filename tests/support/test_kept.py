@@ -105,9 +105,37 @@ def test_made_once_and_copied_whole(again, clock, home):
 
 def test_nothing_is_kept_where_memory_is_short(again, monkeypatch):
     monkeypatch.setattr(kept, "ROOMY", dict.fromkeys(kept.ROOMY, 2**60))
+    monkeypatch.setattr(kept, "UNUSED", 2**60)  # the run's own states stay
     again().begin("no room")
     again().begin("no room")
     assert Story.made == ["no room"] * 2
+
+
+def test_what_nobody_asked_for_gives_way(tmp_path):
+    for name, minutes in (("old", 16), ("lately", 14)):
+        (tmp_path / "kept" / name).mkdir(parents=True)
+        (tmp_path / f"kept_{name}.sqlite3").touch()
+        (told := tmp_path / "kept" / name / "told").touch()
+        os.utime(told, (told.stat().st_mtime - minutes * 60,) * 2)
+    assert [kept.forget_unused(Databases(tmp_path)) for _ in range(2)] == [True, False]
+    assert [one.name for one in (tmp_path / "kept").iterdir()] == ["lately"]
+    assert [one.name for one in tmp_path.glob("*.sqlite3")] == ["kept_lately.sqlite3"]
+
+
+@pytest.mark.each_database
+def test_a_state_stays_while_it_is_asked_for_and_is_made_again_once_it_went(again, databases):
+    again().begin("asked")
+    (folder,) = Stand.current.way
+    earlier = (folder / "told").stat().st_mtime - 60
+    os.utime(folder / "told", (earlier, earlier))
+    again().begin("asked")
+    assert (folder / "told").stat().st_mtime >= earlier + 60
+    with rundir.turn(databases.folder, "kept"):
+        shutil.rmtree(folder)
+        databases.forget(f"kept_{folder.name}")
+    again().begin("asked")
+    assert again().begin("asked").code == "asked"
+    assert Story.made == ["asked"] * 2
 
 
 @pytest.mark.skipif(not rundir.MEMORY.is_dir(), reason="no folder in memory")
