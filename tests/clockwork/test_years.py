@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 import sqlite3
+from collections.abc import Callable
 from contextlib import closing
 from datetime import timedelta
 from itertools import count
@@ -13,6 +14,7 @@ from flask import Flask
 
 from micro_projects import clockwork
 from micro_projects.extensions import db
+from micro_projects.supervision.audits.flags.queries import same_origin
 from micro_projects.web.acting import now
 from support.statements import counted
 
@@ -80,13 +82,13 @@ def due() -> list[tuple[str, str]]:
     return [(job.name, one.key) for job in awake() for one in due_of(job, now())]
 
 
-def steps() -> int:
-    """Of the second tick of an hour."""
-    assert due() == []
+def steps(work: Callable[[], object] = due) -> int:
+    """Of the second time that it finds nothing: of the second tick of an hour."""
+    assert work() == []
     connection, taken = db.session.connection().connection.driver_connection, count()
     connection.set_progress_handler(lambda: next(taken) < 0, 1)
     try:
-        assert due() == []
+        assert work() == []
     finally:
         connection.set_progress_handler(None, 1)
     return next(taken)
@@ -99,6 +101,14 @@ def test_what_is_over_costs_a_quiet_tick_no_step(inside: Flask, clock, what: str
     put(range(3, 300), OVER[what])
     clock.forward(timedelta(hours=1))
     assert 1_000 < steps() <= few
+
+
+def test_the_auditor_reads_nothing_that_was_done_for_others_years_ago(inside: Flask) -> None:
+    helped = {"journal": {"on_behalf_of": OWN}}
+    put(range(1, 3), helped)
+    few = steps(lambda: same_origin([""], now()))
+    put(range(3, 300), helped)
+    assert steps(lambda: same_origin([""], now())) <= few
 
 
 def test_what_was_done_about_questions_is_not_read_while_none_waits(inside: Flask) -> None:

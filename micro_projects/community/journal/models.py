@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, declared_attr, mapped_column, relationship
 
-from micro_projects.extensions import Base, append_only, index_of_given, never_deleted
+from micro_projects.extensions import Base, append_only, index_of_given, index_where, never_deleted
 from micro_projects.kernel.subject import Subject
 
 
@@ -86,6 +86,7 @@ class JournalEntry(Base):
         Index("ix_journal_about_id_id", "about_id", "id"),
         index_of_given("ix_journal_person_id", "person_id", "subject_id"),
         index_of_given("ix_journal_on_behalf_of", "on_behalf_of"),
+        index_where("ix_journal_helped_at", "on_behalf_of IS NOT NULL", "at"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

@@ -387,12 +387,12 @@ def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
 
 @built_once
 def _by_the_roll(below: Sequence[str], since: datetime) -> Select[str, str, datetime]:
+    helped = select(JournalEntry.id).where(JournalEntry.on_behalf_of.is_not(None), JournalEntry.at > since)
     return (
         select(JournalEntry.facts, place_name(), JournalEntry.at)
         .join(RollEntry, RollEntry.person_id == JournalEntry.on_behalf_of)
         .join(Place, Place.id == RollEntry.place_id)
         .where(within(Place.path, below), RollEntry.removed_at.is_(None))
-        .where(JournalEntry.act.in_(BY_THE_ROLL), JournalEntry.at > since)
-        .where(JournalEntry.id.in_(select(JournalEntry.id).where(JournalEntry.on_behalf_of.is_not(None))))
+        .where(JournalEntry.act.in_(BY_THE_ROLL), JournalEntry.id.in_(helped))
         .order_by(JournalEntry.id)
     )
