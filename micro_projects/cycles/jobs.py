@@ -23,7 +23,8 @@ def finished(now: datetime) -> Iterator[Due]:
 
 
 def _waits() -> list[ColumnElement[bool]]:
-    return calls.emit("cycle_waits", "cycle", Cycle.id)
+    """Projects and money first: they hold a cycle for most of its year, and say so soonest."""
+    return calls.emit("cycle_waits", "cycle", Cycle.id)[::-1]
 
 
 def wind_up(due: Due, now: datetime) -> bool:

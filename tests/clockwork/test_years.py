@@ -103,6 +103,26 @@ def test_what_is_over_costs_a_quiet_tick_no_step(inside: Flask, clock, what: str
     assert 1_000 < steps() <= few
 
 
+def steps_for_each(name: str, tables: dict[str, dict[str, object]]) -> float:
+    """What it costs a kind of work to pass one more of these by."""
+    (job,) = (one for one in clockwork.jobs() if one.name == name)
+    put(range(1, 3), tables)
+    few = steps(lambda: list(job.due(now())))
+    put(range(3, 103), tables)
+    return (steps(lambda: list(job.due(now()))) - few) / 100
+
+
+def test_of_a_cycle_with_a_project_under_way_nothing_else_is_read(inside: Flask) -> None:
+    under_way = {
+        "cycle": {"state": "open"},
+        "phase": {"name": "proposing", "ends_at": PAST},
+        "notice": {"kind": "D1", "cycle_id": OWN},
+        "subject": {"kind": "project", "cycle_id": OWN},
+        "project": {"state": "executing"},
+    }
+    assert 0 < steps_for_each("cycle.end", under_way) < 30
+
+
 def test_the_auditor_reads_nothing_that_was_done_for_others_years_ago(inside: Flask) -> None:
     helped = {"journal": {"on_behalf_of": OWN}}
     put(range(1, 3), helped)
