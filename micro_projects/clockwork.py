@@ -59,6 +59,8 @@ LEAPT = (
     "the machine's clock leapt by %s seconds. Nothing is done, by people or by the clock, until it is right again, "
     "or somebody who compared it says that it is right now: micro-projects clock --right"
 )
+Read = dict[Callable[[datetime], object], object]
+"""What kinds of work turn on, read once for all that share it."""
 
 
 class Unasked(Exception):  # noqa: N818 - reads as what happened
@@ -216,9 +218,10 @@ def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
 def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
     db.session.rollback()
     every = []
+    read: Read = {}
     for job in awake():
         try:
-            found = due_of(job, at)
+            found = due_of(job, at, read)
             if found and not _must_wait(job):
                 every += [(due, job) for due in found]
         except Exception as error:
@@ -241,12 +244,15 @@ def _must_wait(job: Job) -> bool:
     return True
 
 
-def due_of(job: Job, at: datetime) -> list[Due]:
+def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
     """What is due of one kind; nothing, without asking, while all is as it was when there was nothing."""
     if job.turns_on is None:
         return list(job.due(at))
+    read = {} if read is None else read
+    if job.turns_on not in read:
+        read[job.turns_on] = job.turns_on(at)
     quiet = current_app.extensions.setdefault("nothing_due", {})
-    state = at.replace(minute=0, second=0, microsecond=0), job.turns_on(at)
+    state = at.replace(minute=0, second=0, microsecond=0), read[job.turns_on]
     found = [] if quiet.get(job.name) == state else list(job.due(at))
     if not found:
         quiet[job.name] = state

@@ -123,6 +123,15 @@ def test_of_a_cycle_with_a_project_under_way_nothing_else_is_read(inside: Flask)
     assert 0 < steps_for_each("cycle.end", under_way) < 30
 
 
+def test_what_several_kinds_of_work_turn_on_is_read_once(inside: Flask) -> None:
+    put(range(1, 3), OVER["rounds"] | OVER["questions"])
+    clockwork.tick(inside)
+    with counted() as asked:
+        assert clockwork.tick(inside) == 0
+    moved = [one for one in asked if one.startswith("SELECT id, ")]
+    assert len(moved) == len(set(moved)) == 2
+
+
 def test_the_auditor_reads_nothing_that_was_done_for_others_years_ago(inside: Flask) -> None:
     helped = {"journal": {"on_behalf_of": OWN}}
     put(range(1, 3), helped)

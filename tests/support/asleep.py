@@ -37,8 +37,8 @@ def watch() -> None:
     due_of = clockwork.due_of
 
     @wraps(due_of)
-    def compared(job: Job, at: datetime) -> list[Due]:
-        found = due_of(job, at)
+    def compared(job: Job, at: datetime, read: clockwork.Read | None = None) -> list[Due]:
+        found = due_of(job, at, read)
         if job.turns_on and not found and (missed := list(job.due(at))):
             db.session.rollback()  # another thread may have done it since this one began to read
             assert due_of(job, at) or not list(job.due(at)), f"due, but not by what it turns on: {missed}"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from datetime import datetime, timedelta
+from functools import cache
 
 from sqlalchemy import Executable, Integer, column, func, select
 
@@ -22,6 +23,7 @@ def newest_act(now: datetime) -> int | None:
     return db.session.scalar(_NEWEST)
 
 
+@cache
 def moved_lately(model: type[HasState]) -> Callable[[datetime], object]:
     """Work `turns_on` this that only a step of such a row makes due. Its `state_since` needs an index."""
     return lambda now: {tuple(row) for row in db.session.execute(*_moved(now - LATELY, now, model=model))}
