@@ -37,9 +37,9 @@ class Job:
     is connected; its times are those of `community.journal.waiting`. The clock asks for all kinds of work at once
     whether there is such a row, and goes into those only where there is.
 
-    `turns_on` is for a `due` that goes through years and whose instants are whole hours: it reads, at little cost,
-    what is different whenever an act may have made something due. Once nothing was due, the clock asks again when
-    that is different, or in the next hour.
+    `turns_on` is for a `due` that goes through years: it reads, at little cost, what is different whenever something
+    may have become due within the hour: by an act, or at an instant that is no whole hour. Once nothing was due, the
+    clock asks again when that is different, or in the next hour.
     """
 
     name: str

@@ -47,6 +47,7 @@ OVER = {
         "role_holding": {"until_on": "2025-01-01"},
     },
     "requests": {"person_request": {"decided_at": PAST}},
+    "reports": {"supervisor": {"holding_id": OWN, "asked_at": PAST}, "supervisor_report": {}},
     "supervision": {
         "supervision": {},
         "finding": {"state": "closed"},

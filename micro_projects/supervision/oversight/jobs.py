@@ -102,5 +102,11 @@ JOBS = (
         among=any_of(finding_queries.select_overdue(NOW)),
     ),
     Job("oversight.discharge", over, discharge, among=Supervisor.state == "serving", turns_on=newest_act),
-    Job("oversight.report", reports, ask_report, among=any_of(report_queries.select_owing(NOW))),
+    Job(
+        "oversight.report",
+        reports,
+        ask_report,
+        among=report_queries.may_owe(NOW),
+        turns_on=report_queries.owing_lately,
+    ),
 )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import datetime, timedelta
 
 import pytest
 
@@ -92,6 +93,34 @@ def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(work
     with pytest.raises(Refused) as caught, act() as now:
         report_actions.report(works.as_(second), works.project, "a", "b", "c", now)
     assert caught.value.refusal.code == "report_early"
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("down", [timedelta(), timedelta(days=2)], ids=["at once", "after an outage"])
+def test_each_is_asked_and_reminded_at_the_first_tick_when_it_is_due(works: Watched, down: timedelta) -> None:
+    def done_at(at: datetime) -> int:
+        works.clock.move_to(at)
+        works.pass_days(0)
+        return len(clockwork.done_work("oversight.report"))
+
+    def leaves(login: str) -> None:
+        with act() as now:
+            seat_actions.leave(works.as_(login), works.project, now)
+
+    first, second = works.drawn().seated()
+    week, minute = timedelta(days=rules.REPORT_DAYS), timedelta(minutes=1)
+    start = works.now.replace(minute=10) + timedelta(hours=1)
+    assert done_at(start) == 0
+    leaves(first)
+    assert done_at(start) == 1
+    with act() as now:
+        report_actions.report(works.as_(first), works.project, "a", "b", "c", now)
+    start += week
+    assert done_at(start) == 1  # whoever wrote is not reminded, but keeps the clock looking
+    leaves(second)
+    assert done_at(start + minute) == 2
+    assert done_at(start + week) == 2
+    assert done_at(start + week + minute + down) == 3
 
 
 def name(works: Watched, login: str) -> str:

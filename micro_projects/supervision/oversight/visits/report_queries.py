@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Select, func, or_, select
+from sqlalchemy import ColumnElement, Executable, Exists, Select, exists, func, literal, or_, select
 
+from micro_projects.community.journal.queries import LATELY
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people.models import Person
 from micro_projects.execution.project.models import Project
@@ -21,6 +22,11 @@ from micro_projects.supervision.oversight.models import Inspection, Supervisor, 
 def _served() -> ColumnElement[bool]:
     """Who ever held a seat, as opposed to standing by."""
     return Supervisor.holding_id.is_not(None)
+
+
+def _unreminded() -> ColumnElement[bool]:
+    """The seats of ``ix_supervisor_unreminded``; nobody is reminded before being asked."""
+    return _served() & Supervisor.reminded_at.is_(None)
 
 
 def _over() -> ColumnElement[bool]:
@@ -46,31 +52,45 @@ def to_ask() -> Sequence[tuple[Supervisor, datetime]]:
 
 @built_once
 def _to_ask() -> Executable:
-    query = (
-        select(Supervisor, Project.state_since)
-        .join(Project, Project.id == Supervisor.project_id)
-        .where(_served(), _over(), Supervisor.asked_at.is_(None), _nothing_written())
-    )
-    return query.order_by(Supervisor.id)
+    return _unasked(select(Supervisor, Project.state_since)).order_by(Supervisor.id)
+
+
+def _unasked(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
+    query = query.join_from(Supervisor, Project, Project.id == Supervisor.project_id)
+    return query.where(_unreminded(), Supervisor.asked_at.is_(None), _over(), _nothing_written())
 
 
 def to_remind(now: datetime) -> Sequence[Supervisor]:
     """Who was asked a week ago and has not written."""
-    asked = Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS)
-    query = select(Supervisor).where(_served(), asked, Supervisor.reminded_at.is_(None), _nothing_written())
-    return db.session.scalars(query.order_by(Supervisor.id)).all()
+    return db.session.scalars(*_to_remind(now - timedelta(days=rules.REPORT_DAYS))).all()
 
 
-def select_owing(now: Moment) -> Select[int]:
-    """Everybody of `to_ask` and of `to_remind`, in one walk through the seats."""
-    over = select(Project.id).where(Project.id == Supervisor.project_id, _over()).correlate(Supervisor)
-    waited = Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS)
-    return (
-        select(Supervisor.id)
-        .where(_served(), Supervisor.reminded_at.is_(None))
-        .where(Supervisor.id.not_in(select(SupervisorReport.supervisor_id)))
-        .where(waited | (Supervisor.asked_at.is_(None) & over.exists()))
-    )
+@built_once
+def _to_remind(until: datetime) -> Select[Supervisor]:
+    return select(Supervisor).where(_silent(until)).order_by(Supervisor.asked_at, Supervisor.id)
+
+
+def _silent(until: datetime) -> ColumnElement[bool]:
+    return _unreminded() & (Supervisor.asked_at <= until) & _nothing_written()
+
+
+def may_owe(now: Moment) -> Exists:
+    """That somebody was asked a week ago and not reminded, whether or not they wrote; or that `to_ask` has somebody."""
+    waited = exists().where(_unreminded(), Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS))
+    return select(literal(1)).where(waited | _unasked(select(Supervisor.id)).exists()).exists()
+
+
+def owing_lately(now: datetime) -> set[tuple[Any, ...]]:
+    """Everybody of `to_ask`, and those of `to_remind` whose week has just ended: who wrote in time stays unread."""
+    until = now - timedelta(days=rules.REPORT_DAYS)
+    return {tuple(row) for row in db.session.execute(*_owing_lately(until - LATELY, until))}
+
+
+@built_once
+def _owing_lately(since: datetime, until: datetime) -> Executable:
+    seat = select(Supervisor.id, Supervisor.state_since)
+    silent = seat.add_columns(Supervisor.asked_at).where(_silent(until), Supervisor.asked_at > since)
+    return _unasked(seat.add_columns(Project.state_since)).union_all(silent)
 
 
 def _nothing_written() -> ColumnElement[bool]:
