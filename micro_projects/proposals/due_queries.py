@@ -160,14 +160,6 @@ def _result(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     return exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D3", ~void.correlate(Notice))
 
 
-def result_stands(cycle_id: int) -> bool:
-    """Whether a cycle's vote is counted, its result disclosed, and no objection to a result open."""
-    of_result = (Notice.cycle_id == cycle_id) & (Notice.kind == "D3") & (Notice.id == Objection.notice_id)
-    objected = exists().where(of_result, Objection.state.in_(OPEN_STATES))
-    cycle = literal(cycle_id)
-    return bool(db.session.scalar(select(round_over(cycle) & _result(cycle) & ~objected)))
-
-
 def is_void(cycle_id: int) -> bool:
     """Whether a cycle's last round is void."""
     return bool(db.session.scalar(select(_void(literal(cycle_id)))))

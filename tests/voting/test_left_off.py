@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
 from makers import conditions
@@ -16,6 +18,7 @@ from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.acting import act
 from support import voids
 from support.voting import CONDITIONS, Story
@@ -103,3 +106,19 @@ def test_but_not_while_an_objection_can_void_the_round(story: Story, outcome: st
     opened(story.founded, story.clock.now(), year=2027)
     story.pass_days(14)
     assert late.state == ("deliberating" if outcome == "procedure" else "deferred")
+
+
+def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(story: Story) -> None:
+    first, late = frozen_without(story)
+    story.deliberate([late])
+    advance(story, late)
+    story.to(story.round.opens_at)
+    later = opened(story.founded, story.clock.now(), year=2027)
+    story.cast_many([[first.code]] * 17)
+    story.close()
+    d3 = rounds.notice_of(story.adopt().id)
+    with act() as now:
+        calls.emit("proposing_told", "cycle", later, now + timedelta(days=30), now)
+    assert (story.clock.now() < d3.ends_at, late.state) == (True, "advanced")
+    story.to(d3.gate_unconfirmed_at)
+    assert late.state == "deferred"

@@ -191,6 +191,13 @@ def told_in_full(kind: str, subject_id: object) -> Select[datetime]:
     )
 
 
+def in_doubt(cycle_id: int, kind: str, now: datetime) -> bool:
+    """Whether a cycle's notice of a kind still runs, or an objection to one is open."""
+    objected = exists().where(Objection.notice_id == Notice.id, Objection.state.in_(OPEN_STATES))
+    query = select(Notice.id).where(Notice.cycle_id == cycle_id, Notice.kind == kind)
+    return db.session.scalar(query.where(objected | (Notice.ends_at > now)).limit(1)) is not None
+
+
 def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
     """That a notice of a kind holds a subject: it still runs, or an objection to it is open."""
     objected = exists().where(Objection.notice_id == Notice.id, Objection.holds(NoticeSubject.subject_id))

@@ -75,7 +75,8 @@ def _left_off(proposal: Proposal, voted: list[datetime], then: datetime) -> Sent
 def defer_left(cycle_id: int, now: datetime) -> None:
     """Once the result stands, what is deliberated or advanced can reach no ballot: it is deferred. The clock."""
     left = queries.of_cycle(cycle_id, ("deliberating", "advanced"))
-    if left and due_queries.result_stands(cycle_id):
+    told = left and due_queries.is_counted(cycle_id) and due_queries.has_result(cycle_id)
+    if told and not notices.in_doubt(cycle_id, "D3", now):
         with together():
             take_each(left, "defer", by=CLOCK_ACTOR, at=now, counted=True)
             for proposal in left:
