@@ -12,7 +12,7 @@ from makers.objecting import newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.log.queries import entries_of
+from micro_projects.disclosure.log.queries import entries_of, parts
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal import queries
@@ -88,6 +88,9 @@ def test_what_is_under_way_when_the_result_stands_is_deferred(story: Story, sees
     story.to(d3.gate_unconfirmed_at)
     assert (late.state, queries.waits_to_be_carried(late)) == ("deferred", True)
     assert [one.kind for one in entries_of(late.ref)].count("proposal.moved") == 2  # begun, deferred
+    moved = [one for one in entries_of(late.ref) if one.kind == "proposal.moved"]
+    told = "".join(part.body.decode() for one in moved for part in parts(one))
+    assert ("可以再表决" in told, "可以带到下一个周期" in told) == (False, True)
     assert "《夜间照明》没有赶上本周期的表决，顺延" in sees("resident01", "/letters")
     assert "已经计票，所以顺延" in sees("resident02", f"/proposals/{late.code}")
 
