@@ -11,6 +11,7 @@ from makers.cycles import opened
 from makers.objecting import newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
+from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of, parts
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -18,9 +19,12 @@ from micro_projects.kernel.calls import calls
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.page_queries import sheet
+from micro_projects.proposals.proposal.showing import first_sentence
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.acting import act
 from support import voids
+from support.statements import VISITOR, counted
 from support.voting import CONDITIONS, Story
 
 
@@ -125,3 +129,20 @@ def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
     assert (story.clock.now() < d3.ends_at, late.state) == (True, "advanced")
     story.to(d3.gate_unconfirmed_at)
     assert late.state == "deferred"
+
+
+@pytest.mark.each_database
+def test_its_page_tells_until_when_it_is_carried_without_further_statements(story: Story) -> None:
+    first, late = frozen_without(story)
+    story.deliberate([late])
+    story.to(voids.adopted(story, [[first.code]] * 17).gate_unconfirmed_at)
+    later = opened(story.founded, story.clock.now(), year=2027)
+    client, address = story.app.test_client(), f"/proposals/{late.code}"
+    assert "可以带着附议再提" in client.get(address).text
+    with counted() as asked:
+        client.get(address)
+    assert len([one for one in asked if one.startswith("SELECT")]) <= VISITOR + 1  # why it is deferred
+    until = cycles.phases(later.id)["proposing"].ends_at
+    assert [queries.may_yet_be_carried(late, until - timedelta(seconds=n)) for n in (1, 0)] == [True, False]
+    with story.app.test_request_context():
+        assert "期限也过了" in first_sentence(sheet(late.code), None, until)

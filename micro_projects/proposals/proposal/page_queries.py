@@ -32,7 +32,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.proposals.due_queries import d3_let_go
+from micro_projects.proposals.due_queries import d3_let_go, round_over
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED, select_counts
 from micro_projects.proposals.photos import queries as photos
@@ -48,7 +48,7 @@ from micro_projects.proposals.proposal.models import (
     Screening,
     ScreeningAppeal,
 )
-from micro_projects.proposals.proposal.queries import seconded_by
+from micro_projects.proposals.proposal.queries import carry_until, seconded_by
 from micro_projects.statements import built_once
 
 
@@ -238,6 +238,9 @@ class Sheet(NamedTuple):
     """Whether who was named as its judge has an interest in it."""
     extended: str | None = None
     """Of a refused one: `lost_days.newest`."""
+    counted: bool | None = None
+    """Of a deferred one: whether its cycle's vote is counted."""
+    carry_until: datetime | None = None
 
 
 def sheet(code: str, entry_id: int = 0, judge_id: int = 0) -> Sheet:
@@ -282,6 +285,8 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             select(func.max(CalendarVersion.id)).scalar_subquery(),
             ~apart_from(judge_id) if judged else false(),
             case((Proposal.state == "refused", lost_days.newest())),
+            case((Proposal.state == "deferred", round_over(Cycle.id))),
+            case((Proposal.state == "deferred", carry_until(named.place_id, Cycle.year))),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from datetime import datetime
+from typing import Any
 
-from sqlalchemy import Executable, Exists, Select, exists, func, select
+from sqlalchemy import Executable, Exists, ScalarSelect, Select, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
@@ -374,17 +375,19 @@ def waits_to_be_carried(proposal: Proposal) -> bool:
 
 def may_yet_be_carried(proposal: Proposal, now: datetime) -> bool:
     """The same, and the next cycle's time to propose is not over."""
-    over = (
-        select(Cycle.id)
-        .join(SubjectRow, SubjectRow.id == Cycle.id)
-        .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
-        .where(
-            SubjectRow.place_id == proposal.place_id, Cycle.state.in_(("open", "ended")), Phase.ends_at <= now
-        )
-    )
     if not waits_to_be_carried(proposal):
         return False
-    return db.session.scalar(over.where(Cycle.year > cycle_of(proposal).year).limit(1)) is None
+    until = db.session.scalar(select(carry_until(proposal.place_id, cycle_of(proposal).year)))
+    return until is None or now < until
+
+
+def carry_until(place_id: Any, year: Any) -> ScalarSelect[datetime | None]:
+    """When the time to propose ends in a community's next cycle after a year; NULL before that is open."""
+    later, its, phase = another(Cycle, "carry"), another(SubjectRow, "carry"), another(Phase, "carry")
+    query = select(func.min(phase.ends_at)).where(phase.cycle_id == later.id, phase.name == "proposing")
+    query = query.where(its.id == later.id, its.place_id == place_id, later.year > year)
+    query = query.where(later.state.in_(("open", "ended")))
+    return query.correlate_except(later, its, phase).scalar_subquery()
 
 
 def seconding_entries(proposal_id: int, place_id: int) -> list[int]:

@@ -243,8 +243,8 @@ def first_sentence(
         text = CARRIED_ON
     elif sheet.proposal.state == "lapsed" and queries.may_yet_be_carried(sheet.proposal, now):
         text = MAY_BE_CARRIED
-    elif sheet.proposal.state == "deferred" and due_queries.is_counted(sheet.cycle.id):
-        text = VOTE_OVER if queries.may_yet_be_carried(sheet.proposal, now) else NOT_CARRIED
+    elif sheet.counted:
+        text = NOT_CARRIED if sheet.carry_until and sheet.carry_until <= now else VOTE_OVER
     elif sheet.proposal.state == "screened_out" and sheet.appeal and text == usual:
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}
