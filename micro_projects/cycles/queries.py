@@ -241,7 +241,7 @@ def _staffed(below: Sequence[str], upper: Sequence[str], today: date, soon: date
         term.role.in_((*NEEDED, "admin", "contractor")),
         or_(~speaks, term.person_id.in_(ending)),
         term.from_on <= soon,
-        or_(term.until_on.is_(None), term.until_on > today),
+        or_(term.until_on.is_(None), and_(term.until_on > today, term.until_on > term.from_on)),
     )
     days = case((term.from_on > today, term.from_on)), case((term.until_on <= soon, term.until_on))
     return (

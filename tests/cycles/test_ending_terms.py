@@ -88,6 +88,17 @@ def test_each_firms_speaker_is_named_until_their_own_term_is_renewed(inside, fou
     assert on("2026-12-01", "admin", name) == []
 
 
+@pytest.mark.each_database
+@pytest.mark.parametrize(("role", "place"), [("contractor", "QH"), ("finance", "FT-LH")])
+def test_a_renewal_that_was_taken_back_changes_no_line(inside, founded, clock, on, role, place):
+    end_with_the_year(role)
+    before, visits = on("2026-12-01", "admin"), Visits(inside, clock)
+    counter.give(visits, "contractor1", role, place, "2027-01-01")
+    renewal = db.session.scalar(select(RoleHolding.id).filter_by(from_on=date(2027, 1, 1)))
+    visits.sends("admin", f"/people/{place}/end", **{"ending-holding": renewal, "ending-on": "2027-01-01"})
+    assert on("2026-12-01", "admin") == before
+
+
 def test_the_last_administrator_is_told_first_and_renews_on_the_page(inside, founded, clock, on):
     end_with_the_year("admin", "finance", "contractor")
     takes_office(founded, "resident02", "admin", "FT")
