@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 from execution.bank.test_paid_once import bring, key, not_paid, ordered_anew
 from execution.bank.test_repayments import ordered, says, seen
+from execution.bank.test_xml_statement import camt, entry
 
 from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
@@ -84,6 +87,17 @@ def test_a_confirmation_is_not_of_what_the_bank_paid_on_a_later_day(bank: Bank, 
     assert ("已收到" in said, receipt.status_code) == ((False, 404) if days else (True, 200))
     assert ("另开收据" in said, "确认收到" in said) == (bool(days), False)
     assert seen(bank) == (4_000, 4_000, 0)
+
+
+def test_a_line_that_the_bank_dated_ahead_is_what_the_firm_confirmed(bank: Bank) -> None:
+    """Paid on Friday evening, it is booked on Monday."""
+    code = f"{bank.paid_advance().code}-P1"
+    ordered(bank, [code])
+    line = entry(more=f"<AddtlNtryInf>{code}</AddtlNtryInf>")
+    bank.imported(camt(line.replace("2026-03-05", str(bank.today() + timedelta(days=3)))))
+    confirms(bank)
+    assert "已收到" in ProjectPages(bank).read("contractor1", "/payments/1")
+    assert bank.app.test_client().get(f"/projects/{bank.code}/payments/1/receipt.pdf").status_code == 200
 
 
 @pytest.mark.parametrize("is_sent", [False, True])

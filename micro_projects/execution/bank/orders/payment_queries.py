@@ -12,6 +12,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
+    BankStatement,
     OrderedPayment,
     PayeeAccount,
     PayingAccount,
@@ -24,11 +25,13 @@ from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.strikes.standing_queries import stands
 from micro_projects.execution.project.models import Contractor, PaymentRequest
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.statements import another, built_once
 from micro_projects.web.show import ZONE
 
 
+@unpacks_until("received_at")
 class Way(NamedTuple):
     """All that the bank's side knows of a payment that the ledger sent out."""
 
@@ -43,13 +46,16 @@ class Way(NamedTuple):
     came_back_on: date | None
     is_reversed: bool
     received_at: datetime | None
+    imported_at: datetime | None = None
+    """When the line that shows it came in: a bank may date it on its next working day."""
 
     @property
     def is_received(self) -> bool:
-        """Whether the firm confirmed what the bank shows: not on a day before the bank sent it."""
+        """Whether the firm confirmed what the bank shows: not on a day before the bank sent or showed it."""
         if self.received_at is None or self.booked_on is None:
             return False
-        return self.booked_on <= self.received_at.astimezone(ZONE).date()
+        was_there = self.imported_at is not None and self.imported_at <= self.received_at
+        return was_there or self.booked_on <= self.received_at.astimezone(ZONE).date()
 
 
 def way(payment_id: int) -> Way | None:
@@ -85,6 +91,7 @@ def _way(payment_id: int) -> Executable:
             returned.correlate(PaymentRequest).scalar_subquery(),
             exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id),
             PaymentReceipt.at,
+            BankStatement.at,
         )
         .select_from(PaymentRequest)
         .join(Posting, and_(Posting.voucher_id == PaymentRequest.id, Posting.act.in_(PAID_OUT)))
@@ -94,6 +101,7 @@ def _way(payment_id: int) -> Executable:
         .outerjoin(PaymentOrder, PaymentOrder.id == OrderedPayment.order_id)
         .outerjoin(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
         .outerjoin(line, line.id == BankMatch.line_id)
+        .outerjoin(BankStatement, BankStatement.id == line.statement_id)
         .outerjoin(PayingAccount, PayingAccount.id == line.account_id)
         .outerjoin(PaymentReceipt, PaymentReceipt.payment_id == PaymentRequest.id)
         .where(PaymentRequest.id == payment_id)
