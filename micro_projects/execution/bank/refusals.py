@@ -84,7 +84,7 @@ _ORDER_ANEW = N_(
 NOT_AS_ORDERED = Refusal(
     "not_as_ordered",
     N_(
-        "这张付款单生成以后，第%(number)d行有了变化（已冲回、被冻结、换了账户，或者银行已经付过），不能再用。"
+        "这张付款单生成以后，第%(number)d行有了变化（已冲回、被冻结、换了账户、银行已经付过，或者承接单位确认过收款），不能再用。"
     ),
     _ORDER_ANEW,
 )

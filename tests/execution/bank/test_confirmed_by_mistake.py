@@ -112,9 +112,32 @@ def test_an_order_that_was_made_before_does_not_take_it_to_the_bank_again(bank: 
     confirms(bank)
     says(bank, "1/1/undo")
     says(bank, "1/1", what="other_money")
-    visits.sends("finance", f"{ORDERS}/2/file", 409, form="csv")
+    said = visits.sends("finance", f"{ORDERS}/2/file", 409, form="csv")
+    assert ("确认过收款" in said, "都已经付出" in said) == (True, False)
     visits.sends("finance", f"{ORDERS}/2/sent", 409)
-    assert ("不能再用" in visits.sees("finance", f"{ORDERS}/2")) != is_sent
+    page = visits.sees("finance", f"{ORDERS}/2")
+    assert ("不能再用" in page, "确认过收款" in page) == (not is_sent, not is_sent)
+
+
+@pytest.mark.parametrize("is_sent", [False, True])
+def test_the_others_of_that_order_still_reach_the_bank(bank: Bank, is_sent: bool) -> None:
+    bank.to_execution()
+    bank.advanced(1_000, 2_000).with_account().confirmed()
+    (code, other), visits = (f"{bank.code}-P{n}" for n in (1, 2)), Visits(bank.app, bank.clock)
+    visits.sends("finance", f"{ORDERS}/new", payments=[code, other])
+    if is_sent:
+        visits.sends("finance", f"{ORDERS}/1/sent")
+    bring(bank, (-1_000, code))
+    confirms(bank)
+    says(bank, "1/1/undo")
+    assert "第1行" in visits.sends("finance", f"{ORDERS}/1/file", 409, form="csv")
+    if is_sent:
+        not_paid(bank, 1, code)
+    else:
+        visits.sends("finance", f"{ORDERS}/1/call-off", reason="有一笔确认过收款")
+        visits.sends("finance", f"{ORDERS}/new", payments=[other])
+    file = visits.browser("finance").post(f"{ORDERS}/{1 if is_sent else 2}/file", data={"form": "csv"})
+    assert (code.encode() in file.data, other.encode() in file.data) == (False, True)
 
 
 @pytest.mark.parametrize("is_in_order", [False, True])

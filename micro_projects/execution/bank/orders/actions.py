@@ -106,9 +106,9 @@ def _as_ordered(order: PaymentOrder) -> list[queries.InOrder]:
     """The order's payments, while every one of them may still go out as it was ordered."""
     require(not queries.is_closed(order.account_id), refusals.ACCOUNT_CLOSED)
     rows = {number: line for number, line in enumerate(queries.in_order(order.id), 1) if line.is_out}
-    got = attempt_queries.confirmed_in(list(rows.values()))
     if order.state == "sent":
-        rows = {number: line for number, line in rows.items() if not line.is_shown and line.code not in got}
+        rows = {number: line for number, line in rows.items() if not line.is_shown}
+    got = attempt_queries.confirmed_in(list(rows.values()))
     changed = next((number for number, line in rows.items() if not line.still_holds or line.code in got), 0)
     require(not changed, refusals.NOT_AS_ORDERED, number=changed)
     return list(rows.values())
