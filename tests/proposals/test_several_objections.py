@@ -17,6 +17,7 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute
+from support.statements import VISITOR, counted
 
 pytestmark = pytest.mark.founded
 
@@ -57,6 +58,9 @@ def test_of_two_deadlines_for_a_new_version_the_later_holds(story: Story, visits
     early, late = map(queries.rerun_until, queries.pending_reruns(proposal.id))
     assert f"等提案人最迟{last_minute(late)}修改文本" in visits.sees("", f"/proposals/{proposal.code}")
     assert [one.deadline for one in desk_queries.desk(story.as_("resident01"), story.now)] == [late]
+    with counted() as asked:
+        story.app.test_client().get(f"/proposals/{proposal.code}")
+    assert len(asked) <= VISITOR
     story.pass_days((late - story.now - timedelta(seconds=1)).days)
     assert early < story.now < late
     assert queries.by_id(proposal.id).state == "screened_in"

@@ -237,7 +237,7 @@ class Sheet(NamedTuple):
     stands_aside: bool = False
     """Whether who was named as its judge has an interest in it."""
     extended: str | None = None
-    """Of a refused one: `lost_days.newest`."""
+    """Of one that may wait for a new text, or is refused: `lost_days.newest`."""
     counted: bool | None = None
     """Of a deferred one: whether its cycle's vote is counted."""
     carry_until: datetime | None = None
@@ -284,7 +284,7 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             case((Proposal.state == "selected", d3_let_go())),
             select(func.max(CalendarVersion.id)).scalar_subquery(),
             ~apart_from(judge_id) if judged else false(),
-            case((Proposal.state == "refused", lost_days.newest())),
+            case((Proposal.state.in_(("screened_in", "deliberating", "refused")), lost_days.newest())),
             case((Proposal.state == "deferred", round_over(Cycle.id))),
             case((Proposal.state == "deferred", carry_until(named.place_id, Cycle.year))),
         )

@@ -196,6 +196,10 @@ def deadline(sheet: Sheet) -> datetime | None:
         start, days = sheet.let_go, pack.approval_days
     else:
         return None
+    return _end(sheet, start, days)
+
+
+def _end(sheet: Sheet, start: datetime, days: int) -> datetime:
     until = add_working_days(start, days, places.edition(str(sheet.calendar or 0)))
     return max(until, lost_days.until_in(sheet.extended)) if sheet.extended else until
 
@@ -210,7 +214,8 @@ def held_sentence(sheet: Sheet, held: Held) -> str:
         last = max(holding, key=lambda one: one.due_at or one.entered_at)
         return said(say(text, who=holds.who(last)))
     if sheet.owed and p.state in ("screened_in", "deliberating"):
-        return said(say(OWED, until=max(map(queries.rerun_until, queries.pending_reruns(p.id)))))
+        since = max(one.at for one in queries.pending_reruns(p.id))
+        return said(say(OWED, until=_end(sheet, since, rules.RERUN_DAYS)))
     return ""
 
 

@@ -1,4 +1,4 @@
-"""What the clock reminds of: a hearing that is over, a further look that is due. It decides nothing."""
+"""What the clock reminds of: a hearing that is over, once lost days are made up; a further look that is due."""
 
 from __future__ import annotations
 
