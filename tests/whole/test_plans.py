@@ -54,7 +54,7 @@ from micro_projects.web.acting import now
 ALL_OF_IT = re.compile(
     r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting|voting_code|dispatch|argument_mark|bank_\w+"
     r"|service_rating|contract|termination|payment_\w+|quotation|firm_mark|bidder_tie|legal_question)\b"
-    r"|\(log_id[=<]\?\)|ix_journal_at|ix_objection_state|dispatch USING AUTOMATIC"
+    r"|\(log_id[=<]\?\)|ix_journal_(helped_)?at|ix_objection_state|dispatch USING AUTOMATIC"
 )
 WORKER = Actor(1, "", (Holding("worker", 3, "QH/FT/FT-LH/"),), ())
 ASKED = {
